@@ -1,5 +1,11 @@
 package io.whorl.core.version;
 
+import static io.whorl.core.version.Ranges.FROM;
+import static io.whorl.core.version.Ranges.PART;
+import static io.whorl.core.version.Ranges.RUN;
+import static io.whorl.core.version.Ranges.TO;
+import static io.whorl.core.version.Ranges.WIDTH;
+
 import io.whorl.core.version.MalformedBytesException.Kind;
 
 /**
@@ -41,21 +47,34 @@ public final class DotSetCodec {
 
     /** How many bytes {@link #encode} and {@link #write} make of a set. */
     public static int size(DotSet set) {
-        int actors = set.actorCount();
+        long[] ranges = set.array();
+        int actors = actors(ranges);
         int size = set.closed() == 0
                 ? ByteWriter.varintSize(actors)
                 : ByteWriter.varintSize(actors + (long) CLOSED) + ByteWriter.varintSize(set.closed());
-        for (int i = 0; i < actors; i++) {
-            long[] intervals = set.intervalsAt(i);
-            size += actorSize(set.actorAt(i)) + ByteWriter.varintSize(intervals.length / 2 - 1);
-            long last = -1;
-            for (int k = 0; k < intervals.length; k += 2) {
-                size += ByteWriter.varintSize(intervals[k] - last - 2)
-                        + ByteWriter.varintSize(intervals[k + 1] - intervals[k]);
-                last = intervals[k + 1];
+        int end = 0;
+        long last = 0;
+        for (int at = 0; at < ranges.length; at += WIDTH) {
+            if (at == end) {
+                end = Ranges.nextActor(ranges, at);
+                last = -1;
+                size += Long.BYTES
+                        + ByteWriter.varintSize(ranges[at + PART])
+                        + ByteWriter.varintSize((end - at) / WIDTH - 1);
             }
+            size += ByteWriter.varintSize(ranges[at + FROM] - last - 2)
+                    + ByteWriter.varintSize(ranges[at + TO] - ranges[at + FROM]);
+            last = ranges[at + TO];
         }
         return size;
+    }
+
+    private static int actors(long[] ranges) {
+        int actors = 0;
+        for (int at = 0; at < ranges.length; at += WIDTH) {
+            actors += Ranges.isOf(ranges, at - WIDTH, ranges[at + RUN], ranges[at + PART]) ? 0 : 1;
+        }
+        return actors;
     }
 
     /**
@@ -89,7 +108,8 @@ public final class DotSetCodec {
      * @throws IllegalStateException if it has more than 2^20 actors, which no reader accepts
      */
     public static void write(ByteWriter out, DotSet set) {
-        int actors = set.actorCount();
+        long[] ranges = set.array();
+        int actors = actors(ranges);
         if (actors > MAX_ACTORS) {
             throw new IllegalStateException("a set of dots with " + actors + " actors; expected at most " + MAX_ACTORS);
         }
@@ -98,15 +118,16 @@ public final class DotSetCodec {
         } else {
             out.varint(actors + (long) CLOSED).varint(set.closed());
         }
-        for (int i = 0; i < actors; i++) {
-            writeActor(out, set.actorAt(i));
-            long[] intervals = set.intervalsAt(i);
-            out.varint(intervals.length / 2 - 1);
-            long last = -1;
-            for (int k = 0; k < intervals.length; k += 2) {
-                out.varint(intervals[k] - last - 2).varint(intervals[k + 1] - intervals[k]);
-                last = intervals[k + 1];
+        int end = 0;
+        long last = 0;
+        for (int at = 0; at < ranges.length; at += WIDTH) {
+            if (at == end) {
+                end = Ranges.nextActor(ranges, at);
+                last = -1;
+                out.i64(ranges[at + RUN]).varint(ranges[at + PART]).varint((end - at) / WIDTH - 1);
             }
+            out.varint(ranges[at + FROM] - last - 2).varint(ranges[at + TO] - ranges[at + FROM]);
+            last = ranges[at + TO];
         }
     }
 
@@ -133,21 +154,21 @@ public final class DotSetCodec {
         if (count == 0 && closed == 0) {
             return DotSet.empty();
         }
-        Actor[] actors = new Actor[count];
-        long[][] intervals = new long[count][];
+        Ranges.Ascending ranges = new Ranges.Ascending(count * WIDTH);
         for (int i = 0; i < count; i++) {
             int at = in.offset();
-            actors[i] = readActor(in);
-            if (i > 0 && actors[i - 1].compareTo(actors[i]) >= 0) {
+            long run = in.i64();
+            long part = readPart(in);
+            if (!ranges.takes(run, part, 1)) {
                 throw new MalformedBytesException(
-                        Kind.NOT_CANONICAL, "actor " + actors[i], at, "one above " + actors[i - 1]);
+                        Kind.NOT_CANONICAL, "actor " + Actor.of(run, part), at, "one above " + ranges.lastActor());
             }
-            intervals[i] = readIntervals(in);
+            readIntervals(in, run, part, ranges);
         }
-        return new DotSet(actors, intervals, closed, null);
+        return new DotSet(ranges.toArray(), closed, null);
     }
 
-    private static long[] readIntervals(ByteReader in) {
+    private static void readIntervals(ByteReader in, long run, long part, Ranges.Ascending ranges) {
         int began = in.offset();
         long more = in.varint(Integer.MAX_VALUE, "a count of further intervals");
         if (more + 1 > in.remaining() / MIN_INTERVAL_BYTES) {
@@ -157,20 +178,18 @@ public final class DotSetCodec {
                     began,
                     "at most what the remaining " + in.remaining() + " bytes can hold");
         }
-        long[] intervals = new long[2 * ((int) more + 1)];
         long last = -1;
-        for (int k = 0; k < intervals.length; k += 2) {
+        for (int k = 0; k <= more; k++) {
             // The lowest counter possible here is last + 2; where that is beyond the highest long, nothing fits.
             long room = last < 0 ? Long.MAX_VALUE - 1 : Long.MAX_VALUE - 2 - last;
             if (room < 0) {
                 throw new MalformedBytesException(
                         Kind.NOT_CANONICAL, "an interval after counter " + last, in.offset(), "no further one");
             }
-            intervals[k] = last + 2 + in.varint(room, "a gap between counters");
-            intervals[k + 1] = intervals[k] + in.varint(Long.MAX_VALUE - intervals[k], "a length of an interval");
-            last = intervals[k + 1];
+            long from = last + 2 + in.varint(room, "a gap between counters");
+            last = from + in.varint(Long.MAX_VALUE - from, "a length of an interval");
+            ranges.add(run, part, from, last);
         }
-        return intervals;
     }
 
     /** Writes a dot. */
@@ -199,7 +218,7 @@ public final class DotSetCodec {
 
     /** Writes an actor. */
     public static void writeActor(ByteWriter out, Actor actor) {
-        out.i64(actor.run()).varint(actor.stint() * 2L + actor.role().ordinal());
+        out.i64(actor.run()).varint(actor.part());
     }
 
     /**
@@ -208,8 +227,10 @@ public final class DotSetCodec {
      * @throws MalformedBytesException if {@link #writeActor} does not write these bytes
      */
     public static Actor readActor(ByteReader in) {
-        long run = in.i64();
-        long stintAndRole = in.varint(Integer.MAX_VALUE * 2L + 1, "a stint and role");
-        return new Actor(run, (int) (stintAndRole >>> 1), (stintAndRole & 1) == 0 ? Role.REPLICA : Role.FALLBACK);
+        return Actor.of(in.i64(), readPart(in));
+    }
+
+    private static long readPart(ByteReader in) {
+        return in.varint(Integer.MAX_VALUE * 2L + 1, "a stint and role");
     }
 }

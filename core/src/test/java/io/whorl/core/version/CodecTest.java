@@ -53,7 +53,7 @@ class CodecTest {
         for (int seed = 0; seed < SEEDS; seed++) {
             Generators generators = new Generators(seed);
             DotSet set = generators.chance(0.5) ? generators.wideDotSet() : generators.dotSet();
-            DotSet closed = new DotSet(new Actor[] {A}, new long[][] {{1, Long.MAX_VALUE}}, 1L << seed % 63, null);
+            DotSet closed = new DotSet(Ranges.of(A, 1, Long.MAX_VALUE), 1L << seed % 63, null);
             Record record = generators.recordPerhapsWithheld();
             ByteWriter all = new ByteWriter(0).skip(3);
             DotSetCodec.write(all, set);
