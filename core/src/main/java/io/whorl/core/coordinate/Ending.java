@@ -49,7 +49,7 @@ final class Ending<T> {
         this.deadline = deadlineNanos;
         this.atDeadline = atDeadline;
         this.trace = lane.lane().trace();
-        lane.deadlines().add(this);
+        lane.deadlines.add(this);
     }
 
     /** When it ends at the latest. */
@@ -122,7 +122,7 @@ final class Ending<T> {
         if (!left) {
             left = true;
             if (place != NOWHERE) {
-                lane.deadlines().remove(this);
+                lane.deadlines.remove(this);
             }
             lane.leave(number);
         }

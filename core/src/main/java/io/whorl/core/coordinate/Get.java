@@ -222,7 +222,7 @@ public final class Get implements Request {
         }
         boolean values = bringer == null;
         if (send(node, values)) {
-            lane.readLatencies().asked(node, number, lane.lane().nanoTime());
+            lane.readLatencies.asked(node, number, lane.lane().nanoTime());
             if (values) {
                 bringer = node;
             }
@@ -457,7 +457,7 @@ public final class Get implements Request {
     }
 
     private long patience(NodeId node) {
-        return lane.readLatencies().patience(node).orElse(longest);
+        return lane.readLatencies.patience(node).orElse(longest);
     }
 
     private void late() {

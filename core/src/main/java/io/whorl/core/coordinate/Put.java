@@ -58,7 +58,7 @@ public final class Put implements Replication.Own, GroupCommit.Step {
     public static void begin(
             RequestLane lane, Replica replica, Order order, Write write, long floor, Callback<WriteResult> callback) {
         Optional<Failure> crowded =
-                lane.manySiblings().refusal(order, write, lane.lane().nanoTime());
+                lane.manySiblings.refusal(order, write, lane.lane().nanoTime());
         if (crowded.isPresent()) {
             callback.failed(crowded.get());
             return;
@@ -136,8 +136,8 @@ public final class Put implements Replication.Own, GroupCommit.Step {
         timestamp = timestamp(written);
         WriteResult result = new WriteResult(written.history(), timestamp);
         if (!write.adds()) {
-            lane.manySiblings()
-                    .written(order, written.excerpt().record(), lane.lane().nanoTime());
+            lane.manySiblings.written(
+                    order, written.excerpt().record(), lane.lane().nanoTime());
         }
         lane.syncs().touched(replica);
         replication.stored(

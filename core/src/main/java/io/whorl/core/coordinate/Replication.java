@@ -263,7 +263,7 @@ final class Replication implements Request {
     private boolean send(NodeId node, ReplicaMessage message) {
         SendResult result = lane.isReachable(node) ? lane.send(node, message) : SendResult.UNREACHABLE;
         if (result == SendResult.SENT) {
-            lane.writeLatencies().asked(node, number, lane.lane().nanoTime());
+            lane.writeLatencies.asked(node, number, lane.lane().nanoTime());
             return true;
         }
         if (result == SendResult.FULL && isAskedAgain(node)) {
@@ -378,7 +378,7 @@ final class Replication implements Request {
         }
         long usual = 0;
         for (NodeId node : awaited) {
-            usual = Math.max(usual, lane.writeLatencies().patience(node).orElse(0));
+            usual = Math.max(usual, lane.writeLatencies.patience(node).orElse(0));
         }
         long wait = Math.min(longest, Math.max(shortest, USUAL_TIMES * usual));
         patience = lane.lane().schedule(wait, () -> {

@@ -1,7 +1,6 @@
 package io.whorl.core.node;
 
 import io.whorl.core.coordinate.Failures;
-import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.spi.Lane;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -40,7 +39,7 @@ final class Admission {
     }
 
     /**
-     * Whether there is room for a request, which is taken then. One that was let in has to be {@linkplain Admitted told how it ended}.
+     * Whether there is room for a request, which is taken then. One that was let in has to {@link #leave}.
      *
      * @param size how many bytes its key and value have
      */
@@ -82,7 +81,7 @@ final class Admission {
         underWay.decrementAndGet();
     }
 
-    private void leave(long size) {
+    void leave(long size) {
         giveBack(size);
         queue.room();
     }
@@ -119,46 +118,17 @@ final class Admission {
         intervalEnd.set(now + limit.nextNanos(interval));
     }
 
-    /**
-     * A request that was let in.
-     *
-     * @param <T> what a success brings
-     */
-    final class Admitted<T> implements Callback<T> {
-        private final long size;
-        private final Callback<T> callback;
-        private long since = lane.nanoTime();
+    /** The lane begins with a request, so many nanoseconds after it was let in. */
+    void begun(long waited) {
+        waitedNanos.addAndGet(waited);
+        begun.incrementAndGet();
+    }
 
-        Admitted(long size, Callback<T> callback) {
-            this.size = size;
-            this.callback = callback;
-        }
-
-        /** It had to wait for room, and is let in at last: what it took counts from here. */
-        void enteredLate() {
-            since = lane.nanoTime();
-        }
-
-        /** The lane begins with it. */
-        void begin() {
-            waitedNanos.addAndGet(lane.nanoTime() - since);
-            begun.incrementAndGet();
-        }
-
-        @Override
-        public void succeeded(T result) {
-            leave(size);
-            long now = lane.nanoTime();
-            tookNanos.addAndGet(now - since);
-            ended.incrementAndGet();
-            judge(now);
-            callback.succeeded(result);
-        }
-
-        @Override
-        public void failed(Failure failure) {
-            leave(size);
-            callback.failed(failure);
-        }
+    /** A request has succeeded that was let in at that instant. */
+    void succeeded(long since) {
+        long now = lane.nanoTime();
+        tookNanos.addAndGet(now - since);
+        ended.incrementAndGet();
+        judge(now);
     }
 }

@@ -121,7 +121,7 @@ final class Arrivals implements Transport.Sink {
         node.connections().connected(peer, peerRun);
         LOG.debug("Node {} is connected with run {} of node {}", node.id(), peerRun, peer);
         for (Shard lane : node.lanes()) {
-            lane.lane().execute(() -> lane.peers().connected(peer, peerRun));
+            lane.afterCommit(() -> lane.connected(peer, peerRun));
         }
         onCluster(() -> node.cluster().liveness().connected(peer, peerRun));
         if (!node.isAnnounced()) {
@@ -135,7 +135,7 @@ final class Arrivals implements Transport.Sink {
         node.cluster().identities().disconnected(peer, peerRun);
         LOG.debug("Node {} has lost the connection to node {}", node.id(), peer);
         for (Shard lane : node.lanes()) {
-            lane.lane().execute(() -> lane.peers().disconnected(peer, peerRun));
+            lane.afterCommit(() -> lane.disconnected(peer, peerRun));
         }
         boolean closed = node.connections().isClosing(peer, peerRun);
         onCluster(() -> {
@@ -207,10 +207,10 @@ final class Arrivals implements Transport.Sink {
             for (int i = 0; i < node.lanes().size(); i++) {
                 Shard lane = node.lanes().get(i);
                 message.part(i, node.lanes().size())
-                        .ifPresent(part -> lane.inbox().arrived(List.of(together.delivery(envelope, part))));
+                        .ifPresent(part -> lane.inbox.arrived(List.of(together.delivery(envelope, part))));
             }
         } else if (envelope.message() instanceof MoveMessage message) {
-            node.lane(message.partition()).inbox().arrived(List.of(together.delivery(envelope, message)));
+            node.lane(message.partition()).inbox.arrived(List.of(together.delivery(envelope, message)));
         } else if (envelope.message() instanceof ClusterMessage message) {
             toCluster(from, fromRun, message);
         }
@@ -218,9 +218,12 @@ final class Arrivals implements Transport.Sink {
 
     /** A newer epoch is fetched when it is first heard of, and again at probes and beats, in case the answer was lost. */
     private void noteEpoch(NodeId from, Envelope envelope) {
+        if (envelope.epoch() == node.epoch()) {
+            return;
+        }
         boolean regular =
                 envelope.message() instanceof ClusterMessage.Beat || envelope.message() instanceof LivenessMessage;
-        if (envelope.epoch() != node.epoch() && (regular || envelope.epoch() > Math.max(node.epoch(), newestHeardOf))) {
+        if (regular || envelope.epoch() > Math.max(node.epoch(), newestHeardOf)) {
             newestHeardOf = Math.max(newestHeardOf, envelope.epoch());
             onCluster(() -> node.cluster().heardOf(from, envelope.epoch()));
         }

@@ -46,7 +46,7 @@ final class ArrivedTogether {
         for (int i = 0; i < byLane.size(); i++) {
             List<Delivery> mine = byLane.set(i, null);
             if (mine != null) {
-                node.lanes().get(i).inbox().arrived(mine);
+                node.lanes().get(i).inbox.arrived(mine);
             }
         }
     }

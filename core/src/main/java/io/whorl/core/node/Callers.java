@@ -9,7 +9,7 @@ import io.whorl.core.coordinate.Inquiry;
 import io.whorl.core.coordinate.Order;
 import io.whorl.core.coordinate.Put;
 import io.whorl.core.coordinate.ReadResult;
-import io.whorl.core.coordinate.RequestOptions;
+import io.whorl.core.coordinate.RequestLane;
 import io.whorl.core.coordinate.Scan;
 import io.whorl.core.coordinate.UntrustedContext;
 import io.whorl.core.coordinate.WriteResult;
@@ -17,6 +17,8 @@ import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.KeyedWrite;
 import io.whorl.core.message.Write;
+import io.whorl.core.register.RegisterResult;
+import io.whorl.core.register.RegisterWish;
 import io.whorl.core.replica.InDoubtException;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.ring.BucketDefinition;
@@ -33,104 +35,78 @@ final class Callers {
     /** After how long a newer cluster state has probably come here too. */
     private static final long NEWER_STATE_NANOS = 100_000_000L;
 
-    private final Shard lane;
+    private final RequestLane lane;
+    private final LaneRegisters registers;
+    private final WaitingCallers waiting;
+    private final Runnable onDoubt;
 
-    Callers(Shard lane) {
+    /** @param onDoubt called when a replica cannot be read */
+    Callers(RequestLane lane, LaneRegisters registers, WaitingCallers waiting, Runnable onDoubt) {
         this.lane = lane;
+        this.registers = registers;
+        this.waiting = waiting;
+        this.onDoubt = onDoubt;
     }
 
-    /** A caller's read, which has waited for the lane since it was asked for, and still has until the deadline. */
-    void read(
-            BucketDefinition bucket,
-            int partition,
-            byte[] key,
-            RequestOptions options,
-            long deadline,
-            Callback<ReadResult> callback) {
-        Order order = order(bucket, partition, key, options, deadline);
-        if (means(bucket, order, callback) && admits(order, callback)) {
-            afterwards(order, callback, () -> Get.begin(lane, order, callback));
-        }
+    void read(Call<ReadResult> call, byte[] key) {
+        Order order = order(call, key);
+        look(call, order, () -> Get.begin(lane, order, call));
+    }
+
+    /** Finds out who has what of the key. */
+    void explain(Call<List<Inquiry.Found>> call, byte[] key) {
+        Order order = order(call, key);
+        look(call, order, () -> Inquiry.begin(lane, order, call));
+    }
+
+    /** Scans a stretch of one partition. */
+    void scan(Call<Scan.Found> call, Scan.Range range) {
+        Order order = order(call, range.from()).byHolders();
+        look(call, order, () -> Scan.begin(lane, order, range, call));
     }
 
     /** Begins a request that looks at replicas, once all that was accepted before is applied; its caller is told by its deadline. */
-    private void afterwards(Order order, Callback<?> callback, Runnable begin) {
+    private void look(Call<?> call, Order order, Runnable begin) {
+        if (!means(call.bucket, order, call) || !admits(order, call)) {
+            return;
+        }
+        if (!lane.commits().isWaiting()) {
+            lane.commits().afterwards(begin);
+            return;
+        }
         Runnable unlessStopped = () -> {
             if (lane.isStopped()) {
-                callback.failed(Failures.closed(Outcome.NOT_APPLIED));
+                call.failed(Failures.closed(Outcome.NOT_APPLIED));
             } else {
                 begin.run();
             }
         };
-        if (lane.commits().isWaiting()) {
-            WaitingCallers waiting = lane.inbox().waitingCallers();
-            WaitingCallers.Waiting turn =
-                    new WaitingCallers.Waiting(order.deadlineNanos(), unlessStopped, () -> callback.failed(expired()));
-            waiting.add(turn);
-            waiting.watch();
-            lane.commits().afterwards(turn);
-        } else {
-            lane.commits().afterwards(unlessStopped);
+        WaitingCallers.Waiting turn =
+                WaitingCallers.Waiting.of(call.deadline, unlessStopped, () -> call.failed(expired()));
+        waiting.add(turn);
+        waiting.watch();
+        lane.commits().afterwards(turn);
+    }
+
+    void register(Call<RegisterResult> call, RegisterWish wish) {
+        registers.begin(wish.order(new ReplicaId(call.bucket.number(), call.partition), call.deadline), call);
+    }
+
+    /** A write is coordinated here when this node holds the key, else handed to one that does. */
+    void write(Call<WriteResult> call, byte[] key, Write write) {
+        Order order = order(call, key);
+        if (means(call.bucket, order, call)) {
+            write(order, expiring(order, write), new Acknowledging(call));
         }
     }
 
-    /** As above, a caller who wants to know who has what of the key. */
-    void explain(
-            BucketDefinition bucket,
-            int partition,
-            byte[] key,
-            RequestOptions options,
-            long deadline,
-            Callback<List<Inquiry.Found>> callback) {
-        Order order = order(bucket, partition, key, options, deadline);
-        if (means(bucket, order, callback) && admits(order, callback)) {
-            afterwards(order, callback, () -> Inquiry.begin(lane, order, callback));
-        }
-    }
-
-    /** As above, a caller's scan of a stretch of one partition. */
-    void scan(
-            BucketDefinition bucket,
-            int partition,
-            Scan.Range range,
-            RequestOptions options,
-            long deadline,
-            Callback<Scan.Found> callback) {
-        Order order = order(bucket, partition, range.from(), options, deadline).byHolders();
-        if (means(bucket, order, callback) && admits(order, callback)) {
-            afterwards(order, callback, () -> Scan.begin(lane, order, range, callback));
-        }
-    }
-
-    /** As above, a caller's write: coordinated here when this node holds the key, else handed to one that does. */
-    void write(
-            BucketDefinition bucket,
-            int partition,
-            byte[] key,
-            Write write,
-            RequestOptions options,
-            long deadline,
-            Callback<WriteResult> callback) {
-        Order order = order(bucket, partition, key, options, deadline);
-        if (means(bucket, order, callback)) {
-            write(order, expiring(order, write), new Acknowledging(callback));
-        }
-    }
-
-    /** As above, a caller's batch, whose keys lie in one partition. */
-    void write(
-            BucketDefinition bucket,
-            int partition,
-            List<KeyedWrite> writes,
-            RequestOptions options,
-            long deadline,
-            Callback<WriteResult> callback) {
-        Order order =
-                order(bucket, partition, writes.get(0).key(), options, deadline).byHolders();
-        if (means(bucket, order, callback)) {
+    /** The same for a batch, whose keys lie in one partition. */
+    void write(Call<WriteResult> call, List<KeyedWrite> writes) {
+        Order order = order(call, writes.get(0).key()).byHolders();
+        if (means(call.bucket, order, call)) {
             List<KeyedWrite> expiring = new ArrayList<>(writes.size());
             writes.forEach(each -> expiring.add(new KeyedWrite(each.key(), expiring(order, each.write()))));
-            write(order, expiring, new Acknowledging(callback));
+            write(order, expiring, new Acknowledging(call));
         }
     }
 
@@ -146,7 +122,7 @@ final class Callers {
                         lane, replica.get(), order, writes, lane.timestamps().returned(), callback);
                 return;
             } catch (InDoubtException e) {
-                lane.noticeDoubt();
+                onDoubt.run();
             }
         }
         Forwarding.begin(lane, order, writes, callback, () -> write(order, writes, callback));
@@ -198,8 +174,7 @@ final class Callers {
             return;
         }
         Write write = given.withDots(dots -> dots.resolved(closed));
-        boolean holds = complete(order).isPresent();
-        if (holds && write.read() == null && coordinate(order, write, callback)) {
+        if (write.read() == null && coordinate(order, write, callback)) {
             return;
         }
         Runnable anew = () -> write(order, write, callback);
@@ -208,7 +183,13 @@ final class Callers {
                 anew.run();
             }
         };
-        Forwarding.begin(lane, order, write, callback, anew, holds && write.read() != null ? here : null);
+        Forwarding.begin(
+                lane,
+                order,
+                write,
+                callback,
+                anew,
+                write.read() != null && complete(order).isPresent() ? here : null);
     }
 
     /** Coordinates a write here; false if this node has no replica that it can read, and then nothing was done. */
@@ -219,7 +200,7 @@ final class Callers {
                 Put.begin(lane, replica.get(), order, write, lane.timestamps().returned(), callback);
                 return true;
             } catch (InDoubtException e) {
-                lane.noticeDoubt();
+                onDoubt.run();
             }
         }
         return false;
@@ -232,12 +213,12 @@ final class Callers {
         return readable ? lane.replica(order.id()) : Optional.empty();
     }
 
-    private Order order(BucketDefinition bucket, int partition, byte[] key, RequestOptions options, long deadline) {
-        ReplicaId id = new ReplicaId(bucket.number(), partition);
+    private Order order(Call<?> call, byte[] key) {
+        ReplicaId id = new ReplicaId(call.bucket.number(), call.partition);
         // The quorums of a bucket may have been changed since the caller opened it.
-        BucketDefinition newest = lane.slots(id, bucket).bucket().orElse(bucket);
-        boolean strict = options.isStrict(newest);
-        return new Order(id, newest, key, options.quorum(), strict, !strict, options.zones(), deadline);
+        BucketDefinition newest = lane.slots(id, call.bucket).bucket().orElse(call.bucket);
+        boolean strict = call.how.isStrict(newest);
+        return new Order(id, newest, key, call.how.quorum(), strict, !strict, call.how.zones(), call.deadline);
     }
 
     /** What a caller is told whose request has not begun by its deadline. */

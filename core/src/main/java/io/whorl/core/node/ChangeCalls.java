@@ -97,6 +97,10 @@ final class ChangeCalls {
             callback.failed(Failures.closed(Outcome.NOT_APPLIED));
             return;
         }
-        node.ports().cluster().execute(node.unlessEnded(callback, task));
+        node.ports().cluster().execute(() -> {
+            if (!node.guarded(task)) {
+                callback.failed(Failures.closed(Outcome.NOT_APPLIED));
+            }
+        });
     }
 }

@@ -226,7 +226,7 @@ final class FailureDetection {
                     lasted);
             node.happened(new NodeEvent.MemberReturned(id.toString()));
             for (Shard each : node.lanes()) {
-                each.lane().execute(() -> each.peers().returned(id));
+                each.afterCommit(() -> each.returned(id));
             }
         }
     }

@@ -67,7 +67,7 @@ public final class KeptData {
         for (NodeId member : others(state)) {
             OptionalLong run = node.connections().run(member);
             if (run.isPresent() && !Objects.equals(heard.put(member, run.getAsLong()), run.getAsLong())) {
-                node.send(member, node.epoch(), new Kept(0, lasting, 0, 0, own));
+                node.outbox().send(member, node.epoch(), new Kept(0, lasting, 0, 0, own));
             }
         }
     }
@@ -130,7 +130,7 @@ public final class KeptData {
         if (member.equals(node.id())) {
             examine(request, kept -> told.put(member, kept));
         } else {
-            node.send(member, node.epoch(), new AskKept(request));
+            node.outbox().send(member, node.epoch(), new AskKept(request));
         }
     }
 
@@ -141,7 +141,7 @@ public final class KeptData {
 
     void received(NodeId from, DataMessage message) {
         if (message instanceof AskKept ask) {
-            examine(ask.request(), kept -> node.send(from, node.epoch(), kept));
+            examine(ask.request(), kept -> node.outbox().send(from, node.epoch(), kept));
         } else if (message instanceof Kept kept) {
             for (KeptKeys each : kept.buckets()) {
                 node.dataLosses()
@@ -178,7 +178,7 @@ public final class KeptData {
             one.run();
         });
         for (Shard lane : lanes) {
-            lane.unguarded().execute(() -> {
+            lane.evenIfStopped(() -> {
                 node.guarded(() -> found.addAndGet(lane.acceptLoss(bucket, partition)));
                 one.run();
             });
@@ -190,8 +190,11 @@ public final class KeptData {
         int accepted = node.dataLosses().accept(bucket, partition);
         if (accepted > 0) {
             others(node.newestState())
-                    .forEach(member -> node.send(
-                            member, node.epoch(), new DataMessage.LossAccepted(bucket.number(), partition.orElse(-1))));
+                    .forEach(member -> node.outbox()
+                            .send(
+                                    member,
+                                    node.epoch(),
+                                    new DataMessage.LossAccepted(bucket.number(), partition.orElse(-1))));
         }
         return accepted;
     }
@@ -205,7 +208,7 @@ public final class KeptData {
 
     /** A number for {@link #ask}, higher than all before. */
     public long nextRequest() {
-        return node.nextRequest();
+        return node.outbox().nextRequest();
     }
 
     private void examine(long request, Consumer<Kept> then) {

@@ -10,6 +10,7 @@ import io.whorl.core.message.Message;
 import io.whorl.core.message.Refusal;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.replica.HeldReplicas;
 import io.whorl.core.replica.InDoubtException;
 import io.whorl.core.replica.PlantedBug;
 import io.whorl.core.replica.Replica;
@@ -125,16 +126,20 @@ final class LaneClosings {
         return stored && (replica == null || replica.takes(doubtful));
     }
 
-    /** Has a message taken up, unless its sender may have lost since what it would bring; then it is refused. */
-    void admit(Delivery said, Dispatch dispatch, PeerInbox inbox) {
+    /**
+     * A message as it is to be taken up. If its sender may have lost since what it would bring, an answer counts as a refusal.
+     *
+     * @return null for any other such message, which is to be refused
+     */
+    Delivery admitted(Delivery said) {
+        if (closings.newest() == 0) {
+            return said;
+        }
         Delivery known = said.with(resolved(said.message()));
         if (takes(known.message(), known.asOf())) {
-            dispatch.take(known);
-        } else if (isAnswer(known.message())) {
-            dispatch.take(known.with(refusal((ReplicaMessage) known.message())));
-        } else {
-            inbox.refuseFrozen(known);
+            return known;
         }
+        return isAnswer(known.message()) ? known.with(refusal((ReplicaMessage) known.message())) : null;
     }
 
     /** What counts instead of an answer that may not be taken: the node will not answer. */

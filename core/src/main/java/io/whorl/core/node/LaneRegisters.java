@@ -1,5 +1,6 @@
 package io.whorl.core.node;
 
+import io.whorl.core.coordinate.RequestLane;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Delivery;
 import io.whorl.core.message.Failure;
@@ -29,7 +30,7 @@ import java.util.function.IntPredicate;
 /** The linearizable registers of one lane's partitions, by the newest cluster state; used on the lane. */
 final class LaneRegisters implements RegisterLane {
     private final Node node;
-    private final Shard lane;
+    private final RequestLane lane;
     private final IntPredicate mine;
     private final RandomSource random;
     private final Askers askers;
@@ -37,12 +38,12 @@ final class LaneRegisters implements RegisterLane {
     private final Map<ReplicaId, RegisterSlots> slots = new TreeMap<>();
 
     /** @param mine which partitions are this lane's */
-    LaneRegisters(Node node, Shard lane, IntPredicate mine, RandomSource random) {
+    LaneRegisters(Node node, RequestLane lane, IntPredicate mine, RandomSource random) {
         this.node = node;
         this.lane = lane;
         this.mine = mine;
         this.random = random;
-        this.askers = new Askers(lane.lane(), node::nextForward);
+        this.askers = new Askers(lane.lane(), node.outbox()::nextForward);
         this.registers = new Registers(this);
     }
 

@@ -4,6 +4,7 @@ import io.whorl.core.meter.Gauge;
 import io.whorl.core.meter.Gauges;
 import io.whorl.core.repair.AntiEntropy;
 import io.whorl.core.repair.RepairStatus;
+import io.whorl.core.replica.HeldReplicas;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.Standing;
 import io.whorl.core.ring.ReplicaId;

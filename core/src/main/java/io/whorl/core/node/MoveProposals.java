@@ -11,6 +11,7 @@ import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.Retiring;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.RandomSource;
+import io.whorl.core.transfer.MoveReports;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * Asks the cluster for the next steps of this node's moves: gathers what its lanes have done, so that many steps share an epoch, and
  * asks until the newest state shows them. One change is asked for at a time.
  */
-final class MoveProposals {
+final class MoveProposals implements MoveReports {
     private static final Logger LOG = LoggerFactory.getLogger(MoveProposals.class);
     private static final long SECOND = 1_000_000_000L;
     /** For others on the same way to come along. */
@@ -58,21 +59,24 @@ final class MoveProposals {
 
     // ---- said by the lanes of the partitions, on them
 
-    void finished(Change.MoveId move) {
+    @Override
+    public void finished(Change.MoveId move) {
         lane.execute(() -> {
             finished.put(move.partition(), move.begun());
             soon(GATHERING);
         });
     }
 
-    void dropped(int partition, long changed) {
+    @Override
+    public void dropped(int partition, long changed) {
         lane.execute(() -> {
             dropped.put(partition, changed);
             soon(GATHERING);
         });
     }
 
-    void propose(Change change) {
+    @Override
+    public void propose(Change change) {
         lane.execute(() -> {
             if (!proposed.contains(change)) {
                 proposed.add(change);

@@ -3,10 +3,9 @@ package io.whorl.core.node;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.DataLoss;
 import io.whorl.api.NodeEvent;
-import io.whorl.api.Outcome;
-import io.whorl.core.coordinate.Failures;
 import io.whorl.core.coordinate.Inquiry;
 import io.whorl.core.coordinate.ReadResult;
+import io.whorl.core.coordinate.RequestLane;
 import io.whorl.core.coordinate.RequestOptions;
 import io.whorl.core.coordinate.Scan;
 import io.whorl.core.coordinate.Timestamps;
@@ -15,10 +14,8 @@ import io.whorl.core.handoff.HintBudget;
 import io.whorl.core.membership.Identity;
 import io.whorl.core.membership.MembershipStore;
 import io.whorl.core.message.Callback;
-import io.whorl.core.message.Envelope;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.KeyedWrite;
-import io.whorl.core.message.Message;
 import io.whorl.core.message.Write;
 import io.whorl.core.meter.Meters;
 import io.whorl.core.register.RegisterResult;
@@ -35,16 +32,13 @@ import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
-import io.whorl.core.spi.Transport.SendResult;
 import io.whorl.core.version.HybridTimestamp;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 
@@ -53,8 +47,6 @@ import java.util.function.IntConsumer;
  * longer be trusted. Every method can be called on any thread.
  */
 public final class Node implements Gateway {
-    /** Set in the numbers of forwards, which are a sequence of their own. */
-    private static final long FORWARD = 1L << 62;
 
     /** For how many seek intervals, one second by default, a member without all of its connections is not ready yet. */
     private static final int READY_PATIENCE_IN_SEEKS = 20;
@@ -67,11 +59,10 @@ public final class Node implements Gateway {
     private final HintBudget hintBudget;
     private final Timestamps timestamps;
     private final ClusterClock clock;
-    private final AtomicLong requests = new AtomicLong();
+    private final Outbox outbox = new Outbox(this, connections);
     private final DiskSpace space = new DiskSpace(this);
     private final ChangeCalls changes = new ChangeCalls(this);
     private final RequestRouter callers = new RequestRouter(this);
-    private final AtomicLong forwards = new AtomicLong();
     private final AtomicBoolean announced = new AtomicBoolean();
     private final AtomicBoolean ended = new AtomicBoolean();
     private final List<Shard> lanes = new ArrayList<>();
@@ -130,12 +121,12 @@ public final class Node implements Gateway {
         store.keepRun(run);
         opened = LastRun.note(id, store, ports.storage(), options.plantedBug());
         losses = new DataLosses(this);
+        moves = new MoveProposals(this, new GuardedLane(ports.cluster(), this::guarded));
         for (Lane lane : ports.lanes()) {
             lanes.add(new Shard(this, lane, lanes.size()));
         }
         cluster = new MembershipHost(
                 this, new Member(id, options.advertised(), options.zone(), options.weight(), Member.Status.ACTIVE));
-        moves = new MoveProposals(this, new GuardedLane(ports.cluster(), this::guarded));
         ports.transport().ifPresent(transport -> transport.start(new Arrivals(this)));
         started = true;
         ports.cluster().execute(() -> guarded(cluster::start));
@@ -190,9 +181,7 @@ public final class Node implements Gateway {
      */
     @Override
     public boolean isReachable(NodeId node) {
-        return node.equals(id)
-                || (connections.runToAsk(node).isPresent()
-                        && !cluster.liveness().isDead(node));
+        return outbox.isReachable(node);
     }
 
     /** What this node holds of every other member, by id; empty until it belongs to a cluster. */
@@ -202,14 +191,13 @@ public final class Node implements Gateway {
 
     /** What waits for each of this node's lanes now, in their order. */
     public List<QueueSnapshot> queues() {
-        return lanes.stream().map(lane -> lane.inbox().snapshot()).toList();
+        return lanes.stream().map(lane -> lane.inbox.snapshot()).toList();
     }
 
     /** How many requests of callers are under way on each of this node's lanes, in their order, and how many may be. */
     public List<AdmissionSnapshot> admissions() {
         return lanes.stream()
-                .map(lane -> new AdmissionSnapshot(
-                        lane.admission().underWay(), lane.admission().limit()))
+                .map(lane -> new AdmissionSnapshot(lane.inbox.admission.underWay(), lane.inbox.admission.limit()))
                 .toList();
     }
 
@@ -278,7 +266,7 @@ public final class Node implements Gateway {
 
     /** Asks every lane how it is; each answers the consumer by itself, on the lane, or not at all if it hangs. */
     public void examine(Consumer<LaneStatus> consumer) {
-        lanes.forEach(lane -> lane.unguarded().execute(() -> consumer.accept(lane.status())));
+        lanes.forEach(lane -> lane.evenIfStopped(() -> consumer.accept(lane.status())));
     }
 
     /** About how many bytes this node's records of a bucket take; for estimates alone. Not on a lane: it may touch the disk. */
@@ -357,31 +345,22 @@ public final class Node implements Gateway {
             one.run();
         });
         for (Shard lane : lanes) {
-            lane.unguarded().execute(() -> {
+            lane.evenIfStopped(() -> {
                 lane.stop(kind, detail);
                 one.run();
             });
         }
     }
 
-    /** A caller's request may have waited for its lane while the node came to its end: then it is told so. */
-    Runnable unlessEnded(Callback<?> callback, Runnable begin) {
-        return () -> {
-            if (ended.get()) {
-                callback.failed(Failures.closed(Outcome.NOT_APPLIED));
-            } else {
-                guarded(begin);
-            }
-        };
-    }
-
     /**
      * Runs a task of a lane: whatever it throws means that the node cannot be trusted any more. Nothing is done once that is so,
      * though it was accepted before: what a failed step has left on disk is not known.
+     *
+     * @return whether the task was begun
      */
-    void guarded(Runnable task) {
+    boolean guarded(Runnable task) {
         if (ended.get()) {
-            return;
+            return false;
         }
         try {
             task.run();
@@ -394,6 +373,7 @@ public final class Node implements Gateway {
         } catch (RuntimeException | StackOverflowError | AssertionError e) {
             fail(e);
         }
+        return true;
     }
 
     /** What the storage engine told somebody: a step that finds it full is undone, and any other failure ends the node. */
@@ -452,7 +432,7 @@ public final class Node implements Gateway {
     void published(ClusterState newer) {
         ClusterState before = state;
         for (Shard lane : lanes) {
-            lane.lane().execute(() -> lane.adopt(newer));
+            lane.afterCommit(() -> lane.adopt(newer));
         }
         // Visible last: what a caller then asks for comes to its lane after the lane has learnt of it.
         state = newer;
@@ -553,29 +533,8 @@ public final class Node implements Gateway {
         return announced.get();
     }
 
-    long nextRequest() {
-        return requests.incrementAndGet();
-    }
-
-    long nextForward() {
-        return FORWARD | forwards.incrementAndGet();
-    }
-
-    /** @param epoch the newest that the sending lane knows: what it says follows from that one */
-    SendResult send(NodeId to, long epoch, Message message) {
-        OptionalLong peerRun = connections.runToAsk(to);
-        return peerRun.isEmpty() ? SendResult.UNREACHABLE : answer(to, peerRun.getAsLong(), epoch, message);
-    }
-
-    SendResult answer(NodeId to, long peerRun, long epoch, Message message) {
-        if (ended.get()
-                || !connections.isConnected(to, peerRun)
-                || ports.transport().isEmpty()) {
-            return SendResult.UNREACHABLE;
-        }
-        return ports.transport()
-                .get()
-                .send(to, new Envelope(peerRun, epoch, cluster.closing().asOf(), message));
+    Outbox outbox() {
+        return outbox;
     }
 
     /** The newest cluster state that this node knows; null until it belongs to a cluster. */
@@ -590,5 +549,19 @@ public final class Node implements Gateway {
 
     Shard lane(int partition) {
         return lanes.get(partition % lanes.size());
+    }
+
+    RequestLane.Shared shared() {
+        return new RequestLane.Shared(
+                id,
+                outbox,
+                clock,
+                timestamps,
+                meters,
+                () -> !space.isFull(),
+                this::happened,
+                options.plantedBug(),
+                options.maxPending(),
+                options.maxRecordBytes());
     }
 }

@@ -138,7 +138,7 @@ final class NodeClosings implements ClosingLane {
     }
 
     private void nameRuns(NodeId from, AskRuns ask) {
-        onLanes(each -> each.closings().named(node.run()), parts -> {
+        onLanes(each -> each.closings.named(node.run()), parts -> {
             int most = 0;
             TreeSet<Long> runs = new TreeSet<>();
             for (LaneClosings.Named part : parts) {
@@ -162,7 +162,7 @@ final class NodeClosings implements ClosingLane {
             return; // not known here yet, or over: it is asked again, or nobody waits
         }
         boolean alive = ask.freeze() != 0 && freeze.orElseThrow().freezes(node.run());
-        onLanes(each -> each.closings().report(ask.freeze(), ask.runs()), parts -> {
+        onLanes(each -> each.closings.report(ask.freeze(), ask.runs()), parts -> {
             List<Seen> seen = new ArrayList<>();
             boolean fit = !alive;
             for (Optional<List<Seen>> part : parts) {
@@ -204,7 +204,7 @@ final class NodeClosings implements ClosingLane {
         Queue<T> parts = new ConcurrentLinkedQueue<>();
         AtomicInteger left = new AtomicInteger(node.lanes().size());
         for (Shard each : node.lanes()) {
-            each.lane().execute(() -> {
+            each.afterCommit(() -> {
                 try {
                     parts.add(question.apply(each));
                 } catch (InDoubtException e) {
@@ -222,7 +222,7 @@ final class NodeClosings implements ClosingLane {
         if (to.equals(node.id())) {
             closer.answered(to, answer);
         } else {
-            node.send(to, node.epoch(), answer);
+            node.outbox().send(to, node.epoch(), answer);
         }
     }
 
@@ -251,7 +251,7 @@ final class NodeClosings implements ClosingLane {
         if (member.equals(node.id())) {
             lane.execute(() -> received(member, question));
         } else {
-            node.send(member, node.epoch(), question);
+            node.outbox().send(member, node.epoch(), question);
         }
     }
 
@@ -272,6 +272,6 @@ final class NodeClosings implements ClosingLane {
 
     @Override
     public long nextRequest() {
-        return node.nextRequest();
+        return node.outbox().nextRequest();
     }
 }

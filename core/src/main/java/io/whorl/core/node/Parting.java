@@ -76,7 +76,7 @@ final class Parting {
             return;
         }
         sayGoodbye();
-        ifAllLanes(lane -> !lane.isCoordinating(), done -> {
+        ifAllLanes(lane -> !lane.service.isCoordinating(), done -> {
             if (done && isReleased()) {
                 parted.run();
             } else {
@@ -93,7 +93,7 @@ final class Parting {
             boolean due = last == null || last.run != run || now - last.at >= SAY_AGAIN;
             if (due && !isReleasedBy(peer, run)) {
                 said.put(peer, new Said(run, now));
-                node.answer(peer, run, node.epoch(), new Goodbye());
+                node.outbox().answer(peer, run, node.epoch(), new Goodbye());
             }
         }
     }
@@ -143,12 +143,12 @@ final class Parting {
         }
         // Each lane comes to this after all that it did before it knew that the peer is to be avoided.
         boolean avoided = node.connections().isAvoided(peer, run);
-        ifAllLanes(lane -> avoided ? !lane.awaits(peer) : lane.isQuiet(), free -> {
+        ifAllLanes(lane -> avoided ? !lane.requests.awaits(peer) : lane.isQuiet(), free -> {
             if (!free || avoided != node.connections().isAvoided(peer, run)) {
                 after(pause, () -> release(peer, run, longer(pause)));
             } else if (avoided) {
                 waiting.remove(peer, run);
-                node.answer(peer, run, node.epoch(), new Released());
+                node.outbox().answer(peer, run, node.epoch(), new Released());
             } else {
                 node.connections().closes(peer, run, true);
                 release(peer, run, SHORTEST_PAUSE);
@@ -170,8 +170,8 @@ final class Parting {
         AtomicInteger left = new AtomicInteger(lanes.size());
         AtomicBoolean all = new AtomicBoolean(true);
         for (Shard lane : lanes) {
-            lane.unguarded().execute(() -> {
-                if (!lane.isStopped() && !condition.test(lane)) {
+            lane.evenIfStopped(() -> {
+                if (!lane.requests.isStopped() && !condition.test(lane)) {
                     all.set(false);
                 }
                 if (left.decrementAndGet() == 0) {

@@ -4,6 +4,7 @@ import io.whorl.core.coordinate.BatchPut;
 import io.whorl.core.coordinate.ForwardWindow;
 import io.whorl.core.coordinate.Order;
 import io.whorl.core.coordinate.Put;
+import io.whorl.core.coordinate.RequestLane;
 import io.whorl.core.coordinate.Scan;
 import io.whorl.core.coordinate.UntrustedContext;
 import io.whorl.core.coordinate.WriteResult;
@@ -22,6 +23,7 @@ import io.whorl.core.replica.Arrival;
 import io.whorl.core.replica.BatchReception;
 import io.whorl.core.replica.Excerpt;
 import io.whorl.core.replica.GroupCommit;
+import io.whorl.core.replica.HeldReplicas;
 import io.whorl.core.replica.InDoubtException;
 import io.whorl.core.replica.PlantedBug;
 import io.whorl.core.replica.Reception;
@@ -37,14 +39,30 @@ import java.util.function.Consumer;
 
 /** Does what other nodes ask of this lane's replicas, or refuses it with the reason. */
 final class ReplicaService {
-    private final Shard lane;
+    private final RequestLane lane;
+    private final HeldReplicas replicas;
+    private final StateNews news;
+    private final Parting parting;
+    private final Runnable onDoubt;
     private final AntiEntropy antiEntropy;
     private final HintService hints;
     private final ForwardWindow forwards = new ForwardWindow();
     private final NamedBeside named = new NamedBeside();
     private int coordinated;
 
-    ReplicaService(Shard lane, AntiEntropy antiEntropy, HintService hints) {
+    /** @param onDoubt called when a replica cannot be read */
+    ReplicaService(
+            RequestLane lane,
+            HeldReplicas replicas,
+            AntiEntropy antiEntropy,
+            HintService hints,
+            StateNews news,
+            Parting parting,
+            Runnable onDoubt) {
+        this.replicas = replicas;
+        this.news = news;
+        this.parting = parting;
+        this.onDoubt = onDoubt;
         this.lane = lane;
         this.antiEntropy = antiEntropy;
         this.hints = hints;
@@ -52,23 +70,16 @@ final class ReplicaService {
 
     /** @param said of an epoch that is not newer than the lane's */
     void serve(Delivery said, Question question) {
-        if (question instanceof ReplicaMessage.Read || question instanceof ReplicaMessage.Scan) {
-            lane.commits().afterwards(() -> {
-                // A stop lets go who waited; a peer's question is then left unanswered, as all that come later are.
-                if (!lane.isStopped()) {
-                    look(said, question);
-                }
-            });
+        if (question instanceof ReplicaMessage.Scan) {
+            look(said, question);
+        } else if (question instanceof ReplicaMessage.ReplicateAll) {
+            replicate(said, question);
         } else if (question instanceof ReplicaMessage.Commission forward) {
             forwarded(said, forward);
         } else if (question instanceof RepairMessage.Push push) {
             asked(said, push, Standing.SALVAGED, replica -> antiEntropy.serve(said, replica, push));
         } else if (isStale(said, question)) {
             refuseStale(said, question);
-        } else if (question instanceof ReplicaMessage.Replicate replicate) {
-            asked(said, replicate, Standing.BEHIND, replica -> replicate(said, replica, replicate));
-        } else if (question instanceof ReplicaMessage.ReplicateAll batch) {
-            asked(said, batch, Standing.BEHIND, replica -> replicate(said, replica, batch));
         } else if (question instanceof ReplicaMessage.Pull pull) {
             asked(said, pull, Standing.SALVAGED, replica -> antiEntropy.serve(said, replica, pull));
         } else if (question instanceof ReplicaMessage.Stream stream) {
@@ -86,10 +97,7 @@ final class ReplicaService {
      * replica does for it would count for a slot that it does not have, or has anew.
      */
     private boolean isStale(Delivery said, Question question) {
-        int partition = question.replica().partition();
-        boolean stale = partition < lane.state().ring().partitions()
-                && said.epoch() < lane.state().layout().changed(partition);
-        return stale && !lane.has(PlantedBug.STALE_EPOCH_ACCEPTED);
+        return lane.isStale(said.epoch(), question.replica().partition()) && !lane.has(PlantedBug.STALE_EPOCH_ACCEPTED);
     }
 
     private void refuseStale(Delivery said, Question question) {
@@ -100,7 +108,7 @@ final class ReplicaService {
                 Refusal.STALE_EPOCH,
                 "the slots of partition " + partition + " have changed in epoch "
                         + lane.state().layout().changed(partition) + ", the request is of epoch " + said.epoch());
-        lane.isBehind(said.from(), said.epoch());
+        news.exchange(said.from(), said.epoch(), lane.lane().nanoTime());
     }
 
     private void refuseMoving(Delivery said, Question question) {
@@ -114,7 +122,7 @@ final class ReplicaService {
 
     /** Whether this node is a complete holder, who is read and coordinates; one that is still taking the replica is none. */
     private boolean isReader(ReplicaId id) {
-        Replica replica = lane.held(id);
+        Replica replica = replicas.held(id);
         return replica != null && lane.slots(id, replica.bucket()).slots().isReader(lane.self());
     }
 
@@ -132,7 +140,7 @@ final class ReplicaService {
      * @param worst how little the replica may be counted on for this work
      */
     private void asked(Delivery said, Question question, Standing worst, Work work) {
-        Replica replica = lane.held(question.replica());
+        Replica replica = replicas.held(question.replica());
         if (replica == null) {
             refuseUnheld(said, question);
             return;
@@ -156,7 +164,7 @@ final class ReplicaService {
             }
         } catch (InDoubtException e) {
             refuse(said, question, Refusal.IN_DOUBT, e.getMessage());
-            lane.noticeDoubt();
+            onDoubt.run();
         } catch (StorageException e) {
             if (!e.isFull()) {
                 throw e;
@@ -185,12 +193,18 @@ final class ReplicaService {
         lane.answer(said, question.refused(reason, detail));
     }
 
-    private void look(Delivery said, Question question) {
-        if (question instanceof ReplicaMessage.Read read) {
-            read(said, read);
-        } else if (question instanceof ReplicaMessage.Scan scan) {
-            scan(said, scan);
-        }
+    /** Answers a read or a scan, once the writes before it are stored. */
+    void look(Delivery said, Question question) {
+        lane.commits().afterwards(() -> {
+            if (lane.isStopped()) {
+                return; // It is left unanswered, as all that come later are.
+            }
+            if (question instanceof ReplicaMessage.Read read) {
+                read(said, read);
+            } else {
+                scan(said, (ReplicaMessage.Scan) question);
+            }
+        });
     }
 
     private void scan(Delivery said, ReplicaMessage.Scan scan) {
@@ -219,6 +233,15 @@ final class ReplicaService {
                         read.values() ? excerpt.record() : excerpt.record().withheld();
                 lane.answer(said, new ReplicaMessage.ReadAnswer(read.request(), replica.id(), record, excerpt.bases()));
             });
+        }
+    }
+
+    /** Stores and acknowledges what another coordinator has made. */
+    void replicate(Delivery said, Question message) {
+        if (isStale(said, message)) {
+            refuseStale(said, message);
+        } else {
+            asked(said, message, Standing.BEHIND, replica -> replicate(said, replica, message));
         }
     }
 
@@ -335,11 +358,9 @@ final class ReplicaService {
         }
     }
 
-    /** Takes the number of a forward up, so that no repeat of it is executed; then it can be refused. */
-    void refuse(long run, long forward, Runnable refusal) {
-        if (forwards.take(run, forward) == ForwardWindow.Judgement.NEW) {
-            refusal.run();
-        }
+    /** Takes the number of a forward up, so that no repeat of it is executed; whether it was new, and can be refused. */
+    boolean takeUp(Delivery forward) {
+        return forwards.take(forward.run(), forward.message().request()) == ForwardWindow.Judgement.NEW;
     }
 
     private void forwarded(Delivery said, ReplicaMessage.Commission forward) {
@@ -349,7 +370,7 @@ final class ReplicaService {
         } else if (judgement == ForwardWindow.Judgement.NEW || lane.has(PlantedBug.FORWARD_EXECUTED_TWICE)) {
             if (isStale(said, forward)) {
                 refuseStale(said, forward);
-            } else if (lane.isClosingFor(said)) {
+            } else if (parting.refuses(said.from(), said.run())) {
                 refuse(said, forward, Refusal.CLOSING, "node " + lane.self() + " is about to close");
             } else if (lane.isFull()) {
                 lane.meters().add(Counter.REFUSED_OVERLOADED);

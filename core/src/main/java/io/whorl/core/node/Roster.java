@@ -4,8 +4,10 @@ import io.whorl.core.repair.AntiEntropy;
 import io.whorl.core.repair.Peers;
 import io.whorl.core.repair.Recovery;
 import io.whorl.core.replica.GroupCommit;
+import io.whorl.core.replica.HeldReplicas;
 import io.whorl.core.replica.InDoubtException;
 import io.whorl.core.replica.Replica;
+import io.whorl.core.replica.ReplicaLane;
 import io.whorl.core.replica.StoredReplicas;
 import io.whorl.core.replica.SyncScheduler;
 import io.whorl.core.ring.BucketDefinition;
@@ -72,9 +74,10 @@ final class Roster {
     /** @param mine which partitions are this lane's */
     Roster(
             Node node,
-            Shard owner,
+            ReplicaLane owner,
             IntPredicate mine,
             HeldReplicas replicas,
+            DirectReads directReads,
             AntiEntropy antiEntropy,
             Recovery recovery,
             LaneClosings closings) {
@@ -90,7 +93,7 @@ final class Roster {
         this.closings = closings;
         this.syncs = owner.syncs();
         this.commits = owner.commits();
-        this.directReads = owner.directReads();
+        this.directReads = directReads;
     }
 
     /**

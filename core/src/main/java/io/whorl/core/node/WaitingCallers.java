@@ -22,26 +22,43 @@ final class WaitingCallers {
     }
 
     /** A request that begins when this runs, on the lane, unless it has expired. */
-    static final class Waiting implements Runnable {
+    abstract static class Waiting implements Runnable {
+
         private final long deadline;
-        private final Runnable begin;
-        private final Runnable expire;
+
         /** Written on the lane alone. */
         private volatile boolean over;
 
-        /**
-         * @param deadline an instant of the lane's time
-         * @param expire tells the caller that nothing was done in time
-         */
-        Waiting(long deadline, Runnable begin, Runnable expire) {
+        /** @param deadline an instant of the lane's time */
+        Waiting(long deadline) {
             this.deadline = deadline;
-            this.begin = begin;
-            this.expire = expire;
         }
+
+        static Waiting of(long deadline, Runnable begin, Runnable expire) {
+            return new Waiting(deadline) {
+                @Override
+                void begin() {
+                    begin.run();
+                }
+
+                @Override
+                void expire() {
+                    expire.run();
+                }
+            };
+        }
+
+        abstract void begin();
+
+        /** Tells the caller that nothing was done in time. */
+        abstract void expire();
 
         @Override
         public void run() {
-            end(begin);
+            if (!over) {
+                over = true;
+                begin();
+            }
         }
 
         boolean isOver() {
@@ -50,13 +67,6 @@ final class WaitingCallers {
 
         long deadline() {
             return deadline;
-        }
-
-        private void end(Runnable how) {
-            if (!over) {
-                over = true;
-                how.run();
-            }
         }
     }
 
@@ -87,7 +97,8 @@ final class WaitingCallers {
                 each.remove();
             } else if (waiting.deadline - now <= 0) {
                 each.remove();
-                waiting.end(waiting.expire);
+                waiting.over = true;
+                waiting.expire();
             }
         }
         watch();

@@ -57,7 +57,7 @@ public record Closings(ClosedRuns closed, Optional<Freeze> freeze) {
      * @return 0 if there was none
      */
     public long newest() {
-        return freeze.map(Freeze::number).orElse(closed.newest());
+        return freeze.isPresent() ? freeze.get().number() : closed.newest();
     }
 
     /**

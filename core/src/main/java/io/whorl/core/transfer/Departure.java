@@ -1,8 +1,8 @@
 package io.whorl.core.transfer;
 
 import io.whorl.core.message.MoveMessage;
-import io.whorl.core.repair.AntiEntropy;
 import io.whorl.core.replica.Replica;
+import io.whorl.core.replica.ReplicaLane;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterState;
 import io.whorl.core.ring.NodeId;
@@ -17,16 +17,16 @@ import java.util.Optional;
  * that was seen here, and knows the epoch in which it changed.
  */
 final class Departure {
-    private final TransferLane lane;
-    private final AntiEntropy antiEntropy;
+    private final ReplicaLane lane;
+    private final Transfers.Parts parts;
     private final int partition;
     private final Questions questions;
     private boolean syncing;
     private boolean gone;
 
-    Departure(TransferLane lane, AntiEntropy antiEntropy, int partition, long changed) {
+    Departure(ReplicaLane lane, Transfers.Parts parts, int partition, long changed) {
         this.lane = lane;
-        this.antiEntropy = antiEntropy;
+        this.parts = parts;
         this.partition = partition;
         this.questions = new Questions(lane, partition, changed);
     }
@@ -44,19 +44,19 @@ final class Departure {
 
     void step() {
         if (gone) {
-            lane.dropped(partition, questions.changed());
+            parts.reports().dropped(partition, questions.changed());
             return;
         }
         for (Replica replica : retired()) {
             if (isDrained(replica)) {
-                lane.erase(replica.id());
+                parts.erase().accept(replica.id());
             }
         }
         if (retired().isEmpty() && !syncing) {
             syncing = true;
             lane.syncs().afterSync(() -> {
                 gone = true;
-                lane.dropped(partition, questions.changed());
+                parts.reports().dropped(partition, questions.changed());
             });
         }
     }
@@ -64,7 +64,7 @@ final class Departure {
     private List<Replica> retired() {
         ClusterState state = lane.state();
         List<Replica> retired = new ArrayList<>();
-        for (Replica replica : lane.allHeld()) {
+        for (Replica replica : parts.replicas().all()) {
             ReplicaId id = replica.id();
             Optional<BucketDefinition> bucket = state.bucket(id.bucket());
             if (id.partition() == partition
@@ -88,6 +88,6 @@ final class Departure {
                 questions.ask(holder, false);
             }
         }
-        return drained && !antiEntropy.hasToPush(id, holders);
+        return drained && !parts.antiEntropy().hasToPush(id, holders);
     }
 }

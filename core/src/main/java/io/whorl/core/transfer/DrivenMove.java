@@ -1,9 +1,9 @@
 package io.whorl.core.transfer;
 
 import io.whorl.core.message.MoveMessage;
-import io.whorl.core.repair.AntiEntropy;
 import io.whorl.core.replica.PlantedBug;
 import io.whorl.core.replica.Replica;
+import io.whorl.core.replica.ReplicaLane;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.Change;
 import io.whorl.core.ring.Move;
@@ -27,8 +27,8 @@ import java.util.function.ToIntFunction;
  * acknowledged before, since the source refuses whatever was asked in an older epoch.
  */
 final class DrivenMove {
-    private final TransferLane lane;
-    private final AntiEntropy antiEntropy;
+    private final ReplicaLane lane;
+    private final Transfers.Parts parts;
     private final Move move;
     private final Questions questions;
     private final long excludeAfter;
@@ -47,10 +47,10 @@ final class DrivenMove {
      */
     private record Had(int stint, DotSet seen) {}
 
-    DrivenMove(TransferLane lane, AntiEntropy antiEntropy, Stops stops, Move move, long changed, long excludeAfter) {
-        this.stops = stops;
+    DrivenMove(ReplicaLane lane, Transfers.Parts parts, Move move, long changed, long excludeAfter) {
+        this.stops = parts.stops();
         this.lane = lane;
-        this.antiEntropy = antiEntropy;
+        this.parts = parts;
         this.move = move;
         this.questions = new Questions(lane, move.partition(), changed);
         this.excludeAfter = excludeAfter;
@@ -90,10 +90,10 @@ final class DrivenMove {
         };
         boolean settled = true;
         for (BucketDefinition bucket : buckets) {
-            settled &= lane.areRegistersSettled(bucket, move.partition(), questions.changed());
+            settled &= parts.registers().areSettled(bucket, move.partition(), questions.changed());
         }
         if (done && settled) {
-            lane.finished(new Change.MoveId(move.partition(), move.begun()));
+            parts.reports().finished(new Change.MoveId(move.partition(), move.begun()));
         }
     }
 
@@ -128,7 +128,7 @@ final class DrivenMove {
         } else if (unreachableSince < 0) {
             unreachableSince = now;
         } else if (now - unreachableSince >= excludeAfter && isRebuildable(outgoing)) {
-            lane.propose(new Change.ExcludeHolder(new Change.MoveId(move.partition(), move.begun())));
+            parts.reports().propose(new Change.ExcludeHolder(new Change.MoveId(move.partition(), move.begun())));
         }
     }
 
@@ -202,7 +202,7 @@ final class DrivenMove {
     private boolean isTaken(List<BucketDefinition> buckets) {
         boolean all = true;
         for (BucketDefinition bucket : buckets) {
-            Replica replica = lane.held(new ReplicaId(bucket.number(), move.partition()));
+            Replica replica = parts.replicas().held(new ReplicaId(bucket.number(), move.partition()));
             if (replica == null || !replica.exchanges()) {
                 return false;
             }
@@ -251,13 +251,13 @@ final class DrivenMove {
     /** Whether all that the source had seen is durable here; what is not is asked for. */
     private boolean has(BucketDefinition bucket, NodeId source) {
         ReplicaId id = new ReplicaId(bucket.number(), move.partition());
-        Replica replica = lane.held(id);
+        Replica replica = parts.replicas().held(id);
         Optional<DotSet> seen = questions.seen(source, bucket.number());
         if (replica == null || seen.isEmpty() || !replica.exchanges() || replica.isUnsettled()) {
             return false;
         }
         if (!replica.seen().containsAll(seen.get())) {
-            antiEntropy.lacks(id, source, seen.get());
+            parts.antiEntropy().lacks(id, source, seen.get());
             questions.renew(source);
             return false;
         }

@@ -1,8 +1,10 @@
 package io.whorl.core.transfer;
 
+import io.whorl.core.replica.HeldReplicas;
 import io.whorl.core.replica.InDoubtException;
 import io.whorl.core.replica.PlantedBug;
 import io.whorl.core.replica.Replica;
+import io.whorl.core.replica.ReplicaLane;
 import io.whorl.core.replica.Standing;
 import io.whorl.core.ring.ReplicaId;
 import java.util.Map;
@@ -19,10 +21,12 @@ final class Proofreading {
     /** How many bytes of records or of log entries one step reads, about. */
     private static final int MOST_BYTES = 1 << 17;
 
-    private final TransferLane lane;
+    private final ReplicaLane lane;
+    private final HeldReplicas replicas;
     private final Map<ReplicaId, Proof> proofs = new TreeMap<>();
 
-    Proofreading(TransferLane lane) {
+    Proofreading(ReplicaLane lane, HeldReplicas replicas) {
+        this.replicas = replicas;
         this.lane = lane;
     }
 
@@ -67,7 +71,9 @@ final class Proofreading {
 
     private void read(Proof proof) {
         ReplicaId id = proof.replica.id();
-        if (proofs.get(id) != proof || lane.held(id) != proof.replica || proof.replica.standing() != Standing.SOUND) {
+        if (proofs.get(id) != proof
+                || replicas.held(id) != proof.replica
+                || proof.replica.standing() != Standing.SOUND) {
             proofs.remove(id, proof);
             return;
         }

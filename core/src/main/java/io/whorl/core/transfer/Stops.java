@@ -20,7 +20,7 @@ import java.util.function.IntPredicate;
  * The partitions of which this node no longer serves reads, since one of their slots is about to change hands. A stop belongs to one
  * phase of one move: it is void once that has ended, and it is remembered over a restart until then.
  */
-final class Stops {
+public final class Stops {
     private static final byte TAG = 'm';
     private static final byte FORMAT = 1;
     private final StorageEngine storage;
@@ -32,7 +32,7 @@ final class Stops {
      * @param mine which partitions are this lane's
      * @param onStop told of each stop
      */
-    Stops(StorageEngine storage, IntPredicate mine, IntConsumer onStop) {
+    public Stops(StorageEngine storage, IntPredicate mine, IntConsumer onStop) {
         this.storage = storage;
         this.mine = mine;
         this.onStop = onStop;
@@ -54,8 +54,8 @@ final class Stops {
     }
 
     /** Whether this node has stopped for the present phase of the partition's move. */
-    boolean has(Layout layout, int partition) {
-        Long begun = stopped.get(partition);
+    public boolean has(Layout layout, int partition) {
+        Long begun = stopped.isEmpty() ? null : stopped.get(partition);
         return begun != null
                 && layout.move(partition).filter(move -> move.begun() == begun).isPresent();
     }

@@ -2,8 +2,10 @@ package io.whorl.core.transfer;
 
 import io.whorl.core.message.MoveMessage;
 import io.whorl.core.repair.AntiEntropy;
+import io.whorl.core.replica.HeldReplicas;
 import io.whorl.core.replica.PlantedBug;
 import io.whorl.core.replica.Replica;
+import io.whorl.core.replica.ReplicaLane;
 import io.whorl.core.replica.Standing;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.Change;
@@ -13,13 +15,13 @@ import io.whorl.core.ring.Move;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.ring.Retiring;
-import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,8 +33,8 @@ public final class Transfers {
     /** Who carries a move out gets more time to come back than an outgoing holder, which others can stand in for. */
     private static final int PATIENCE_WITH_DRIVER = 2;
 
-    private final TransferLane lane;
-    private final AntiEntropy antiEntropy;
+    private final ReplicaLane lane;
+    private final Parts parts;
     private final Stops stops;
     private final Proofreading proofreading;
     private final IntPredicate mine;
@@ -44,15 +46,33 @@ public final class Transfers {
     private boolean ticking;
 
     /**
+     * What moves use of their shard.
+     *
+     * @param erase removes a replica from memory and from disk; not durable before the next sync
+     */
+    public record Parts(
+            HeldReplicas replicas,
+            AntiEntropy antiEntropy,
+            Stops stops,
+            Consumer<ReplicaId> erase,
+            Settled registers,
+            MoveReports reports) {}
+
+    /** Holds a move up for the sake of linearizable registers. */
+    public interface Settled {
+        /** Whether the new holder has all registers of a partition; true of buckets without registers. Asked again until it is so. */
+        boolean areSettled(BucketDefinition bucket, int partition, long changed);
+    }
+
+    /**
      * @param mine which partitions are this lane's
      * @param excludeAfter nanoseconds that an outgoing holder has to be unreachable before its slot is rebuilt without it
      */
-    public Transfers(
-            TransferLane lane, AntiEntropy antiEntropy, StorageEngine storage, IntPredicate mine, long excludeAfter) {
+    public Transfers(ReplicaLane lane, Parts parts, IntPredicate mine, long excludeAfter) {
         this.lane = lane;
-        this.antiEntropy = antiEntropy;
-        this.stops = new Stops(storage, mine, lane::stopped);
-        this.proofreading = new Proofreading(lane);
+        this.parts = parts;
+        this.stops = parts.stops();
+        this.proofreading = new Proofreading(lane, parts.replicas());
         this.mine = mine;
         this.excludeAfter = excludeAfter;
     }
@@ -71,7 +91,7 @@ public final class Transfers {
                     && lane.state().driver(move).filter(lane.self()::equals).isPresent()) {
                 driven.computeIfAbsent(
                         move.partition(),
-                        each -> new DrivenMove(lane, antiEntropy, stops, move, layout.changed(each), excludeAfter));
+                        each -> new DrivenMove(lane, parts, move, layout.changed(each), excludeAfter));
             }
         }
         adoptDepartures(layout);
@@ -89,9 +109,7 @@ public final class Transfers {
                 Departure known = before.get(partition);
                 departures.put(
                         partition,
-                        known != null && known.isOf(changed)
-                                ? known
-                                : new Departure(lane, antiEntropy, partition, changed));
+                        known != null && known.isOf(changed) ? known : new Departure(lane, parts, partition, changed));
             }
         }
     }
@@ -176,18 +194,13 @@ public final class Transfers {
             } else if (known == null || known.begun != move.begun()) {
                 absences.put(move.partition(), new Absence(move.begun(), now));
             } else if (now - known.since >= PATIENCE_WITH_DRIVER * excludeAfter && isFirstWatcher(move, awaited)) {
-                lane.propose(new Change.AbortMove(new Change.MoveId(move.partition(), move.begun())));
+                parts.reports().propose(new Change.AbortMove(new Change.MoveId(move.partition(), move.begun())));
             }
         }
     }
 
     /** Since when a node stays away without which the move that began in this epoch cannot end. */
     private record Absence(long begun, long since) {}
-
-    /** Whether this node, as the outgoing holder of a moving slot, is read no more. */
-    public boolean hasStopped(int partition) {
-        return stops.has(lane.state().layout(), partition);
-    }
 
     /** Another node asks about, or answers about, one of this lane's partitions. */
     public void received(NodeId from, long run, MoveMessage message) {
@@ -240,7 +253,7 @@ public final class Transfers {
                 .isPresent();
         List<MoveMessage.Held> replicas = new ArrayList<>();
         for (BucketDefinition bucket : state.buckets()) {
-            Replica replica = lane.held(new ReplicaId(bucket.number(), ask.partition()));
+            Replica replica = parts.replicas().held(new ReplicaId(bucket.number(), ask.partition()));
             if (replica != null
                     && replica.standing() == Standing.SOUND
                     && state.slots(bucket, ask.partition()).isReader(lane.self())

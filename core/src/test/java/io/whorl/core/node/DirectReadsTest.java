@@ -264,9 +264,10 @@ class DirectReadsTest {
         begin(4, R1);
         assertThat(node.change(new Change.Leave(node.id())).failure).isNull();
         Shard lane = lane();
-        world.until(() -> lane.hasStopped(partition()));
-        assertThat(node.node.state()).containsSame(lane.state());
-        assertThat(lane.state().slots(bucket, partition()).isReader(node.id())).isTrue();
+        world.until(() -> lane.requests.hasStopped(partition()));
+        assertThat(node.node.state()).containsSame(lane.requests.state());
+        assertThat(lane.requests.state().slots(bucket, partition()).isReader(node.id()))
+                .isTrue();
         assertThat(values(byTheLane(RequestOptions.of(0, SECOND)))).containsExactly("v");
     }
 

@@ -8,6 +8,7 @@ import io.whorl.core.handoff.HintOptions;
 import io.whorl.core.handoff.HintStore;
 import io.whorl.core.message.Write;
 import io.whorl.core.meter.Meters;
+import io.whorl.core.replica.HeldReplicas;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.SyncScheduler;
 import io.whorl.core.ring.BucketDefinition;

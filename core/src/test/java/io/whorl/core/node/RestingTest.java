@@ -83,7 +83,7 @@ class RestingTest {
 
     private static long open(TestNode node) {
         return node.node.lanes().stream()
-                .flatMap(lane -> lane.allHeld().stream())
+                .flatMap(lane -> lane.replicas.all().stream())
                 .map(Replica::id)
                 .count();
     }

@@ -242,11 +242,6 @@ final class RepairBench {
         }
 
         @Override
-        public double load() {
-            return 0;
-        }
-
-        @Override
         public boolean hasSpace() {
             return true;
         }
@@ -323,11 +318,6 @@ final class RepairBench {
         @Override
         public int underWay() {
             return underWay;
-        }
-
-        @Override
-        public void replicationFailed(NodeId peer, ReplicaId replica) {
-            repair.replicationFailed(peer, replica);
         }
 
         @Override

@@ -1,8 +1,7 @@
-package io.whorl.core.node;
+package io.whorl.core.coordinate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whorl.core.coordinate.Request;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.ring.ClusterState;

@@ -1,5 +1,6 @@
 package io.whorl.core.node;
 
+import io.whorl.api.Outcome;
 import io.whorl.core.coordinate.Failures;
 import io.whorl.core.message.Delivery;
 import io.whorl.core.message.Failure;
@@ -8,39 +9,62 @@ import io.whorl.core.message.Refusal;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.Urgency;
 import io.whorl.core.meter.Counter;
+import io.whorl.core.meter.DrainRate;
 import io.whorl.core.meter.Meters;
+import io.whorl.core.spi.Lane;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * The way of peers' messages, and of callers' requests, to one lane. What peers ask is let in as long as there is room, else refused at once; what can best wait
  * is refused first. What is let in and has outlived its asker's patience when its turn comes is dropped undone. All methods but
  * {@link #serve} may be called on any thread.
  */
-final class PeerInbox {
+final class Inbox {
     private final Node node;
-    private final Shard lane;
+    private final Lane lane;
+    private final Consumer<Delivery> peersDoor;
+    private final Consumer<Call<?>> callersDoor;
+    private final Predicate<Delivery> takeUp;
+    private final Supplier<Failure> expired;
     private final InboxLimits limits;
     private final AtomicInteger waiting = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicInteger refusals = new AtomicInteger();
     private final AtomicInteger callers = new AtomicInteger();
     private final DrainRate rate = new DrainRate();
-    private final WaitingCallers waitingCallers;
-
-    PeerInbox(Node node, Shard lane, InboxLimits limits) {
-        this.node = node;
-        this.lane = lane;
-        this.limits = limits;
-        this.waitingCallers = new WaitingCallers(new GuardedLane(lane.unguarded(), node::guarded));
-    }
 
     /** Who waits for the lane, or for room on it. */
-    WaitingCallers waitingCallers() {
-        return waitingCallers;
+    final WaitingCallers waitingCallers;
+
+    final Admission admission;
+
+    /**
+     * @param lane runs tasks without applying the storage batch between them
+     * @param takeUp takes the number of a forward up, and says whether it may be refused
+     * @param expired what a caller is told whose turn has not come by the deadline
+     */
+    Inbox(
+            Node node,
+            Lane lane,
+            Consumer<Delivery> peersDoor,
+            Consumer<Call<?>> callersDoor,
+            Predicate<Delivery> takeUp,
+            Supplier<Failure> expired) {
+        this.node = node;
+        this.lane = lane;
+        this.peersDoor = peersDoor;
+        this.callersDoor = callersDoor;
+        this.takeUp = takeUp;
+        this.expired = expired;
+        this.limits = node.options().inbox();
+        this.waitingCallers = new WaitingCallers(new GuardedLane(lane, node::guarded));
+        this.admission = new Admission(lane, node.options().admission(), waitingCallers);
     }
 
     /** Takes messages to the lane, as one task, but for those that are refused. */
@@ -67,7 +91,7 @@ final class PeerInbox {
     }
 
     private void take(List<Delivery> admitted, int requests, long size) {
-        lane.unguarded().execute(() -> {
+        lane.execute(() -> {
             waitingCallers.watch();
             if (requests > 0) {
                 leave(requests, size);
@@ -92,20 +116,26 @@ final class PeerInbox {
 
     private void leave(int requests, long size) {
         bytes.addAndGet(-size);
-        rate.left(lane.lane().nanoTime(), requests, waiting.addAndGet(-requests) > 0 || callers.get() > 0);
+        rate.left(lane.nanoTime(), requests, waiting.addAndGet(-requests) > 0 || callers.get() > 0);
     }
 
     /** Its turn has come, on the lane: it is done, unless nobody waits for it any more. */
     void serve(Delivery said) {
-        long now = lane.lane().nanoTime();
+        if (said.message().timeoutNanos() == 0) {
+            peersDoor.accept(said);
+            return;
+        }
+        long now = lane.nanoTime();
         if (said.isExpired(now)) {
             node.meters().add(Counter.EXPIRED_IN_QUEUE);
-        } else if (said.message() instanceof ReplicaMessage.Commission forward) {
+        } else if (said.message() instanceof ReplicaMessage.Forward
+                || said.message() instanceof ReplicaMessage.ForwardAll) {
             // It is coordinated within what is left of its caller's time.
+            ReplicaMessage.Commission forward = (ReplicaMessage.Commission) said.message();
             ReplicaMessage left = forward.within(forward.timeoutNanos() - (now - said.since()));
-            lane.received(new Delivery(said.from(), said.run(), said.epoch(), said.asOf(), left, now));
+            peersDoor.accept(new Delivery(said.from(), said.run(), said.epoch(), said.asOf(), left, now));
         } else {
-            lane.received(said);
+            peersDoor.accept(said);
         }
     }
 
@@ -142,7 +172,7 @@ final class PeerInbox {
     }
 
     private void answer(Delivery said, ReplicaMessage message) {
-        node.answer(said.from(), said.run(), node.epoch(), message);
+        node.outbox().answer(said.from(), said.run(), node.epoch(), message);
     }
 
     /**
@@ -155,37 +185,87 @@ final class PeerInbox {
             node.meters().add(Counter.FORWARDS_UNANSWERED);
             return;
         }
-        lane.unguarded().execute(() -> {
+        lane.execute(() -> {
             refusals.decrementAndGet();
-            node.guarded(
-                    () -> lane.refuseForward(said.run(), forward.request(), () -> refuseOverloaded(said, forward)));
+            node.guarded(() -> {
+                if (takeUp.test(said)) {
+                    refuseOverloaded(said, forward);
+                }
+            });
         });
     }
 
     /**
-     * Lets a request of a caller on this node in, to begin in its turn; or, if the lane has no room for it, says so.
+     * Lets a caller's request in, to begin in its turn; or has it wait for room; or refuses it.
      *
      * @param stored whether it is stored before it is sent to others: then it is faster, even alone, to leave it to the thread that sends
      */
-    Optional<Failure> offer(WaitingCallers.Waiting request, boolean stored) {
-        callers.incrementAndGet();
-        Runnable task = () -> {
-            rate.left(lane.lane().nanoTime(), 1, callers.decrementAndGet() > 0 || waiting.get() > 0);
-            request.run();
-            waitingCallers.watch();
-        };
-        // One caller alone is served soonest by itself; what several ask for is cheaper done together.
-        boolean alone = !stored && lane.admission().underWay() <= 1;
-        boolean accepted =
-                alone ? lane.unguarded().offer(task) : lane.unguarded().post(task);
-        if (accepted) {
-            waitingCallers.add(request);
-            return Optional.empty();
+    void arrived(Call<?> call, boolean stored) {
+        long now = lane.nanoTime();
+        // It counts from here: a caller does not care for what its time is spent on.
+        call.deadline = now + call.how.timeoutNanos();
+        if (admission.queue().size() == 0 && admission.enter(call.size)) {
+            take(call, stored, now);
+            return;
         }
-        callers.decrementAndGet();
-        int queued = callers.get() + waiting.get();
-        long halfDrained = rate.nanosFor(Math.max(1, queued / 2), lane.lane().nanoTime());
-        return Optional.of(Failures.overloaded(halfDrained, queued + " requests wait for this partition's lane"));
+        Lane.Trace trace = lane.trace();
+        Runnable enter = () -> trace.run(() -> take(call, stored, lane.nanoTime()));
+        WaitingCallers.Waiting turn =
+                WaitingCallers.Waiting.of(call.deadline, enter, () -> call.caller.failed(expired.get()));
+        if (!admission.queue().add(new AdmissionQueue.Entry(call.size, call.caller.isAwaited(), turn))) {
+            call.caller.failed(admission.full());
+        }
+    }
+
+    private void take(Call<?> call, boolean stored, long now) {
+        call.admitted(admission, now);
+        callers.incrementAndGet();
+        Turn turn = new Turn(call);
+        // One caller alone is served soonest by itself; what several ask for is cheaper done together.
+        boolean alone = !stored && admission.underWay() <= 1;
+        if (alone ? lane.offer(turn) : lane.post(turn)) {
+            waitingCallers.add(turn);
+            return;
+        }
+        int queued = callers.decrementAndGet() + waiting.get();
+        long halfDrained = rate.nanosFor(Math.max(1, queued / 2), now);
+        call.failed(
+                node.hasEnded()
+                        ? Failures.closed(Outcome.NOT_APPLIED)
+                        : Failures.overloaded(halfDrained, queued + " requests wait for this partition's lane"));
+    }
+
+    /** A request that was let in, as a task of the lane. */
+    private final class Turn extends WaitingCallers.Waiting {
+
+        private final Call<?> call;
+        private long now;
+
+        Turn(Call<?> call) {
+            super(call.deadline);
+            this.call = call;
+        }
+
+        @Override
+        public void run() {
+            now = lane.nanoTime();
+            rate.left(now, 1, callers.decrementAndGet() > 0 || waiting.get() > 0);
+            super.run();
+            waitingCallers.watch();
+        }
+
+        @Override
+        void begin() {
+            admission.begun(now - call.admittedAt());
+            if (!node.guarded(() -> callersDoor.accept(call))) {
+                call.failed(Failures.closed(Outcome.NOT_APPLIED));
+            }
+        }
+
+        @Override
+        void expire() {
+            call.failed(expired.get());
+        }
     }
 
     /** How full the inbox is, from 0 to 1, by count or bytes. */

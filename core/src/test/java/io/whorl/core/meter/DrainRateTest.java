@@ -1,4 +1,4 @@
-package io.whorl.core.node;
+package io.whorl.core.meter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

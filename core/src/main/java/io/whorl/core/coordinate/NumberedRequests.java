@@ -1,6 +1,5 @@
-package io.whorl.core.node;
+package io.whorl.core.coordinate;
 
-import io.whorl.core.coordinate.Request;
 import io.whorl.core.spi.Lane;
 import java.util.ArrayList;
 import java.util.Arrays;

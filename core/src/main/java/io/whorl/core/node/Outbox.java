@@ -1,0 +1,78 @@
+package io.whorl.core.node;
+
+import io.whorl.core.coordinate.Neighbours;
+import io.whorl.core.message.Envelope;
+import io.whorl.core.message.Message;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.spi.Transport;
+import io.whorl.core.spi.Transport.SendResult;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** What a node gives to the transport: numbered, and put into an envelope for one run of its receiver. */
+final class Outbox implements Neighbours {
+
+    /** Set in the numbers of forwards. */
+    private static final long FORWARD = 1L << 62;
+
+    private final Node node;
+    private final Connections connections;
+    private final AtomicLong requests = new AtomicLong();
+    private final AtomicLong forwards = new AtomicLong();
+
+    Outbox(Node node, Connections connections) {
+        this.node = node;
+        this.connections = connections;
+    }
+
+    @Override
+    public boolean isReachable(NodeId peer) {
+        return peer.equals(node.id())
+                || (connections.runToAsk(peer).isPresent()
+                        && !node.cluster().liveness().isDead(peer));
+    }
+
+    @Override
+    public boolean isSuspected(NodeId peer) {
+        return node.cluster().liveness().isDoubtful(peer);
+    }
+
+    @Override
+    public void probe(NodeId peer) {
+        node.cluster().liveness().doubt(peer);
+    }
+
+    @Override
+    public SendResult send(NodeId to, long epoch, Message message) {
+        OptionalLong run = connections.runToAsk(to);
+        return run.isEmpty() ? SendResult.UNREACHABLE : send(to, run.getAsLong(), epoch, message);
+    }
+
+    @Override
+    public SendResult answer(NodeId to, long run, long epoch, Message message) {
+        return connections.isConnected(to, run) ? send(to, run, epoch, message) : SendResult.UNREACHABLE;
+    }
+
+    private SendResult send(NodeId to, long run, long epoch, Message message) {
+        Optional<Transport> transport = node.ports().transport();
+        return node.hasEnded() || transport.isEmpty()
+                ? SendResult.UNREACHABLE
+                : transport
+                        .get()
+                        .send(
+                                to,
+                                new Envelope(
+                                        run, epoch, node.cluster().closing().asOf(), message));
+    }
+
+    @Override
+    public long nextRequest() {
+        return requests.incrementAndGet();
+    }
+
+    @Override
+    public long nextForward() {
+        return FORWARD | forwards.incrementAndGet();
+    }
+}
