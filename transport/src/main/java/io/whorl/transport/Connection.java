@@ -41,6 +41,7 @@ final class Connection {
     private final Dialer dialer;
     private final Handshake handshake;
     private final InFlight inFlight;
+    private final HotDecoder decoder = new HotDecoder();
     private final List<byte[]> held = new ArrayList<>();
     // What arrived together and was not told to the node yet.
     private List<Envelope> collected = new ArrayList<>();
@@ -276,7 +277,7 @@ final class Connection {
         }
         Optional<Envelope> envelope;
         try {
-            envelope = MessageCodec.decode(bytes, start, end);
+            envelope = MessageCodec.decode(decoder, bytes, start, end);
         } catch (MalformedBytesException e) {
             violation("a malformed message: " + e.getMessage());
             return;

@@ -42,7 +42,7 @@ final class HotDecoder {
         }
     }
 
-    private final byte[] bytes;
+    private byte[] bytes;
     private int at;
     private int end;
 
@@ -72,18 +72,20 @@ final class HotDecoder {
     private int start7;
     private int end7;
 
-    private HotDecoder(byte[] bytes, int start, int end) {
-        this.bytes = bytes;
-        this.at = start;
-        this.end = end;
-    }
-
-    /** The envelope, or null if it is left to the generated codec; the bounds were checked. */
-    static Envelope decode(byte[] bytes, int start, int end) {
+    /** The envelope, or null if it is left to the generated codec; the bounds were checked. For one thread at a time. */
+    Envelope decode(byte[] array, int from, int to) {
+        bytes = array;
+        at = from;
+        end = to;
+        hasReplica = false;
+        toRun = epoch = asOf = bucket = number1 = fixed3 = number5 = number6 = number7 = number8 = number9 = 0;
+        partition = start3 = end3 = start4 = end4 = start5 = end5 = start6 = end6 = start7 = end7 = 0;
         try {
-            return new HotDecoder(bytes, start, end).envelope();
+            return envelope();
         } catch (GivingUp | MalformedBytesException | IllegalArgumentException e) {
             return null;
+        } finally {
+            bytes = null; // it may be large
         }
     }
 

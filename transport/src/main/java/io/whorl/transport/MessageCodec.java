@@ -61,8 +61,13 @@ public final class MessageCodec {
      * @throws IndexOutOfBoundsException if the array has no such part
      */
     static Optional<Envelope> decode(byte[] bytes, int start, int end) {
+        return decode(new HotDecoder(), bytes, start, end);
+    }
+
+    /** The same with a decoder that its thread uses again and again. */
+    static Optional<Envelope> decode(HotDecoder decoder, byte[] bytes, int start, int end) {
         Objects.checkFromToIndex(start, end, bytes.length);
-        Envelope hot = HotDecoder.decode(bytes, start, end);
+        Envelope hot = decoder.decode(bytes, start, end);
         return hot != null ? Optional.of(hot) : GeneratedCodec.decode(bytes, start, end);
     }
 }

@@ -49,7 +49,7 @@ class HotCodecTest {
             random.nextBytes(within);
             int start = random.nextInt(20);
             System.arraycopy(bytes, 0, within, start, bytes.length);
-            Envelope decoded = HotDecoder.decode(within, start, start + bytes.length);
+            Envelope decoded = new HotDecoder().decode(within, start, start + bytes.length);
             assertThat(decoded).as("case %d", i).isNotNull();
             assertThat(MessageCodec.encode(decoded)).isEqualTo(bytes);
         }
@@ -62,7 +62,7 @@ class HotCodecTest {
             boolean hot = HOT.contains(envelope.message().getClass());
             assertThat(HotEncoder.encode(envelope, 0) != null).isEqualTo(hot);
             byte[] bytes = GeneratedCodec.encode(envelope, 0);
-            assertThat(HotDecoder.decode(bytes, 0, bytes.length) != null).isEqualTo(hot);
+            assertThat(new HotDecoder().decode(bytes, 0, bytes.length) != null).isEqualTo(hot);
         }
     }
 
@@ -104,7 +104,7 @@ class HotCodecTest {
                         .setUnknownFields(newer))
                 .build()
                 .toByteArray();
-        assertThat(HotDecoder.decode(bytes, 0, bytes.length))
+        assertThat(new HotDecoder().decode(bytes, 0, bytes.length))
                 .isEqualTo(generated(bytes).orElseThrow());
     }
 
@@ -115,12 +115,13 @@ class HotCodecTest {
             bytes.writeBytes(new byte[] {2 * 8, 1});
         }
         bytes.writeBytes(MessageCodec.encode(hot()));
-        assertThat(HotDecoder.decode(bytes.toByteArray(), 0, bytes.size())).isNull();
+        assertThat(new HotDecoder().decode(bytes.toByteArray(), 0, bytes.size()))
+                .isNull();
         assertThat(MessageCodec.decode(bytes.toByteArray())).isPresent();
     }
 
     private void compare(byte[] bytes, String where) {
-        Envelope mine = HotDecoder.decode(bytes, 0, bytes.length);
+        Envelope mine = new HotDecoder().decode(bytes, 0, bytes.length);
         if (mine == null) {
             return; // then MessageCodec asks the generated code, and nobody else
         }

@@ -116,7 +116,7 @@ public final class Put implements Replication.Own, GroupCommit.Step {
                     replica.add(order.key(), write, least, lane.clock().lower()));
             return;
         }
-        changed = replica.changedSince(order.key(), write);
+        changed = write.read() == null ? Optional.empty() : replica.changedSince(order.key(), write);
         made = changed.isPresent()
                 ? Optional.empty()
                 : replica.writeWithin(order.key(), write, least, lane.maxRecordBytes());

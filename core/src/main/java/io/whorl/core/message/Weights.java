@@ -18,7 +18,8 @@ final class Weights {
 
     static long of(Record record) {
         long bytes = 0;
-        for (Sibling sibling : record.siblings()) {
+        for (int i = 0; i < record.siblings().size(); i++) {
+            Sibling sibling = record.siblings().get(i);
             bytes += SIBLING + (sibling.value() == null ? 0 : sibling.value().length);
         }
         return bytes;

@@ -36,12 +36,12 @@ final class NamedBeside {
      * @return without values; null for nothing
      */
     Excerpt of(long run, ReplicaMessage.Replicate message, Excerpt found) {
-        if (!message.beside()) {
+        if (!message.beside() || (found == null && named.isEmpty())) {
             return null;
         }
         Question question = new Question(run, message.request());
         if (found == null) {
-            return named.isEmpty() ? null : named.get(question);
+            return named.get(question);
         }
         Excerpt names = new Excerpt(found.record().withheld(), found.bases());
         named.put(question, names);

@@ -24,11 +24,14 @@ public final class GroupCommit {
 
     private static final long MOST_BYTES = 1 << 20;
 
+    /** The next batch has room for so many steps more than the last one had. */
+    private static final int SPARE = 4;
+
     private final Lane lane;
     private final StorageEngine storage;
     private final Runnable onDoubt;
-    private final List<Member> members = new ArrayList<>();
-    private final Queue<Traced> outcomes = new ArrayDeque<>();
+    private List<Member> members = new ArrayList<>();
+    private final Queue<Taken> outcomes = new ArrayDeque<>();
     private final List<Traced> readers = new ArrayList<>();
     private List<Taken> steps = new ArrayList<>();
     private WriteBatch batch = new WriteBatch();
@@ -53,7 +56,21 @@ public final class GroupCommit {
         void refused(RuntimeException cause);
     }
 
-    private record Taken(Step step, Lane.Trace trace) {}
+    /**
+     * A step that was taken; running it says what came of it.
+     *
+     * @param refusal why it was not stored; null if it was, or will be
+     */
+    private record Taken(Step step, Lane.Trace trace, RuntimeException refusal) implements Runnable {
+        @Override
+        public void run() {
+            if (refusal == null) {
+                step.committed();
+            } else {
+                step.refused(refusal);
+            }
+        }
+    }
 
     private record Traced(Runnable task, Lane.Trace trace) {}
 
@@ -93,7 +110,7 @@ public final class GroupCommit {
         } finally {
             staging = false;
         }
-        steps.add(new Taken(step, lane.trace()));
+        steps.add(new Taken(step, lane.trace(), null));
         if (batch.changes().size() >= MOST_CHANGES || bytes >= MOST_BYTES) {
             flush();
         }
@@ -153,12 +170,14 @@ public final class GroupCommit {
         }
         List<Taken> taken = steps;
         WriteBatch changes = batch;
-        List<Member> ahead = List.copyOf(members);
-        steps = new ArrayList<>();
-        batch = new WriteBatch();
+        List<Member> ahead = members;
+        steps = new ArrayList<>(taken.size() + SPARE);
+        members = new ArrayList<>(ahead.size() + SPARE);
+        batch = new WriteBatch(changes.changes().size() + 2 * SPARE);
         bytes = 0;
-        members.clear();
-        ahead.forEach(Member::committing);
+        for (Member member : ahead) {
+            member.committing();
+        }
         try {
             if (!changes.isEmpty()) {
                 storage.apply(changes);
@@ -171,9 +190,11 @@ public final class GroupCommit {
             taken.forEach(each -> each.trace.run(() -> takeAlone(each)));
             return;
         }
-        ahead.forEach(Member::committed);
+        for (Member member : ahead) {
+            member.committed();
+        }
         for (Taken each : taken) {
-            outcomes.add(new Traced(each.step::committed, each.trace));
+            outcomes.add(each);
         }
     }
 
@@ -187,32 +208,32 @@ public final class GroupCommit {
     }
 
     private void takeAlone(Taken taken) {
-        Step step = taken.step;
-        Runnable outcome;
+        RuntimeException refusal = null;
         try {
-            step.change();
-            outcome = step::committed;
+            taken.step.change();
         } catch (InDoubtException e) {
             onDoubt.run();
-            outcome = () -> step.refused(e);
+            refusal = e;
         } catch (StorageException e) {
             if (!e.isFull()) {
                 throw e;
             }
-            outcome = () -> step.refused(e);
+            refusal = e;
         }
-        outcomes.add(new Traced(outcome, taken.trace));
+        outcomes.add(new Taken(taken.step, taken.trace, refusal));
     }
 
     private void finish() {
         scheduled = false;
         flush();
-        for (Traced outcome = outcomes.poll(); outcome != null; outcome = outcomes.poll()) {
-            say(outcome);
+        for (Taken outcome = outcomes.poll(); outcome != null; outcome = outcomes.poll()) {
+            say(outcome.trace, outcome);
         }
-        List<Traced> due = List.copyOf(readers);
-        readers.clear();
-        due.forEach(this::say);
+        if (!readers.isEmpty()) {
+            List<Traced> due = List.copyOf(readers);
+            readers.clear();
+            due.forEach(each -> say(each.trace, each.task));
+        }
     }
 
     /** The lane has stopped: nothing more is stored or said, and those who wait to look are let go to find out. */
@@ -225,9 +246,9 @@ public final class GroupCommit {
     }
 
     /** One that meets something unreadable, or a full disk, does not keep the others from being said. */
-    private void say(Traced outcome) {
+    private void say(Lane.Trace trace, Runnable outcome) {
         try {
-            outcome.trace.run(outcome.task);
+            trace.run(outcome);
         } catch (InDoubtException e) {
             onDoubt.run();
         } catch (StorageException e) {

@@ -6,6 +6,7 @@ import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.version.ClosedRuns;
+import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
 import java.util.Collection;
@@ -39,7 +40,10 @@ final class Holdings {
 
     private GroupCommit commits;
     private Glance glance;
-    private Before before;
+
+    // What was known at the last commit; null and false unless steps have run ahead of it.
+    private DotSet seenBefore;
+    private boolean markedBefore;
 
     Holdings(ReplicaId id, StorageEngine storage, Optional<PlantedBug> bug) {
         this.id = id;
@@ -49,9 +53,6 @@ final class Holdings {
         this.log = new DotLog(id, storage);
         this.remnants = new Remnants(id);
     }
-
-    /** What was known at the last commit. */
-    private record Before(DotSet seen, boolean marked) {}
 
     /** From now on what steps change is stored together with what other steps of the lane change. */
     void commitWith(GroupCommit group) {
@@ -65,7 +66,8 @@ final class Holdings {
 
     /** Steps are about to change this ahead of the storage engine. */
     void begin() {
-        before = new Before(seen, marked);
+        seenBefore = seen;
+        markedBefore = marked;
     }
 
     private boolean isStaging() {
@@ -74,7 +76,7 @@ final class Holdings {
 
     /** Whether {@link #begin} is to be followed by one of {@link #committed} and {@link #undo()}. */
     boolean isAhead() {
-        return before != null;
+        return seenBefore != null;
     }
 
     /** What was staged is stored, or is of no use any more. */
@@ -84,15 +86,16 @@ final class Holdings {
     }
 
     private void forgetStaged() {
-        before = null;
+        seenBefore = null;
+        markedBefore = false;
         records.forgetStaged();
     }
 
     /** A batch, or what was staged, is not stored: what is in memory is again what is on disk. */
     void undo() {
         if (isAhead()) {
-            seen = before.seen;
-            marked = before.marked;
+            seen = seenBefore;
+            marked = markedBefore;
             forgetStaged();
         }
         origin = 0;
@@ -216,6 +219,23 @@ final class Holdings {
     void commit(WriteBatch batch, DotSet after, Collection<ByteKey> written) {
         restripInto(batch, after, written, RESTRIPPED_IN_PASSING);
         apply(batch, after);
+    }
+
+    /**
+     * Stores a filled record with the one write that is new in it.
+     *
+     * @param after the seen-set with that write
+     * @return the record, stripped
+     */
+    Record commit(byte[] key, Record held, Record filled, Dot dot, DotSet after) {
+        WriteBatch batch = new WriteBatch();
+        log.add(dot, key, batch);
+        Record stripped = store(key, held, filled, after, batch);
+        if (remnants.size() > 0) {
+            restripInto(batch, after, List.of(new ByteKey(key)), RESTRIPPED_IN_PASSING);
+        }
+        apply(batch, after);
+        return stripped;
     }
 
     private void apply(WriteBatch batch, DotSet after) {

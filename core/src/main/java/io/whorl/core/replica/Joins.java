@@ -59,7 +59,26 @@ final class Joins {
     /** One record, as most come: what is done with several, without their lists. Most replace all that is held, so that its values are not read. */
     Reception receive(Arrival arrival) {
         own.requirePossible(arrival);
-        return receive(arrival, held(arrival));
+        Record held = held(arrival);
+        return tookOver(arrival, held) ? Reception.JOINED : receive(arrival, held);
+    }
+
+    /**
+     * Stores a record as it came, if the join would give just that: it is one new write that has seen all that is held of its key, and nothing
+     * is known of the key but the bases of the seen-set, which stripping would take away again. Nearly every put comes so.
+     */
+    private boolean tookOver(Arrival arrival, Record held) {
+        List<Sibling> siblings = arrival.record().siblings();
+        if (siblings.size() != 1 || !held.context().isEmpty() || !passages.isEmpty() || !replaces(held, arrival)) {
+            return false;
+        }
+        Dot dot = siblings.get(0).dot();
+        DotSet after = holdings.seen().add(dot);
+        if (after == holdings.seen() || !arrival.announced().isOnly(dot)) {
+            return false;
+        }
+        holdings.commit(arrival.key(), held, arrival.record(), dot, after);
+        return true;
     }
 
     /** What is held of an arriving record's key: without its values if the record replaces all of them. */
@@ -73,7 +92,8 @@ final class Joins {
     /** Whether the arriving record has seen all siblings that are held, and is without them. */
     private static boolean replaces(Record held, Arrival arrival) {
         Record arriving = arrival.record();
-        for (Sibling sibling : held.siblings()) {
+        for (int i = 0; i < held.siblings().size(); i++) {
+            Sibling sibling = held.siblings().get(i);
             if (!arriving.context().contains(sibling.dot()) || arriving.has(sibling.dot())) {
                 return false;
             }

@@ -30,6 +30,10 @@ final class Passages {
         byPeer.remove(peer);
     }
 
+    boolean isEmpty() {
+        return byPeer.isEmpty();
+    }
+
     /** What is known of a key: all that the replica has seen, and what the streams that have passed the key said. */
     DotSet known(byte[] key, DotSet seen) {
         if (byPeer.isEmpty()) {

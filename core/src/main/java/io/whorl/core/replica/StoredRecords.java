@@ -7,9 +7,8 @@ import io.whorl.core.version.ClosedRuns;
 import io.whorl.core.version.MalformedBytesException;
 import io.whorl.core.version.Record;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** A replica's records as they are stored, to be read. What cannot be read is an exception, never an absent record. */
@@ -17,8 +16,10 @@ final class StoredRecords {
     private final ReplicaId replica;
     private final StorageEngine storage;
     private final boolean trustsAbsence;
-    /** What steps have made of records and is not applied yet. */
-    private final Map<ByteKey, Record> staged = new LinkedHashMap<>();
+    /** What steps have made of records and is not applied yet, the last first; null for nothing. A batch has few of one replica. */
+    private Staged staged;
+
+    private record Staged(byte[] key, Record record, Staged before) {}
 
     /** The key that was asked for last, and where its record is stored: a step reads a record and then writes it. */
     private byte[] lastKey;
@@ -35,13 +36,13 @@ final class StoredRecords {
 
     /** The stripped record of a key; the empty one when there is none. */
     Record get(byte[] key) {
-        Record ahead = staged.isEmpty() ? null : staged.get(new ByteKey(key));
+        Record ahead = staged(key);
         return ahead == null ? read(key) : ahead;
     }
 
     /** As {@link #get}, perhaps with values withheld: enough for a write that replaces all of them. */
     Record head(byte[] key) {
-        if (staged.isEmpty() || !staged.containsKey(new ByteKey(key))) {
+        if (staged(key) == null) {
             byte[] beginning = storage.beginning(Space.RECORDS, storageKey(key));
             Record head = beginning == null ? null : StoredForms.headOfRecord(beginning);
             if (head != null) {
@@ -53,12 +54,21 @@ final class StoredRecords {
 
     /** A step has made this of a record; it will be applied with others. */
     void stage(byte[] key, Record stripped) {
-        staged.put(new ByteKey(key), stripped);
+        staged = new Staged(key, stripped, staged);
+    }
+
+    private Record staged(byte[] key) {
+        for (Staged each = staged; each != null; each = each.before) {
+            if (Arrays.equals(each.key, key)) {
+                return each.record;
+            }
+        }
+        return null;
     }
 
     /** Nothing is staged any more. */
     void forgetStaged() {
-        staged.clear();
+        staged = null;
     }
 
     private Record read(byte[] key) {

@@ -3,12 +3,10 @@ package io.whorl.core.replica;
 import io.whorl.api.Conflicts;
 import io.whorl.core.message.Write;
 import io.whorl.core.ring.BucketDefinition;
-import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.Sibling;
-import java.util.List;
 import java.util.Optional;
 
 /** The writes that a replica coordinates: each makes a dot, and the record that follows from it. */
@@ -52,7 +50,8 @@ final class Writes {
 
     private boolean replacesAll(Write write, Record held) {
         DotSet superseded = superseded(write, held);
-        for (Sibling sibling : held.siblings()) {
+        for (int i = 0; i < held.siblings().size(); i++) {
+            Sibling sibling = held.siblings().get(i);
             if (!superseded.contains(sibling.dot())) {
                 return false;
             }
@@ -83,10 +82,7 @@ final class Writes {
                 : filled.put(context, dot, write.value(), above(timestamp, held, context), write.expiry());
         DotSet seen = holdings.seen();
         DotSet after = seen.add(dot);
-        WriteBatch batch = new WriteBatch();
-        holdings.log().add(dot, key, batch);
-        Record stripped = holdings.store(key, held, next, after, batch);
-        holdings.commit(batch, after, List.of(new ByteKey(key)));
+        Record stripped = holdings.commit(key, held, next, dot, after);
         own.made();
         return Optional.of(
                 new Written(dot, new Excerpt(stripped, after.bases()), returned(next, context, seen, after, dot)));
@@ -98,7 +94,8 @@ final class Writes {
      */
     private static long above(long timestamp, Record held, DotSet context) {
         long newest = timestamp;
-        for (Sibling sibling : held.siblings()) {
+        for (int i = 0; i < held.siblings().size(); i++) {
+            Sibling sibling = held.siblings().get(i);
             if (sibling.timestamp() >= newest && context.contains(sibling.dot())) {
                 newest = sibling.timestamp() + 1;
             }

@@ -53,11 +53,15 @@ public interface Lane {
      * task. Nothing but tracing depends on it.
      */
     default Trace trace() {
-        return Runnable::run;
+        return Trace.NONE;
     }
 
     /** See {@link #trace}. */
     interface Trace {
+
+        /** Nothing is traced. */
+        Trace NONE = Runnable::run;
+
         /** Runs a step at once, as a part of what the trace was taken of. */
         void run(Runnable step);
     }

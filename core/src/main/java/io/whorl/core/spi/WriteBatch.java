@@ -24,8 +24,18 @@ public final class WriteBatch {
     /** What one of those has asked for whose changes were gathered here. */
     public record Part(WriteBatch changes, Lane.Trace trace) {}
 
-    private final ArrayList<Change> changes = new ArrayList<>(4);
+    private final ArrayList<Change> changes;
     private List<Part> parts = List.of();
+
+    /** A batch without changes. */
+    public WriteBatch() {
+        this(2);
+    }
+
+    /** A batch without changes, with room for so many at first. */
+    public WriteBatch(int room) {
+        changes = new ArrayList<>(room);
+    }
 
     /** Adds a {@link Put}. */
     public WriteBatch put(Space space, byte[] key, byte[] value) {
@@ -47,17 +57,17 @@ public final class WriteBatch {
 
     /** Adds all changes of another batch, which is not to be changed any more. */
     public WriteBatch gather(WriteBatch other, Lane.Trace trace) {
-        if (parts.isEmpty()) {
-            parts = new ArrayList<>();
-        }
         for (int i = 0; i < other.changes.size(); i++) {
             changes.add(other.changes.get(i));
         }
-        parts.add(new Part(other, trace));
+        if (trace != Lane.Trace.NONE) {
+            parts = parts.isEmpty() ? new ArrayList<>() : parts;
+            parts.add(new Part(other, trace));
+        }
         return this;
     }
 
-    /** Of whom the changes were gathered, in order; for tracing alone. Empty if they were added one by one. */
+    /** Of whom the changes were gathered, in order; for tracing alone. Empty if they were added one by one, or not traced. */
     public List<Part> parts() {
         return parts;
     }

@@ -44,6 +44,11 @@ public record Actor(long run, int stint, Role role) implements Comparable<Actor>
         return new Actor(run, (int) (part >>> 1), (part & 1) == 0 ? Role.REPLICA : Role.FALLBACK);
     }
 
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Actor that && run == that.run && stint == that.stint && role == that.role;
+    }
+
     /** Equal in every JVM: the default of a record would use the role's identity hash. */
     @Override
     public int hashCode() {

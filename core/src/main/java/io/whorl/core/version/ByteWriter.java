@@ -12,7 +12,6 @@ import java.util.Arrays;
 /** A growing buffer of bytes; numbers are big endian. Everything given is copied. For one thread. */
 public final class ByteWriter {
     private static final int MAX_SIZE = Integer.MAX_VALUE - 8; // the largest array that every JVM can make
-    private static final int LONGEST_VARINT = 10;
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private byte[] buffer;
@@ -69,15 +68,24 @@ public final class ByteWriter {
 
     /** Writes an unsigned number in 1 to 10 bytes, seven bits each, the lowest first; negative ones are those from 2^63 on. */
     public ByteWriter varint(long value) {
-        if (buffer.length - size < LONGEST_VARINT) {
-            reserve(varintSize(value)); // not more, so that a buffer of the right size never grows
+        if ((value & ~0x7fL) == 0 && size < buffer.length) {
+            buffer[size++] = (byte) value; // the most frequent length by far
+            return this;
         }
+        return longVarint(value);
+    }
+
+    private ByteWriter longVarint(long value) {
+        reserve(varintSize(value));
+        byte[] bytes = buffer;
+        int at = size;
         long rest = value;
         while ((rest & ~0x7fL) != 0) {
-            buffer[size++] = (byte) (rest | 0x80);
+            bytes[at++] = (byte) (rest | 0x80);
             rest >>>= 7;
         }
-        buffer[size++] = (byte) rest;
+        bytes[at] = (byte) rest;
+        size = at + 1;
         return this;
     }
 
@@ -151,9 +159,12 @@ public final class ByteWriter {
     }
 
     private void reserve(int more) {
-        if (buffer.length - size >= more) {
-            return;
+        if (buffer.length - size < more) {
+            grow(more);
         }
+    }
+
+    private void grow(int more) {
         long needed = (long) size + more;
         if (needed > MAX_SIZE) {
             throw new IllegalStateException("an encoding of " + needed + " bytes; expected at most " + MAX_SIZE);

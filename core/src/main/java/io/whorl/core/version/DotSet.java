@@ -139,6 +139,11 @@ public final class DotSet {
         return Ranges.contains(ranges, actor.run(), actor.part(), dot.counter()) || covers(actor);
     }
 
+    /** Whether this is the set of that one dot. */
+    public boolean isOnly(Dot dot) {
+        return closed == 0 && ranges.length == WIDTH && ranges[FROM] == ranges[TO] && contains(dot);
+    }
+
     /** Whether all of an actor's dots are here because its run is closed. */
     private boolean covers(Actor actor) {
         if (closed == 0 || first(actor) >= 0) {

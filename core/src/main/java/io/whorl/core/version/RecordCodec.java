@@ -118,12 +118,12 @@ public final class RecordCodec {
         DotSet context = DotSetCodec.read(in);
         int count = in.count(MIN_SIBLING_BYTES, "siblings");
         if (count <= 1) {
-            return new Record(count == 0 ? List.of() : List.of(readSibling(in)), context);
+            return new Record(count == 0 ? List.of() : List.of(readSibling(in, true)), context);
         }
         List<Sibling> siblings = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             int at = in.offset();
-            Sibling sibling = readSibling(in);
+            Sibling sibling = readSibling(in, true);
             if (i > 0 && siblings.get(i - 1).dot().compareTo(sibling.dot()) >= 0) {
                 throw new MalformedBytesException(
                         Kind.NOT_CANONICAL,
@@ -151,13 +151,10 @@ public final class RecordCodec {
         if (count > 1) {
             return null;
         }
-        Head head = readSiblingHead(in);
-        return new Record(List.of(new Sibling(head.dot, null, head.timestamp, head.expiry)), context);
+        return new Record(List.of(readSibling(in, false)), context);
     }
 
-    private record Head(Dot dot, long timestamp, long length, long expiry) {}
-
-    private static Head readSiblingHead(ByteReader in) {
+    private static Sibling readSibling(ByteReader in, boolean withValue) {
         Dot dot = DotSetCodec.readDot(in);
         long timestamp = in.i64();
         int at = in.offset();
@@ -166,12 +163,7 @@ public final class RecordCodec {
         if ((head & 1) == 1 && expiry == 0) {
             throw new MalformedBytesException(Kind.NOT_CANONICAL, "an expiry of 0", at, "no expiry for never");
         }
-        return new Head(dot, timestamp, (head >>> 1) - 1, expiry);
-    }
-
-    private static Sibling readSibling(ByteReader in) {
-        Head head = readSiblingHead(in);
-        byte[] value = head.length < 0 ? null : in.raw((int) head.length);
-        return new Sibling(head.dot, value, head.timestamp, head.expiry);
+        long length = (head >>> 1) - 1;
+        return new Sibling(dot, withValue && length >= 0 ? in.raw((int) length) : null, timestamp, expiry);
     }
 }

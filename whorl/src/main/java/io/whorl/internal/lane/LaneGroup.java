@@ -17,15 +17,13 @@ public interface LaneGroup {
 
     /** Whether the calling thread is running a task of one of these lanes: it must not wait for another task then. */
     default boolean isCurrent() {
-        if (cluster().isCurrent()) {
-            return true;
-        }
-        for (Lane lane : data()) {
-            if (lane.isCurrent()) {
+        List<Lane> data = data();
+        for (int i = 0; i < data.size(); i++) {
+            if (data.get(i).isCurrent()) {
                 return true;
             }
         }
-        return false;
+        return cluster().isCurrent();
     }
 
     /**
