@@ -18,14 +18,14 @@ final class BatchBytes {
     private static final byte PUT = 0x5;
     private static final byte DELETE_RANGE = 0xE;
 
-    private final int[] families;
+    /** The journal is in RocksDB's default column family, whose number is 0. */
+    private static final int[] JOURNAL = new int[Space.values().length];
+
     private byte[] bytes;
     private int at = HEADER;
     private int count;
 
-    private BatchBytes(int[] families) {
-        this.families = families;
-    }
+    private BatchBytes() {}
 
     /**
      * The batch's bytes; only the header if nothing would change.
@@ -33,20 +33,15 @@ final class BatchBytes {
      * @param families the column families' numbers, by the ordinal of their space
      * @throws IllegalArgumentException if the batch does not fit an array
      */
-    static byte[] of(WriteBatch batch, int[] families) {
-        BatchBytes out = new BatchBytes(families);
-        out.bytes = new byte[(int) out.size(batch.changes())];
-        for (WriteBatch.Change change : batch.changes()) {
-            if (change instanceof WriteBatch.Put put) {
-                out.change(PUT, put.space(), put.key(), put.value());
-            } else if (change instanceof WriteBatch.Delete delete) {
-                out.change(DELETE, delete.space(), delete.key(), null);
-            } else if (change instanceof WriteBatch.DeleteRange range) {
-                if (!isEmpty(range)) {
-                    out.change(DELETE_RANGE, range.space(), range.from(), range.to());
-                }
-            }
+    static byte[] of(List<WriteBatch.Change> changes, int[] families, List<WriteBatch.Change> ofJournal) {
+        long size = HEADER + size(changes, families) + size(ofJournal, JOURNAL);
+        if (size > Integer.MAX_VALUE - HEADER) {
+            throw new IllegalArgumentException("a batch of " + size + " bytes is more than an array holds; split it");
         }
+        BatchBytes out = new BatchBytes();
+        out.bytes = new byte[(int) size];
+        out.add(changes, families);
+        out.add(ofJournal, JOURNAL);
         for (int i = 0; i < Integer.BYTES; i++) {
             out.bytes[COUNT_AT + i] = (byte) (out.count >>> (i * Byte.SIZE));
         }
@@ -64,25 +59,34 @@ final class BatchBytes {
     }
 
     /** Exactly how many bytes will be written. */
-    private long size(List<WriteBatch.Change> changes) {
-        long size = HEADER;
-        for (WriteBatch.Change change : changes) {
+    private static long size(List<WriteBatch.Change> changes, int[] families) {
+        long size = 0;
+        for (int i = 0; i < changes.size(); i++) {
+            WriteBatch.Change change = changes.get(i);
+            int tagged = 1 + varintSize(families[change.space().ordinal()]);
             if (change instanceof WriteBatch.Put put) {
-                size += tagged(put.space()) + size(put.key()) + size(put.value());
+                size += tagged + size(put.key()) + size(put.value());
             } else if (change instanceof WriteBatch.Delete delete) {
-                size += tagged(delete.space()) + size(delete.key());
+                size += tagged + size(delete.key());
             } else if (change instanceof WriteBatch.DeleteRange range && !isEmpty(range)) {
-                size += tagged(range.space()) + size(range.from()) + size(range.to());
+                size += tagged + size(range.from()) + size(range.to());
             }
-        }
-        if (size > Integer.MAX_VALUE - HEADER) {
-            throw new IllegalArgumentException("a batch of " + size + " bytes is more than an array holds; split it");
         }
         return size;
     }
 
-    private long tagged(Space space) {
-        return 1L + varintSize(families[space.ordinal()]);
+    private void add(List<WriteBatch.Change> changes, int[] families) {
+        for (int i = 0; i < changes.size(); i++) {
+            WriteBatch.Change change = changes.get(i);
+            int family = families[change.space().ordinal()];
+            if (change instanceof WriteBatch.Put put) {
+                change(PUT, family, put.key(), put.value());
+            } else if (change instanceof WriteBatch.Delete delete) {
+                change(DELETE, family, delete.key(), null);
+            } else if (change instanceof WriteBatch.DeleteRange range && !isEmpty(range)) {
+                change(DELETE_RANGE, family, range.from(), range.to());
+            }
+        }
     }
 
     private static long size(byte[] string) {
@@ -93,9 +97,9 @@ final class BatchBytes {
         return (Integer.SIZE - Integer.numberOfLeadingZeros(number | 1) + 6) / 7;
     }
 
-    private void change(byte tag, Space space, byte[] first, byte[] second) {
+    private void change(byte tag, int family, byte[] first, byte[] second) {
         bytes[at++] = tag;
-        varint(families[space.ordinal()]);
+        varint(family);
         string(first);
         if (second != null) {
             string(second);

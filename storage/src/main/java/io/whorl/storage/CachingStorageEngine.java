@@ -77,6 +77,11 @@ public final class CachingStorageEngine implements StorageEngine {
     }
 
     @Override
+    public void allowJournal() {
+        engine.allowJournal();
+    }
+
+    @Override
     public void apply(WriteBatch batch) {
         boolean manyRecords = false;
         ChangedRecords changed = new ChangedRecords(cache, batch.changes().size());

@@ -34,9 +34,9 @@ record FamilySettings(RocksOptions options, Cache cache, BloomFilter bloom, long
     private static final int REPLICA_BYTES = 12;
     private static final int ACTOR_BYTES = 13;
 
-    /** The settings of the family that RocksDB insists on. */
-    ColumnFamilyOptions unused() {
-        return of(1, false, 0);
+    /** The settings of the journal's family, whose pages are gone too soon to be worth compressing. */
+    ColumnFamilyOptions journal() {
+        return of(2, false, 0).setCompressionType(CompressionType.NO_COMPRESSION);
     }
 
     /** The settings of a space's family. */

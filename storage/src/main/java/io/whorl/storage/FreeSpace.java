@@ -44,7 +44,7 @@ final class FreeSpace {
      *
      * @throws StorageException of kind {@code FULL} if less than the least is free; nothing has been written then
      */
-    void check(int bytes) {
+    void check(long bytes) {
         if (least == 0 || unchecked.addAndGet(bytes) < checkEvery) {
             return;
         }

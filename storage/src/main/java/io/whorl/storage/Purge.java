@@ -1,10 +1,10 @@
 package io.whorl.storage;
 
-import io.whorl.core.spi.Space;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
@@ -51,6 +51,10 @@ final class Purge implements AutoCloseable {
     private final FreeSpace space;
     private final Loss loss;
     private final Pace pace;
+
+    /** Has the pages of the journal go, which name keys; whether they did. */
+    private final BooleanSupplier emptyJournal;
+
     private final CompactRangeOptions merge = new CompactRangeOptions().setExclusiveManualCompaction(false);
     private final CompactRangeOptions rewrite = new CompactRangeOptions()
             .setExclusiveManualCompaction(false)
@@ -59,7 +63,8 @@ final class Purge implements AutoCloseable {
     private boolean stopping;
 
     /** Begins to look for changes; whatever an earlier process has left counts as one. */
-    Purge(Path directory, RocksHandles rocks, FreeSpace space, Loss loss, Pace pace) {
+    Purge(Path directory, RocksHandles rocks, FreeSpace space, Loss loss, Pace pace, BooleanSupplier emptyJournal) {
+        this.emptyJournal = emptyJournal;
         this.rocks = rocks;
         this.space = space;
         this.loss = loss;
@@ -78,7 +83,8 @@ final class Purge implements AutoCloseable {
             if (number == purged) {
                 changedAt = now;
             } else if (now - changedAt >= pace.of(bytes()).toNanos()) {
-                purged = purge() ? number : purged;
+                boolean emptied = emptyJournal.getAsBoolean();
+                purged = purge() && emptied ? number : purged;
                 changedAt = now;
             }
         }
@@ -117,9 +123,9 @@ final class Purge implements AutoCloseable {
         }
         long begin = System.nanoTime();
         try {
-            for (Space each : Space.values()) {
+            for (ColumnFamilyHandle family : rocks.families()) {
                 // Writes its buffer out first. A log goes when no family needs it any more.
-                rocks.db().compactRange(rocks.family(each), null, null, merge);
+                rocks.db().compactRange(family, null, null, merge);
             }
             rewriteMoved();
             LOG.debug("purged {} bytes in {} ms", bytes, (System.nanoTime() - begin) / 1_000_000);
@@ -137,8 +143,7 @@ final class Purge implements AutoCloseable {
      */
     private void rewriteMoved() throws RocksDBException {
         List<LiveFileMetaData> files = rocks.db().getLiveFilesMetaData();
-        for (Space each : Space.values()) {
-            ColumnFamilyHandle family = rocks.family(each);
+        for (ColumnFamilyHandle family : rocks.families()) {
             byte[] name = family.getName();
             List<LiveFileMetaData> own = files.stream()
                     .filter(file -> Arrays.equals(file.columnFamilyName(), name))

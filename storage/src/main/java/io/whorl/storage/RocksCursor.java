@@ -132,6 +132,11 @@ final class RocksCursor implements Cursor {
         }
     }
 
+    /** Throws what every method throws once the cursor or its engine is closed. */
+    void requireOpen() {
+        guard.exit(enter());
+    }
+
     private int enter() {
         int stripe = guard.enter();
         if (closed) {

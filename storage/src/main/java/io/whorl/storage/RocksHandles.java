@@ -36,6 +36,7 @@ final class RocksHandles implements AutoCloseable {
     private final ColumnFamilyHandle[] families = new ColumnFamilyHandle[SPACES.length];
     private final int[] familyNumbers = new int[SPACES.length];
     private RocksDB db;
+    private List<ColumnFamilyHandle> all;
     private ReadOptions read;
     private WriteOptions writeAtOnce;
     private WriteOptions writeSlowed;
@@ -70,7 +71,7 @@ final class RocksHandles implements AutoCloseable {
                 memory.writeBufferBytesPerEngine());
         DBOptions dbOptions = add(dbOptions(options, share, create));
         List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
-        descriptors.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, add(settings.unused())));
+        descriptors.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, add(settings.journal())));
         for (Space space : SPACES) {
             descriptors.add(new ColumnFamilyDescriptor(familyName(space), add(settings.of(space))));
         }
@@ -83,6 +84,7 @@ final class RocksHandles implements AutoCloseable {
             families[space.ordinal()] = found.get(space.ordinal() + 1);
             familyNumbers[space.ordinal()] = found.get(space.ordinal() + 1).getID();
         }
+        all = List.copyOf(found);
         read = add(new ReadOptions());
         writeAtOnce = add(new WriteOptions().setNoSlowdown(true));
         writeSlowed = add(new WriteOptions());
@@ -134,6 +136,16 @@ final class RocksHandles implements AutoCloseable {
 
     ColumnFamilyHandle family(Space space) {
         return families[space.ordinal()];
+    }
+
+    /** The family of the {@link DotJournal}: RocksDB's default one. */
+    ColumnFamilyHandle journal() {
+        return all.get(0);
+    }
+
+    /** The journal's family, and those of the spaces. */
+    List<ColumnFamilyHandle> families() {
+        return all;
     }
 
     /** The column families' numbers, by the ordinal of their space. */

@@ -72,6 +72,11 @@ public final class RocksMemory {
         return Math.max(LEAST, writeBufferBytes / engines);
     }
 
+    /** How long one engine's {@link DotJournal} may be: some seconds of all the writes that a node can take. */
+    long journalBytesPerEngine() {
+        return writeBufferBytesPerEngine() / 8;
+    }
+
     /** How many bytes are used now, write buffers included; 0 while no engine is open. */
     public synchronized long usedBytes() {
         return cache == null ? 0 : cache.getUsage();

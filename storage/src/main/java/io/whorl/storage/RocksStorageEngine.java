@@ -6,10 +6,12 @@ import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.Kind;
 import io.whorl.core.spi.StorageMemory;
 import io.whorl.core.spi.WriteBatch;
+import io.whorl.core.version.MalformedBytesException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
@@ -18,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.Range;
 import org.rocksdb.RocksDB;
@@ -69,6 +72,7 @@ public final class RocksStorageEngine implements StorageEngine {
     private final GroupSync syncs;
     private final Set<RocksCursor> cursors = ConcurrentHashMap.newKeySet();
     private final UnblockedWrites writes;
+    private final DotJournal journal;
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile long position;
@@ -96,6 +100,7 @@ public final class RocksStorageEngine implements StorageEngine {
         this.loss = loss;
         this.failures = new Failures(directory);
         this.writes = new UnblockedWrites(rocks, freeSpace, failures);
+        this.journal = openJournal();
         this.guard = new UseGuard("the storage engine in " + directory);
         // Opening has put all that it recovered into tables, and synced those.
         this.position = rocks.db().getLatestSequenceNumber();
@@ -143,9 +148,9 @@ public final class RocksStorageEngine implements StorageEngine {
             Loss loss = new Loss();
             DirectoryWatch watch = new DirectoryWatch(data, lock, rocks.db(), loss);
             opened.push(watch);
-            opened.push(new Purge(absolute, rocks, freeSpace, loss, Purge.Pace.DEFAULT));
             RocksStorageEngine engine = new RocksStorageEngine(
                     absolute, opened, rocks, memory, log, mark, openMark, freeSpace, watch, loss);
+            opened.push(new Purge(absolute, rocks, freeSpace, loss, Purge.Pace.DEFAULT, engine::emptyJournalIfOpen));
             complete = true;
             return engine;
         } catch (IOException e) {
@@ -178,6 +183,24 @@ public final class RocksStorageEngine implements StorageEngine {
                 failure.addSuppressed(again);
             }
             throw failure;
+        }
+    }
+
+    private DotJournal openJournal() {
+        try {
+            return new DotJournal(rocks, this::write, memory.journalBytesPerEngine());
+        } catch (RocksDBException e) {
+            throw failures.ofOpening(e);
+        } catch (MalformedBytesException e) {
+            boolean newer = e.kind() == MalformedBytesException.Kind.UNKNOWN_FORMAT;
+            String cure = newer
+                    ? "Use the version that wrote it"
+                    : "Check the disk, and start the node with an empty directory: its peers have its data";
+            throw new StorageException(
+                    newer ? Kind.UNUSABLE : Kind.CORRUPTION,
+                    "the journal of the last writes in " + directory + " cannot be read: " + e.getMessage() + ". "
+                            + cure,
+                    e);
         }
     }
 
@@ -224,12 +247,27 @@ public final class RocksStorageEngine implements StorageEngine {
     }
 
     @Override
+    public void allowJournal() {
+        int stripe = guard.enter();
+        try {
+            journal.begin();
+        } finally {
+            guard.exit(stripe);
+        }
+    }
+
+    @Override
     public boolean hasSpace() {
         return freeSpace.isEnough();
     }
 
     @Override
     public byte[] get(Space space, byte[] key) {
+        if (space == Space.DOTS) {
+            try (Cursor entry = scan(space, key, Arrays.copyOf(key, key.length + 1))) {
+                return entry.next() ? entry.value() : null;
+            }
+        }
         int stripe = guard.enter();
         try {
             return rocks.db().get(rocks.family(space), rocks.read(), key);
@@ -244,7 +282,9 @@ public final class RocksStorageEngine implements StorageEngine {
     public Cursor scan(Space space, byte[] from, byte[] to) {
         int stripe = guard.enter();
         try {
-            return new RocksCursor(rocks.db(), rocks.family(space), from, to, guard, failures, cursors);
+            Supplier<RocksCursor> family =
+                    () -> new RocksCursor(rocks.db(), rocks.family(space), from, to, guard, failures, cursors);
+            return space == Space.DOTS ? journal.scan(from, to, family) : family.get();
         } finally {
             guard.exit(stripe);
         }
@@ -287,20 +327,48 @@ public final class RocksStorageEngine implements StorageEngine {
         int stripe = guard.enter();
         try {
             refuseAfterFailure();
-            byte[] bytes = BatchBytes.of(batch, rocks.familyNumbers());
-            if (BatchBytes.isEmpty(bytes)) {
-                return;
+            long needed = needed(batch);
+            if (needed > 0) {
+                freeSpace.check(needed);
             }
-            if (stores(batch)) {
-                freeSpace.check(bytes.length);
-            }
-            try (org.rocksdb.WriteBatch handed = new org.rocksdb.WriteBatch(bytes)) {
-                writes.write(handed);
-            }
+            journal.apply(batch.changes());
         } catch (RocksDBException e) {
             throw failures.ofWriting("applying a batch", e);
         } finally {
             guard.exit(stripe);
+        }
+    }
+
+    private void write(List<WriteBatch.Change> changes, List<WriteBatch.Change> ofJournal) throws RocksDBException {
+        byte[] bytes = BatchBytes.of(changes, rocks.familyNumbers(), ofJournal);
+        if (!BatchBytes.isEmpty(bytes)) {
+            try (org.rocksdb.WriteBatch handed = new org.rocksdb.WriteBatch(bytes)) {
+                writes.write(handed);
+            }
+        }
+    }
+
+    private boolean emptyJournalIfOpen() {
+        int stripe = guard.tryEnter();
+        if (stripe < 0) {
+            return false;
+        }
+        try {
+            return emptyJournal();
+        } finally {
+            guard.exit(stripe);
+        }
+    }
+
+    /** Whether it could be done. If not, nothing is lost, and the next write says what is wrong with the disk. */
+    private boolean emptyJournal() {
+        try {
+            refuseAfterFailure();
+            journal.shorten(0);
+            return true;
+        } catch (RocksDBException | StorageException e) {
+            LOG.debug("the journal in {} stays as it is", directory, e);
+            return false;
         }
     }
 
@@ -317,16 +385,17 @@ public final class RocksStorageEngine implements StorageEngine {
     }
 
     /**
-     * Whether a batch needs space. One that only deletes is let through, since it makes some; and one that puts into the meta space
+     * About how much space a batch needs. One that only deletes is let through, since it makes some; and one that puts into the meta space
      * alone, since that is little, goes with deletes elsewhere, or is what a node must be able to remember.
      */
-    private static boolean stores(WriteBatch batch) {
+    private static long needed(WriteBatch batch) {
+        long bytes = 0;
         for (WriteBatch.Change change : batch.changes()) {
             if (change instanceof WriteBatch.Put put && put.space() != Space.META) {
-                return true;
+                bytes += 1L + put.key().length + put.value().length;
             }
         }
-        return false;
+        return bytes;
     }
 
     @Override
@@ -392,6 +461,7 @@ public final class RocksStorageEngine implements StorageEngine {
             if (loss.why() == null && !watch.isWhole()) {
                 LOG.error("Found at closing: {}", loss.why().getMessage());
             }
+            emptyJournal();
             syncs.stop();
             StorageException failure = syncs.failure();
             if (failure != null) {

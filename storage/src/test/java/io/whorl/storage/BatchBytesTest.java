@@ -7,6 +7,7 @@ import io.whorl.core.spi.WriteBatch;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +22,8 @@ class BatchBytesTest {
             SplittableRandom random = new SplittableRandom(seed);
             int[] families = random.ints(Space.values().length, 0, 300).toArray();
             WriteBatch batch = batch(random);
-            ByteBuffer in = ByteBuffer.wrap(BatchBytes.of(batch, families)).order(ByteOrder.LITTLE_ENDIAN);
+            ByteBuffer in = ByteBuffer.wrap(BatchBytes.of(batch.changes(), families, List.of()))
+                    .order(ByteOrder.LITTLE_ENDIAN);
             assertThat(in.getLong()).isZero();
             int count = in.getInt();
             int said = 0;

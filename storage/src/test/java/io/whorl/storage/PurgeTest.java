@@ -171,7 +171,7 @@ class PurgeTest {
     }
 
     private Purge purge(RocksHandles rocks) {
-        return new Purge(directory, rocks, new FreeSpace(directory, 0), new Loss(), SOON);
+        return new Purge(directory, rocks, new FreeSpace(directory, 0), new Loss(), SOON, () -> true);
     }
 
     private void purgeUntilGone(RocksHandles rocks) {

@@ -58,6 +58,11 @@ final class DiskHandle implements StorageEngine {
     }
 
     @Override
+    public void allowJournal() {
+        disk.allowJournal();
+    }
+
+    @Override
     public void apply(WriteBatch batch) {
         if (!cut) {
             disk.apply(batch);

@@ -430,6 +430,9 @@ public final class Node implements Gateway {
     }
 
     void published(ClusterState newer) {
+        if (newer.level() >= Level.JOURNAL) {
+            ports.storage().allowJournal();
+        }
         ClusterState before = state;
         for (Shard lane : lanes) {
             lane.afterCommit(() -> lane.adopt(newer));

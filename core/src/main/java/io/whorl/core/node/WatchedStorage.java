@@ -132,6 +132,11 @@ final class WatchedStorage implements StorageEngine {
     }
 
     @Override
+    public void allowJournal() {
+        watched(engine::allowJournal);
+    }
+
+    @Override
     public void apply(WriteBatch batch) {
         checkUnbroken();
         try {

@@ -19,11 +19,14 @@ public final class Level {
     /** Linearizable registers. */
     public static final int REGISTERS = 5;
 
-    /** The newest that this version's nodes support. */
-    public static final int NEWEST = REGISTERS;
+    /** The newest entries of dot logs may be in a journal. Nothing needs that, so only clusters that are founded with it have it. */
+    public static final int JOURNAL = 6;
 
-    /** The newest that something in this version needs: clusters are founded with it if all founders support it. */
-    static final int NEEDED = REGISTERS;
+    /** The newest that this version's nodes support. */
+    public static final int NEWEST = JOURNAL;
+
+    /** The newest that is of use in this version: clusters are founded with it if all founders support it. */
+    static final int NEEDED = JOURNAL;
 
     private Level() {}
 
@@ -54,7 +57,8 @@ public final class Level {
             case FIRST -> "0.1";
             case EXPIRY -> "0.2";
             case STRUCTURES -> "0.3";
-            default -> "0.4";
+            case REGISTERS -> "0.4";
+            default -> "0.5";
         };
     }
 

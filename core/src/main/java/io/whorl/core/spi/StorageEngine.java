@@ -37,6 +37,12 @@ public interface StorageEngine extends AutoCloseable {
     default void openedNoted() {}
 
     /**
+     * Allows the engine to keep the newest entries of {@link Space#DOTS} in a form that older versions would overlook after a crash. Called once
+     * something is durable here for which those refuse to start.
+     */
+    default void allowJournal() {}
+
+    /**
      * How far the engine is: when it was opened, what it held then; later, what the last {@link #sync} that has ended made durable. It never falls,
      * not after a crash or a loss of power either. So an engine that is opened below what it once said was set back to an earlier state.
      *

@@ -10,7 +10,10 @@ import java.util.List;
 public final class WriteBatch {
 
     /** One change. */
-    public sealed interface Change {}
+    public sealed interface Change {
+        /** Where it is made. */
+        Space space();
+    }
 
     /** Stores a value under a key, replacing the one before. */
     public record Put(Space space, byte[] key, byte[] value) implements Change {}

@@ -102,6 +102,16 @@ public final class ByteReader {
         return longVarint();
     }
 
+    /**
+     * Passes so many bytes.
+     *
+     * @throws MalformedBytesException if fewer are left
+     */
+    public void skip(int length) {
+        require(length, "more bytes");
+        at += length;
+    }
+
     private long longVarint() {
         int began = offset();
         long value = 0;

@@ -1,0 +1,81 @@
+package io.whorl.storage;
+
+import io.whorl.core.spi.WriteBatch;
+import io.whorl.core.version.ByteReader;
+import io.whorl.core.version.ByteWriter;
+import io.whorl.core.version.Sealed;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * What one batch did to the dot log, as one value of the {@link DotJournal}: sealed, in format 1.
+ *
+ * <pre>
+ * page   = change …
+ * change = u8 1 | key (33 bytes) | varint length | value        a put
+ *        | u8 2 | varint length | from | varint length | to     a removal of the keys from one on and before another
+ * </pre>
+ *
+ * @param position where it is in the journal, and its key there
+ */
+record JournalPage(long position, byte[] bytes) {
+
+    /** The length of the dot log's keys: replica, actor and counter. */
+    static final int KEY_BYTES = 33;
+
+    private static final byte FORMAT = 1;
+    private static final int PUT = 1;
+    private static final int REMOVAL = 2;
+
+    /** The bytes of a page of these changes, whose puts have keys of that length. */
+    static byte[] encode(List<WriteBatch.Change> changes) {
+        int puts = 0;
+        for (WriteBatch.Change change : changes) {
+            if (change instanceof WriteBatch.Put put) {
+                puts += 1 + KEY_BYTES + ByteWriter.varintSize(put.value().length) + put.value().length;
+            }
+        }
+        ByteWriter out = Sealed.begin(FORMAT, puts);
+        for (WriteBatch.Change change : changes) {
+            if (change instanceof WriteBatch.Put put) {
+                out.u8(PUT).raw(put.key()).bytes(put.value());
+            } else if (change instanceof WriteBatch.Delete delete) {
+                out.u8(REMOVAL).bytes(delete.key()).bytes(Arrays.copyOf(delete.key(), delete.key().length + 1));
+            } else if (change instanceof WriteBatch.DeleteRange range) {
+                out.u8(REMOVAL).bytes(range.from()).bytes(range.to());
+            }
+        }
+        return Sealed.finish(out);
+    }
+
+    /**
+     * Makes its changes.
+     *
+     * @throws io.whorl.core.version.MalformedBytesException if it is damaged
+     */
+    void replay(RecentDots dots) {
+        for (ByteReader in = Sealed.reader(FORMAT, bytes); in.remaining() > 0; ) {
+            if (in.u8() == PUT) {
+                int place = 1 + in.offset();
+                in.skip(KEY_BYTES);
+                in.skip(in.count(1, "bytes"));
+                dots.put(this, place);
+            } else {
+                dots.remove(in.bytes(), in.bytes());
+            }
+        }
+    }
+
+    /** Compares the key at a place with a part of an array. */
+    int compare(int place, byte[] other, int from, int to) {
+        return Arrays.compareUnsigned(bytes, place, place + KEY_BYTES, other, from, to);
+    }
+
+    byte[] key(int place) {
+        return Arrays.copyOfRange(bytes, place, place + KEY_BYTES);
+    }
+
+    byte[] value(int place) {
+        return new ByteReader(bytes, place + KEY_BYTES, bytes.length).bytes();
+    }
+}

@@ -1,0 +1,231 @@
+package io.whorl.storage;
+
+import io.whorl.core.spi.Space;
+import io.whorl.core.spi.StorageEngine.Cursor;
+import io.whorl.core.spi.WriteBatch;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * The entries of the dot log that are in the {@link DotJournal} alone, in the order of their keys. An entry is a place in a page, not an
+ * object: there may be a hundred thousand, which live just long enough for the collector to copy them. For one thread at a time.
+ */
+final class RecentDots {
+
+    /** How many bytes of a key name replica and actor. The rest is a counter, and the next one is the highest yet as a rule. */
+    private static final int SERIES_BYTES = JournalPage.KEY_BYTES - Long.BYTES;
+
+    private final NavigableMap<byte[], Series> inOrder = new TreeMap<>(Arrays::compareUnsigned);
+    private final Map<Name, Series> byName = new HashMap<>();
+
+    /** The first bytes of a key, as numbers. */
+    private record Name(long first, long second, long third, byte last) {
+
+        private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
+        static Name at(byte[] bytes, int at) {
+            return new Name(
+                    (long) LONGS.get(bytes, at),
+                    (long) LONGS.get(bytes, at + Long.BYTES),
+                    (long) LONGS.get(bytes, at + 2 * Long.BYTES),
+                    bytes[at + 3 * Long.BYTES]);
+        }
+    }
+
+    /** Entries in the order of their keys. */
+    private static final class Series {
+        private JournalPage[] pages = new JournalPage[2];
+        private int[] places = new int[2];
+        private int size;
+
+        /** How many entries come before a key; all of them before null. */
+        int before(byte[] key) {
+            return key == null ? size : before(key, 0, key.length);
+        }
+
+        int before(byte[] bytes, int from, int to) {
+            int low = 0;
+            int high = size;
+            for (int middle = size - 1; low < high; middle = (low + high) >>> 1) {
+                if (pages[middle].compare(places[middle], bytes, from, to) < 0) {
+                    low = middle + 1;
+                } else {
+                    high = middle;
+                }
+            }
+            return low;
+        }
+
+        void put(JournalPage page, int place) {
+            int end = place + JournalPage.KEY_BYTES;
+            int at = before(page.bytes(), place, end);
+            if (at == size || pages[at].compare(places[at], page.bytes(), place, end) != 0) {
+                move(at, at + 1);
+            }
+            pages[at] = page;
+            places[at] = place;
+        }
+
+        /** Moves the entries from one index on to another index, over those between, or leaving room. */
+        void move(int from, int to) {
+            int after = size + to - from;
+            if (after > pages.length) {
+                resize(2 * after);
+            }
+            System.arraycopy(pages, from, pages, to, size - from);
+            System.arraycopy(places, from, places, to, size - from);
+            if (after < size) {
+                Arrays.fill(pages, after, size, null);
+            }
+            size = after;
+            if (size < pages.length / 8) {
+                resize(2 * size);
+            }
+        }
+
+        private void resize(int room) {
+            pages = Arrays.copyOf(pages, room);
+            places = Arrays.copyOf(places, room);
+        }
+
+        void append(Series other, int from, int to) {
+            int at = size;
+            move(at, at + to - from);
+            System.arraycopy(other.pages, from, pages, at, to - from);
+            System.arraycopy(other.places, from, places, at, to - from);
+        }
+    }
+
+    /** Adds the entry at a place of a page, in place of one with the same key. */
+    void put(JournalPage page, int place) {
+        Name name = Name.at(page.bytes(), place);
+        Series series = byName.get(name);
+        if (series == null) {
+            series = new Series();
+            byName.put(name, series);
+            inOrder.put(Arrays.copyOfRange(page.bytes(), place, place + SERIES_BYTES), series);
+        }
+        series.put(page, place);
+    }
+
+    /** Removes the entries from one key on and before another. */
+    void remove(byte[] from, byte[] to) {
+        change(touching(from, to), series -> series.move(series.before(to), series.before(from)));
+    }
+
+    /** Puts the entries of the pages before a position into a batch. */
+    void copyOlder(long position, WriteBatch batch) {
+        for (Series series : inOrder.values()) {
+            for (int i = 0; i < series.size; i++) {
+                JournalPage page = series.pages[i];
+                if (page.position() < position) {
+                    batch.put(Space.DOTS, page.key(series.places[i]), page.value(series.places[i]));
+                }
+            }
+        }
+    }
+
+    /** Removes the entries of the pages before a position. */
+    void removeOlder(long position) {
+        change(inOrder, series -> {
+            int kept = 0;
+            for (int i = 0; i < series.size; i++) {
+                if (series.pages[i].position() >= position) {
+                    series.pages[kept] = series.pages[i];
+                    series.places[kept++] = series.places[i];
+                }
+            }
+            series.move(series.size, kept);
+        });
+    }
+
+    private void change(Map<byte[], Series> some, Consumer<Series> removal) {
+        for (Iterator<Map.Entry<byte[], Series>> each = some.entrySet().iterator(); each.hasNext(); ) {
+            Map.Entry<byte[], Series> next = each.next();
+            removal.accept(next.getValue());
+            if (next.getValue().size == 0) {
+                byName.remove(Name.at(next.getKey(), 0));
+                each.remove();
+            }
+        }
+    }
+
+    /** The series that may have keys from one on and before another (null: to the end). */
+    private Map<byte[], Series> touching(byte[] from, byte[] to) {
+        byte[] first = Arrays.copyOf(from, Math.min(from.length, SERIES_BYTES));
+        if (to == null) {
+            return inOrder.tailMap(first);
+        }
+        return Arrays.compareUnsigned(from, to) < 0 ? inOrder.subMap(first, to) : Map.of();
+    }
+
+    /** The entries of a range as they are at this instant, merged with older ones, which they hide where keys are equal. */
+    Cursor over(RocksCursor older, byte[] from, byte[] to) {
+        Series copy = new Series();
+        for (Series series : touching(from, to).values()) {
+            copy.append(series, series.before(from), series.before(to));
+        }
+        return copy.size == 0 ? older : new Merged(copy, older);
+    }
+
+    private static final class Merged implements Cursor {
+        private final Series recent;
+        private final RocksCursor older;
+
+        /** The next of the recent entries. */
+        private int next;
+
+        /** The key of the older entry that has not been passed; null if the next one is still to be looked at, or there is none. */
+        private byte[] olderKey;
+
+        private boolean atRecent;
+
+        Merged(Series recent, RocksCursor older) {
+            this.recent = recent;
+            this.older = older;
+        }
+
+        @Override
+        public boolean next() {
+            older.requireOpen();
+            if (olderKey == null && older.next()) {
+                olderKey = older.key();
+            }
+            int order = next == recent.size
+                    ? 1
+                    : olderKey == null
+                            ? -1
+                            : recent.pages[next].compare(recent.places[next], olderKey, 0, olderKey.length);
+            atRecent = order <= 0;
+            boolean present = atRecent || olderKey != null;
+            next += atRecent ? 1 : 0;
+            olderKey = order < 0 ? olderKey : null;
+            return present;
+        }
+
+        @Override
+        public byte[] key() {
+            older.requireOpen();
+            return atRecent ? recent.pages[next - 1].key(recent.places[next - 1]) : older.key();
+        }
+
+        @Override
+        public byte[] value() {
+            older.requireOpen();
+            return atRecent ? recent.pages[next - 1].value(recent.places[next - 1]) : older.value();
+        }
+
+        @Override
+        public void close() {
+            older.close();
+        }
+    }
+}

@@ -1,0 +1,233 @@
+package io.whorl.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.whorl.core.spi.Space;
+import io.whorl.core.spi.StorageEngine;
+import io.whorl.core.spi.StorageEngine.Cursor;
+import io.whorl.core.spi.StorageException;
+import io.whorl.core.spi.WriteBatch;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+
+/** An engine with a journal cannot be told from one in memory that was given the same batches. */
+class DotJournalTest {
+
+    private static final RocksOptions OPTIONS = RocksOptions.defaults().withMinFreeBytes(0);
+
+    /** A journal of 16 KiB, which is shortened after some dozens of batches. */
+    private final RocksMemory memory = RocksMemory.of(32 << 20, 128 << 10, 1);
+
+    @TempDir
+    Path directory;
+
+    private int copies;
+
+    private StorageEngine open(Path path) {
+        return RocksStorageEngine.open(path, OPTIONS, memory);
+    }
+
+    private static byte[] key(int actor, long counter) {
+        return ByteBuffer.allocate(JournalPage.KEY_BYTES)
+                .putLong(1)
+                .putInt(actor % 2)
+                .putLong(actor - 2)
+                .putInt(0)
+                .put((byte) 0)
+                .putLong(counter)
+                .array();
+    }
+
+    /** What a process would leave that is killed at this instant. */
+    private Path crashed(StorageEngine engine) throws IOException {
+        Path copy = directory.resolve("copy" + copies++);
+        engine.checkpoint(copy.toString());
+        Files.delete(copy.resolve(DataDirectory.CHECKPOINT));
+        return copy;
+    }
+
+    private static List<String> entries(StorageEngine engine, byte[] from, byte[] to) {
+        try (Cursor cursor = engine.scan(Space.DOTS, from, to)) {
+            return entries(cursor);
+        }
+    }
+
+    private static List<String> entries(Cursor cursor) {
+        List<String> all = new ArrayList<>();
+        while (cursor.next()) {
+            all.add(HexFormat.of().formatHex(cursor.key()) + "="
+                    + HexFormat.of().formatHex(cursor.value()));
+        }
+        return all;
+    }
+
+    private static byte[] anyKey(Random random) {
+        byte[] key = key(random.nextInt(4), random.nextInt(300));
+        return random.nextInt(40) == 0 ? Arrays.copyOf(key, random.nextInt(36)) : key;
+    }
+
+    private static WriteBatch anyBatch(Random random, int removalsIn) {
+        WriteBatch batch = new WriteBatch();
+        for (int i = random.nextInt(8); i >= 0; i--) {
+            byte[] value = new byte[random.nextInt(200)];
+            random.nextBytes(value);
+            switch (random.nextInt(removalsIn)) {
+                case 0 -> batch.deleteRange(Space.DOTS, anyKey(random), anyKey(random));
+                case 1, 2 -> batch.delete(Space.DOTS, anyKey(random));
+                default -> batch.put(Space.DOTS, anyKey(random), value);
+            }
+        }
+        return batch;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {5, 20, 200})
+    void it_has_the_same_entries_after_every_batch_and_every_crash(int removalsIn) throws IOException {
+        Random random = new Random(removalsIn);
+        StorageEngine expected = new HeapStorageEngine();
+        StorageEngine engine = open(directory.resolve("first"));
+        try {
+            for (int i = 1; i <= 1_200; i++) {
+                if (i % 70 == 0) {
+                    engine.allowJournal();
+                }
+                WriteBatch batch = i % 170 == 0
+                        ? new WriteBatch().deleteRange(Space.DOTS, new byte[0], new byte[] {1})
+                        : anyBatch(random, removalsIn);
+                expected.apply(batch);
+                engine.apply(batch);
+                if (random.nextInt(4) == 0) {
+                    byte[] from = anyKey(random);
+                    byte[] to = random.nextBoolean() ? null : anyKey(random);
+                    assertThat(entries(engine, from, to)).isEqualTo(entries(expected, from, to));
+                    assertThat(engine.get(Space.DOTS, from)).isEqualTo(expected.get(Space.DOTS, from));
+                }
+                if (i % 150 == 0) {
+                    Path left = crashed(engine);
+                    engine.close();
+                    engine = open(left);
+                    assertThat(entries(engine, new byte[0], null)).isEqualTo(entries(expected, new byte[0], null));
+                }
+            }
+        } finally {
+            engine.close();
+        }
+    }
+
+    @Test
+    void lanes_that_write_prune_and_read_at_once_each_find_their_own_entries() throws Exception {
+        ExecutorService lanes = Executors.newCachedThreadPool();
+        try (StorageEngine engine = open(directory.resolve("first"))) {
+            engine.allowJournal();
+            List<Future<?>> ends = new ArrayList<>();
+            for (int lane = 0; lane < 4; lane++) {
+                int actor = lane;
+                ends.add(lanes.submit(() -> {
+                    for (int i = 1; i <= 2_000; i++) {
+                        engine.apply(new WriteBatch().put(Space.DOTS, key(actor, i), new byte[20]));
+                        if (i % 50 == 0) {
+                            engine.apply(new WriteBatch().deleteRange(Space.DOTS, key(actor, 0), key(actor, i - 29)));
+                            assertThat(entries(engine, key(actor, 0), key(actor, -1)))
+                                    .hasSize(30);
+                        }
+                    }
+                }));
+            }
+            for (Future<?> end : ends) {
+                end.get();
+            }
+            try (StorageEngine recovered = open(crashed(engine))) {
+                assertThat(entries(recovered, new byte[0], null)).hasSize(4 * 30);
+            }
+        } finally {
+            lanes.shutdown();
+        }
+    }
+
+    @Test
+    void a_scan_is_of_the_instant_at_which_it_began() {
+        try (StorageEngine engine = open(directory)) {
+            engine.allowJournal();
+            engine.apply(new WriteBatch().put(Space.DOTS, key(0, 1), new byte[1]));
+            List<String> before = entries(engine, new byte[0], null);
+            try (Cursor cursor = engine.scan(Space.DOTS, new byte[0], null)) {
+                engine.apply(new WriteBatch().delete(Space.DOTS, key(0, 1)).put(Space.DOTS, key(0, 2), new byte[1]));
+                assertThat(entries(cursor)).hasSize(1).isEqualTo(before);
+            }
+        }
+    }
+
+    @Test
+    void older_versions_find_all_entries_until_it_is_allowed_and_after_closing() throws Exception {
+        Path first = directory.resolve("first");
+        try (StorageEngine engine = open(first)) {
+            engine.apply(new WriteBatch().put(Space.DOTS, key(0, 1), new byte[1]));
+            assertThat(entriesAndPages(crashed(engine))).containsExactly(1, 0);
+            engine.allowJournal();
+            engine.apply(
+                    new WriteBatch().put(Space.DOTS, key(0, 2), new byte[1]).put(Space.DOTS, key(1, 1), new byte[1]));
+            assertThat(entriesAndPages(crashed(engine))).containsExactly(1, 1);
+        }
+        assertThat(entriesAndPages(first)).containsExactly(3, 0);
+    }
+
+    @Test
+    void it_keeps_its_bound_while_nothing_is_pruned() throws Exception {
+        try (StorageEngine engine = open(directory.resolve("first"))) {
+            engine.allowJournal();
+            for (int i = 1; i <= 1_000; i++) {
+                engine.apply(new WriteBatch().put(Space.DOTS, key(0, i), new byte[100]));
+            }
+            List<Integer> found = entriesAndPages(crashed(engine));
+            assertThat(found.get(0) + found.get(1)).isEqualTo(1_000);
+            assertThat(100L * found.get(1)).isBetween(1L, memory.journalBytesPerEngine());
+        }
+    }
+
+    @Test
+    void a_damaged_page_is_not_passed_over() throws Exception {
+        open(directory).close();
+        byte[] page = JournalPage.encode(List.of(new WriteBatch.Put(Space.DOTS, key(0, 1), new byte[1])));
+        page[9] ^= 1;
+        try (RocksHandles rocks = RocksHandles.open(directory.resolve("rocks"), OPTIONS, memory, false)) {
+            rocks.db().put(rocks.journal(), new byte[Long.BYTES], page);
+        }
+        assertThatThrownBy(() -> open(directory))
+                .isInstanceOf(StorageException.class)
+                .hasMessageContainingAll("journal", directory.toString(), "empty directory");
+    }
+
+    private List<Integer> entriesAndPages(Path path) throws RocksDBException {
+        try (RocksHandles rocks = RocksHandles.open(path.resolve("rocks"), OPTIONS, memory, false)) {
+            return List.of(count(rocks, rocks.family(Space.DOTS)), count(rocks, rocks.journal()));
+        }
+    }
+
+    private static int count(RocksHandles rocks, ColumnFamilyHandle family) {
+        int count = 0;
+        try (RocksIterator entries = rocks.db().newIterator(family)) {
+            for (entries.seekToFirst(); entries.isValid(); entries.next()) {
+                count++;
+            }
+        }
+        return count;
+    }
+}
