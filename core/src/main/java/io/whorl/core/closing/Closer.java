@@ -12,20 +12,38 @@ import io.whorl.core.ring.ClusterState;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.RandomSource;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has runs closed that have ended, at an interval and on demand. Every node has one; whoever comes first does it, and nothing is lost
- * when two try at once or one stops half-way.
+ * Has runs closed that have ended, so that seen-sets and contexts need not name them. Every node has one; whoever comes first does it.
  *
- * <p>An attempt asks all members which runs they name, then for their reports in advance: those runs that are nobody's present one
- * have ended, since a run that is named and lives answers in the second round. If all is equal, they are frozen by an epoch, all members
- * are asked for their reports, and the next epoch closes them or lets go. A freeze of somebody who does not go on is taken over.
+ * <pre>
+ * IDLE         until the next look, about once an interval
+ *     nothing moves, and all members can be reached → NAMING
+ *     the freeze that it proposed is agreed         → REPORTING
+ *     a freeze has lasted for a whole interval      → REPORTING: whoever began it does not go on
+ * NAMING       this node, and then all members, are asked which runs their replicas name
+ *     this node names too few                       → IDLE
+ *     all have answered                             → COMPARING
+ * COMPARING    all are asked what they have seen of those runs; this binds nobody
+ *     the holders of each replica say the same      → IDLE, and a freeze is proposed of the runs that did not answer
+ * REPORTING    the runs are frozen; all are asked again, and answer once their report is on disk
+ *     the holders of each replica say the same      → IDLE, and the closing is proposed
+ * in any phase
+ *     reports differ, or somebody does not answer   → IDLE; from REPORTING the end of the freeze is proposed
+ *     another freeze is agreed, or this one ends    → IDLE
+ * </pre>
+ *
+ * <p>Why it is safe: a run that is named and lives answers while COMPARING, so only ended runs are frozen. Whoever has reported takes no unseen
+ * dot of a frozen run from who had not ({@link Fitness}), so what was equal stays equal. Freeze and closing are epochs: nothing is lost when
+ * two nodes try at once, or one stops half-way.
+ *
+ * <p>Source: cluster.md, "Closing old runs".
  */
 public final class Closer {
     private static final Logger LOG = LoggerFactory.getLogger(Closer.class);
@@ -34,12 +52,30 @@ public final class Closer {
     /** How many attempts the members together make in an interval, on average; each one of them in a smaller cluster. */
     private static final int ATTEMPTS = 8;
 
+    private enum Phase {
+        IDLE,
+        NAMING,
+        COMPARING,
+        REPORTING
+    }
+
     private final ClosingLane lane;
     private final RandomSource random;
     private final Settings settings;
-    private Optional<Attempt> attempt = Optional.empty();
+    private Phase phase = Phase.IDLE;
+
+    // Of the present attempt: the number of its question, its freeze (0 before REPORTING), and what was answered.
+    private long request;
+    private long freeze;
+    private final Set<Long> runs = new TreeSet<>();
+    private final Set<NodeId> named = new TreeSet<>();
+    private Survey survey;
+
     private long frozenAtLastTick;
-    private long mine;
+
+    /** The epoch in which this node proposed a freeze that is not agreed yet; 0 if there is none. */
+    private long proposedIn;
+
     private boolean ended;
 
     /**
@@ -48,10 +84,6 @@ public final class Closer {
      * @param patience nanoseconds that an attempt waits for a step
      */
     public record Settings(long interval, int atLeast, long patience) {}
-
-    /** What is asked now, and what was answered; runs is empty while it is asked which there are. */
-    private record Attempt(
-            long request, long freeze, List<Long> runs, int atLeast, int most, TreeSet<NodeId> named, Survey survey) {}
 
     public Closer(ClosingLane lane, RandomSource random, Settings settings) {
         this.lane = lane;
@@ -64,7 +96,7 @@ public final class Closer {
         long jitter = Long.remainderUnsigned(random.nextLong(), 1 + settings.interval() / 2);
         lane.lane().schedule(settings.interval() + jitter, () -> {
             if (!ended) {
-                look(settings.atLeast(), isOnesTurn());
+                look(isOnesTurn());
                 start();
             }
         });
@@ -73,7 +105,7 @@ public final class Closer {
     /** Nothing is asked or proposed afterwards. */
     public void stop() {
         ended = true;
-        attempt = Optional.empty();
+        phase = Phase.IDLE;
     }
 
     /** An attempt asks everybody, so in a large cluster some nodes make one at each interval, and not all. */
@@ -82,24 +114,28 @@ public final class Closer {
         return members <= ATTEMPTS || random.nextInt(members) < ATTEMPTS;
     }
 
-    private void look(int atLeast, boolean begins) {
-        Optional<ClusterState> known = lane.state();
-        if (known.isEmpty()) {
+    private void look(boolean begins) {
+        ClusterState state = lane.state().orElse(null);
+        if (state == null) {
             return;
         }
-        ClusterState state = known.get();
-        Optional<Closings.Freeze> freeze = state.closings().freeze();
-        boolean abandoned = freeze.isPresent() && freeze.get().number() == frozenAtLastTick;
-        frozenAtLastTick = freeze.map(Closings.Freeze::number).orElse(0L);
-        if (freeze.isPresent()) {
-            if (attempt.isEmpty() && abandoned) {
-                gather(state, freeze.get());
-            }
-        } else if (begins && attempt.isEmpty() && isQuiet(state)) {
-            begin(new Attempt(lane.nextRequest(), 0, List.of(), atLeast, 0, new TreeSet<>(), Survey.of(state)));
+        long frozen = frozen(state);
+        boolean abandoned = frozen != 0 && frozen == frozenAtLastTick;
+        frozenAtLastTick = frozen;
+        if (phase == Phase.IDLE && abandoned) {
+            gather(state);
+        } else if (phase == Phase.IDLE && frozen == 0 && begins && isQuiet(state)) {
+            runs.clear();
+            named.clear();
+            enter(Phase.NAMING, state);
             // Nobody is bothered before this node itself names enough.
-            lane.ask(lane.self(), new AskRuns(attempt.get().request()));
+            lane.ask(lane.self(), new AskRuns(request));
         }
+    }
+
+    /** The number of a state's freeze; 0 if it has none. */
+    private static long frozen(ClusterState state) {
+        return state.closings().freeze().map(Closings.Freeze::number).orElse(0L);
     }
 
     private boolean isQuiet(ClusterState state) {
@@ -108,147 +144,107 @@ public final class Closer {
                 && state.members().stream().map(Member::id).allMatch(lane::isReachable);
     }
 
-    private void begin(Attempt next) {
-        attempt = Optional.of(next);
-        lane.lane().schedule(settings.patience(), () -> expired(next.request()));
+    private void enter(Phase next, ClusterState state) {
+        long asked = lane.nextRequest();
+        phase = next;
+        request = asked;
+        freeze = frozen(state);
+        survey = Survey.of(state);
+        lane.lane().schedule(settings.patience(), () -> {
+            if (isOpen(asked)) {
+                giveUp("somebody has not answered");
+            }
+        });
     }
 
-    private void expired(long request) {
-        if (attempt.isPresent() && attempt.get().request() == request) {
-            giveUp("somebody has not answered");
-        }
+    private boolean isOpen(long asked) {
+        return phase != Phase.IDLE && asked == request;
     }
 
-    private void giveUp(String why) {
-        Attempt given = attempt.orElseThrow();
-        attempt = Optional.empty();
-        LOG.debug("Runs are not closed for now: {}", why);
-        if (given.freeze() != 0) {
-            lane.propose(new Change.LiftFreeze(given.freeze()));
-        }
-    }
-
-    private void askAll(ClosingMessage question) {
-        for (Member member : List.copyOf(attempt.orElseThrow().survey().state().members())) {
-            lane.ask(member.id(), question);
-        }
+    private List<NodeId> members() {
+        return survey.state().members().stream().map(Member::id).toList();
     }
 
     /** An answer to a question of this node. */
     public void answered(NodeId from, ClosingMessage answer) {
-        if (attempt.isEmpty() || attempt.get().request() != answer.request()) {
+        if (!isOpen(answer.request())) {
             return;
         }
-        if (answer instanceof NamedRuns named) {
-            named(from, named);
-        } else if (answer instanceof Report report
-                && report.freeze() == attempt.get().freeze()) {
+        if (answer instanceof NamedRuns names) {
+            named(from, names);
+        } else if (answer instanceof Report report && report.freeze() == freeze) {
             reported(from, report);
         }
     }
 
     private void named(NodeId from, NamedRuns answer) {
-        Attempt now = attempt.orElseThrow();
-        TreeSet<Long> runs = new TreeSet<>(now.runs());
         runs.addAll(answer.runs());
-        TreeSet<NodeId> named = new TreeSet<>(now.named());
-        if (now.survey().state().member(from).isPresent()) {
-            named.add(from);
-        }
-        Attempt next = new Attempt(
-                now.request(),
-                0,
-                List.copyOf(runs),
-                now.atLeast(),
-                Math.max(now.most(), answer.most()),
-                named,
-                now.survey());
-        attempt = Optional.of(next);
+        named.add(from);
         if (from.equals(lane.self())) {
-            if (answer.most() < next.atLeast()) {
-                attempt = Optional.empty();
+            if (answer.most() < settings.atLeast()) {
+                phase = Phase.IDLE;
                 return;
             }
-            askOthers(next);
+            members().stream()
+                    .filter(member -> !member.equals(from))
+                    .forEach(member -> lane.ask(member, new AskRuns(request)));
         }
-        if (named.size() < next.survey().state().members().size()) {
-            return;
-        }
-        begin(new Attempt(lane.nextRequest(), 0, next.runs(), next.atLeast(), next.most(), named, next.survey()));
-        askAll(new AskReport(attempt.get().request(), 0, next.runs()));
-    }
-
-    private void askOthers(Attempt now) {
-        for (Member member : now.survey().state().members()) {
-            if (!member.id().equals(lane.self())) {
-                lane.ask(member.id(), new AskRuns(now.request()));
-            }
+        if (named.size() >= survey.state().members().size() && named.containsAll(members())) {
+            enter(Phase.COMPARING, survey.state());
+            AskReport question = new AskReport(request, 0, List.copyOf(runs));
+            members().forEach(member -> lane.ask(member, question));
         }
     }
 
     private void reported(NodeId from, Report report) {
-        Attempt now = attempt.orElseThrow();
-        Survey survey = now.survey().with(from, report);
-        attempt = Optional.of(
-                new Attempt(now.request(), now.freeze(), now.runs(), now.atLeast(), now.most(), now.named(), survey));
+        survey = survey.with(from, report);
         Verdict verdict = survey.verdict();
         if (verdict == Verdict.UNEQUAL) {
             giveUp("node " + from + " has seen something else of them, or cannot tell");
+        } else if (verdict == Verdict.EQUAL && phase == Phase.REPORTING) {
+            phase = Phase.IDLE;
+            lane.propose(new Change.CloseRuns(freeze));
         } else if (verdict == Verdict.EQUAL) {
-            attempt = Optional.empty();
-            if (now.freeze() != 0) {
-                lane.propose(new Change.CloseRuns(now.freeze()));
-            } else {
-                freeze(now, survey);
+            phase = Phase.IDLE;
+            runs.removeIf(survey::isAlive);
+            if (!runs.isEmpty()) {
+                proposedIn = survey.state().epoch();
+                lane.propose(new Change.FreezeRuns(List.copyOf(runs), members()));
             }
-        }
-    }
-
-    private void freeze(Attempt now, Survey survey) {
-        List<Long> runs = new ArrayList<>(now.runs());
-        runs.removeIf(survey::isAlive);
-        if (!runs.isEmpty()) {
-            mine = survey.state().epoch();
-            lane.propose(new Change.FreezeRuns(
-                    runs, survey.state().members().stream().map(Member::id).toList()));
         }
     }
 
     /** There is a new cluster state. */
     public void learned(ClusterState state) {
-        Optional<Closings.Freeze> freeze = state.closings().freeze();
-        if (attempt.isPresent()
-                && freeze.map(Closings.Freeze::number).orElse(0L)
-                        != attempt.get().freeze()) {
-            // What is asked is over, or another one has begun.
-            attempt = Optional.empty();
+        if (frozen(state) != freeze) {
+            phase = Phase.IDLE;
         }
-        if (!ended
-                && attempt.isEmpty()
-                && freeze.isPresent()
-                && mine != 0
-                && freeze.get().number() > mine) {
-            mine = 0;
-            gather(state, freeze.get());
+        if (!ended && phase == Phase.IDLE && proposedIn != 0 && frozen(state) > proposedIn) {
+            proposedIn = 0;
+            gather(state);
         }
     }
 
-    private void gather(ClusterState state, Closings.Freeze freeze) {
-        begin(new Attempt(lane.nextRequest(), freeze.number(), freeze.runs(), 1, 0, new TreeSet<>(), Survey.of(state)));
-        askAll(new AskReport(attempt.get().request(), freeze.number(), List.of()));
-        askAgain(attempt.get().request());
+    private void gather(ClusterState state) {
+        enter(Phase.REPORTING, state);
+        askForReports(members(), request);
     }
 
-    /** Members may not know of the freeze yet, and then do not answer. */
-    private void askAgain(long request) {
+    /** Again and again: members may not know of the freeze yet, and then do not answer. */
+    private void askForReports(Collection<NodeId> missing, long asked) {
+        missing.forEach(member -> lane.ask(member, new AskReport(asked, freeze, List.of())));
         lane.lane().schedule(settings.patience() / ASKED_AGAIN, () -> {
-            if (!ended && attempt.isPresent() && attempt.get().request() == request) {
-                Attempt now = attempt.get();
-                for (NodeId member : now.survey().missing()) {
-                    lane.ask(member, new AskReport(request, now.freeze(), List.of()));
-                }
-                askAgain(request);
+            if (isOpen(asked)) {
+                askForReports(survey.missing(), asked);
             }
         });
+    }
+
+    private void giveUp(String why) {
+        phase = Phase.IDLE;
+        LOG.debug("Runs are not closed for now: {}", why);
+        if (freeze != 0) {
+            lane.propose(new Change.LiftFreeze(freeze));
+        }
     }
 }

@@ -26,18 +26,32 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A get: of the first N reachable nodes of the preference list it asks the R nearest, one of them for values and the others for dots
- * and context only, joins their answers, fetches values where the dots differ, and repairs the holders that lacked something. A node that
- * refuses or is lost is replaced by the next one down the list, which may hold hints. A strict get asks holders alone, of a moving slot
- * the old one.
+ * A get. Of the first N reachable nodes of the preference list it asks the R nearest, one of them for values and the others for dots and
+ * context only, and joins their answers. A strict get asks holders alone, of a moving slot the old one.
  *
- * <p>Once the lane knows an epoch in which the slots have changed, it begins anew, and nothing that was answered before counts. A
- * holder that is ahead, or is about to pass its slot on, is a sign that such an epoch is on its way: then it is waited for, instead of
- * failing or taking a fallback's word that there is nothing.
+ * <pre>
+ * ASKING           answers are counted
+ *     a node refuses, or is lost            → ASKING the next one down the list, which may hold hints
+ *     a node is late                        → ASKING one more, or somebody else for the values
+ *     R have answered, a value is missing   → ASKING for it where its dot was named
+ *     R have answered, all values are here  → ENDED: the caller is told, and holders that lacked something are repaired
+ *     a holder's slot moves, or has moved   → AWAITING_EPOCH
+ *     too few can answer                    → PAUSING if one had no room, else ENDED with a failure
+ * AWAITING_EPOCH   as ASKING, but it does not fail for want of answers: the epoch that says whom to ask is on its way
+ * PAUSING          until those who had no room may have some
+ *     the pause is over                     → ASKING, from the beginning
+ * in any phase but ENDED
+ *     the lane learns of newer slots        → ASKING, from the beginning
+ *     the deadline                          → ENDED
+ * </pre>
  *
- * <p>What is slow is hedged: after the usual time somebody else is asked for values, or one node more, {@value #MOST_HEDGES} times
- * while the lane has time for it ("The Tail at Scale", CACM 2013). What is far later than that may have been lost, and is asked for
- * again. Fallbacks stand in for a late holder only if nothing is heard of it at all, or half of the read's time is over.
+ * <p>Why it is safe: any R of the first N meet every write quorum of the same slots, and nothing that was answered under other slots, or
+ * before a closing, counts. Every answer is filled with what its replica had seen, so an absent key says which values were deleted. A
+ * fallback's word that it has nothing is never taken for absence, and fallbacks stand in for a late holder only if nothing is heard of it at
+ * all, or half of the read's time is over ({@link ReadTally}).
+ *
+ * <p>What is slow is hedged after the usual time, {@value #MOST_HEDGES} times while the lane has time for it ("The Tail at Scale", CACM
+ * 2013). What is far later than that may have been lost, and is asked for again.
  *
  * <p>Source: replication.md, "Get"; Dynamo, SOSP 2007, section 4.6.
  */
@@ -45,6 +59,13 @@ public final class Get implements Request {
     private static final int MOST_HEDGES = 2;
     /** While nothing is known of a node, it is late after this part of the read's time; and never later than that. */
     private static final int LONGEST_PART = 8;
+
+    private enum Phase {
+        ASKING,
+        AWAITING_EPOCH,
+        PAUSING,
+        ENDED
+    }
 
     private final RequestLane lane;
     private final Order order;
@@ -55,7 +76,7 @@ public final class Get implements Request {
     private ReplicaSlots slots;
     private List<NodeId> holders = List.of();
     private long changed;
-    private boolean awaitsEpoch;
+    private Phase phase = Phase.ASKING;
     private final List<NodeId> unasked = new ArrayList<>();
     private long number;
     private long longest;
@@ -70,7 +91,6 @@ public final class Get implements Request {
     /** Whether a node had no room for what it was asked. */
     private boolean crowded;
 
-    private boolean resting;
     private long pause;
 
     private Get(RequestLane lane, Order order, Callback<ReadResult> callback) {
@@ -83,10 +103,10 @@ public final class Get implements Request {
 
     /** Coordinates a read. */
     public static void begin(RequestLane lane, Order order, Callback<ReadResult> callback) {
-        new Get(lane, order, callback).run(callback);
+        new Get(lane, order, callback).run();
     }
 
-    private void run(Callback<ReadResult> callback) {
+    private void run() {
         plan();
         if (unasked.size() < tally.required()) {
             callback.failed(unavailable());
@@ -113,9 +133,8 @@ public final class Get implements Request {
         answers.clear();
         bringer = null;
         timers = 0;
-        awaitsEpoch = false;
+        phase = Phase.ASKING;
         crowded = false;
-        resting = false;
         tally = ReadTally.of(order.readQuorum(lane));
         unasked.clear();
         holders = lane.has(PlantedBug.FILLING_REPLICA_READ) ? slots.writers() : slots.readers();
@@ -139,7 +158,7 @@ public final class Get implements Request {
 
     @Override
     public void slotsChanged(ClusterState state) {
-        if (!ending.hasLeft()) {
+        if (phase != Phase.ENDED) {
             order.follow(state, changed, this::fail, this::beginAnew);
         }
     }
@@ -295,7 +314,7 @@ public final class Get implements Request {
 
     /** A node leaves the answer to whoever has its slot in the epoch to come. */
     private void postpone(NodeId node, String why) {
-        awaitsEpoch = true;
+        phase = phase == Phase.ASKING ? Phase.AWAITING_EPOCH : phase;
         lastRefusal = why;
         tally = tally.postpone(node);
         answers.lost(node);
@@ -316,7 +335,7 @@ public final class Get implements Request {
 
     @Override
     public void answered(NodeId from, ReplicaMessage answer) {
-        if (ending.hasLeft()) {
+        if (phase == Phase.ENDED) {
             return;
         }
         if (answer instanceof ReplicaMessage.ReadAnswer read) {
@@ -350,7 +369,7 @@ public final class Get implements Request {
 
     @Override
     public void disconnected(NodeId node) {
-        if (!ending.hasLeft()) {
+        if (phase != Phase.ENDED) {
             tally = tally.atMost(order.readQuorum(lane));
             replace(node);
             proceed();
@@ -358,16 +377,16 @@ public final class Get implements Request {
     }
 
     private void proceed() {
-        Verdict verdict = ending.hasLeft() ? Verdict.WAITING : tally.verdict();
+        Verdict verdict = phase == Phase.ENDED ? Verdict.WAITING : tally.verdict();
         while (verdict == Verdict.IMPOSSIBLE && askNext()) {
             // None of those asked so far knows anything of the key: one further down the list may.
             verdict = tally.verdict();
         }
-        if (verdict == Verdict.WAITING || (verdict == Verdict.IMPOSSIBLE && awaitsEpoch)) {
+        if (verdict == Verdict.WAITING || (verdict == Verdict.IMPOSSIBLE && phase == Phase.AWAITING_EPOCH)) {
             return;
         }
         if (verdict == Verdict.IMPOSSIBLE && crowded && mismatch == null) {
-            rest();
+            pause();
             return;
         }
         if (verdict == Verdict.IMPOSSIBLE) {
@@ -383,11 +402,11 @@ public final class Get implements Request {
     }
 
     /** Who is full has room again sooner or later. */
-    private void rest() {
-        if (resting) {
+    private void pause() {
+        if (phase == Phase.PAUSING) {
             return;
         }
-        resting = true;
+        phase = Phase.PAUSING;
         if (timer != null) {
             timer.cancel();
         }
@@ -409,7 +428,7 @@ public final class Get implements Request {
     /** Asks for values those nodes whose answers named dots that nobody has given a value for. */
     private void fetchValues(Record joined) {
         for (Dot dot : answers.missing(joined)) {
-            if (!answers.isFetched(dot) && !fetch(dot) && tally.isExhausted() && !awaitsEpoch) {
+            if (!answers.isFetched(dot) && !fetch(dot) && tally.isExhausted() && phase != Phase.AWAITING_EPOCH) {
                 fail(Failures.failed(
                         tally, Outcome.NOT_APPLIED, "the read", "no replica could give a sibling's value"));
                 return;
@@ -431,7 +450,7 @@ public final class Get implements Request {
 
     /** After the time that the nodes asked now usually take, the read is hedged; then it is looked after now and again. */
     private void setTimer() {
-        if (ending.hasLeft() || resting) {
+        if (phase == Phase.ENDED || phase == Phase.PAUSING) {
             return;
         }
         long patience = timers < MOST_HEDGES ? Math.min(longest, usual()) : longest;
@@ -503,6 +522,7 @@ public final class Get implements Request {
     }
 
     private void leave() {
+        phase = Phase.ENDED;
         ending.leave();
         if (timer != null) {
             timer.cancel();

@@ -23,9 +23,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A put or delete at the holder that coordinates it: stored here first, then sent to all other writers at once, and acknowledged to
- * the caller when W slots have it. {@link Replication} is the second half of its life. If it replaces all that was acknowledged before it, and
- * others have more of that than this node, a {@link Removal} follows.
+ * A put or delete at the holder that coordinates it, in the order of this file:
+ *
+ * <ol>
+ *   <li>{@link #begin} refuses what could not reach its quorum, before anything is done, and gives the write its timestamp.
+ *   <li>{@link #change} has the replica make the dot and the record, as a step of the lane's storage batch.
+ *   <li>{@link #committed} hands the stored record to {@link Replication}, which brings it to the other slots and tells the caller.
+ *   <li>{@link #replaced}: if it is to replace all that was acknowledged before it, and others have more of that than this node, a {@link
+ *       Removal} follows before the caller is told.
+ * </ol>
  */
 public final class Put implements Replication.Own, GroupCommit.Step {
     private static final Logger LOG = LoggerFactory.getLogger(Put.class);

@@ -22,15 +22,37 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A write that is made, on its way to its slots: to the other writers at once, and in a sloppy write for each of those that does not
- * take it, or does not answer for long, as a hint to the next node down the preference list that is not in use yet.
+ * A write from its acceptance to its end: the state machine of a put, a delete and a batch alike. Whoever makes the write ({@link Put},
+ * {@link BatchPut}, {@link FallbackPut}, {@link Removal}) stores it on this node and calls {@link #stored}; all the rest happens here.
  *
- * <p>The caller is told as soon as the tally is decided. The rest goes on in the background: a hint is also kept for a holder whose
- * acknowledgement nobody waits for any more.
+ * <pre>
+ * STORING          it waits for the lane's storage batch; nobody else knows of it
+ *     stored                          → REPLICATING: sent to all other writers at once
+ *     refused, or the deadline        → ENDED
+ * REPLICATING      acknowledgements are counted
+ *     a holder fails, or is late      → REPLICATING: in a sloppy write the next unused fallback is asked to keep a hint
+ *     a holder has no room            → REPLICATING: it is late, and is asked again after a pause
+ *     W slots have it, or never will  → REPLICATING: the caller is told
+ *     a holder knows newer slots      → AWAITING_EPOCH
+ *     the lane learns of newer slots  → REPLICATING, from the beginning
+ *     all have answered, the deadline → ENDED
+ * AWAITING_EPOCH   as REPLICATING, but no fallback is asked, and it does not fail for want of acknowledgements
+ * ENDED            no answer and no timer reaches it; anti-entropy is told who has not acknowledged
+ * </pre>
  *
- * <p>Once the lane knows an epoch in which the slots have changed, everything begins anew with the slots of that epoch, but the same
- * record and the same dot: an acknowledgement of before may be of a node that has left and come back with nothing. If this node has no
- * slot any more it goes on as a plain sender.
+ * <p>The caller is told as soon as the tally is decided. The rest goes on without it, unless the lane is busy: a hint is also kept for a
+ * holder whose acknowledgement nobody waits for.
+ *
+ * <p>Why it is safe:
+ *
+ * <ul>
+ *   <li>Nothing is sent before it is stored here. So a write that is refused while STORING is known to be not applied, and its dot can be
+ *       used again. Every later failure has the outcome UNKNOWN.
+ *   <li>However often it is sent, it is the same record with the same dot, and joining it twice is joining it once.
+ *   <li>With newer slots it gets a new number and a new tally, and is stored here once more: an acknowledgement from before may be of a node
+ *       that has left and come back with nothing. If this node has no slot any more it goes on as a plain sender.
+ *   <li>A holder that misses it finds out by comparing seen-sets, whatever becomes of this request.
+ * </ul>
  *
  * <p>Source: replication.md, "Sloppy quorum and hinted handoff"; cluster.md, "Moving a slot"; Dynamo, SOSP 2007, section 4.6.
  */
@@ -40,6 +62,13 @@ final class Replication implements Request {
 
     private static final int SHORTEST_PART = 20;
     private static final int LONGEST_PART = 4;
+
+    private enum Phase {
+        STORING,
+        REPLICATING,
+        AWAITING_EPOCH,
+        ENDED
+    }
 
     private final RequestLane lane;
     private final Order order;
@@ -54,7 +83,7 @@ final class Replication implements Request {
     private Made made;
     private Own own;
     private Lane.Timer patience;
-    private boolean stale;
+    private Phase phase = Phase.STORING;
     private String lastRefusal = "";
     /** Holders that had no room for it, and are asked again; null for none. */
     private List<NodeId> crowded;
@@ -150,19 +179,19 @@ final class Replication implements Request {
 
     /** Ends before anything was stored. */
     void refuse(Failure failure) {
-        ending.leave();
+        forget();
         ending.fail(failure);
     }
 
     /** Ends before anything was stored, with something else to tell than a failure. */
     void end(WriteResult result) {
-        ending.leave();
+        forget();
         ending.succeed(result);
     }
 
     /** Ends without a word: somebody else goes on with the write, of which nothing was stored. */
     void handOn() {
-        ending.leave();
+        forget();
     }
 
     /**
@@ -173,9 +202,10 @@ final class Replication implements Request {
     void stored(Made what, Own mine, List<NodeId> writers) {
         made = what;
         own = mine;
-        if (ending.hasLeft()) {
+        if (phase == Phase.ENDED) {
             return; // It ran out of time while it was stored; anti-entropy brings it to the others.
         }
+        phase = Phase.REPLICATING;
         if (order.changed(lane.state()) != plan.changed()) {
             slotsChanged(lane.state());
             return;
@@ -218,19 +248,19 @@ final class Replication implements Request {
 
     @Override
     public void slotsChanged(ClusterState state) {
-        if (!ending.hasLeft() && made != null) {
-            order.follow(state, plan.changed(), dropped -> abort(dropped.kind(), dropped.detail()), this::again);
+        if (phase == Phase.REPLICATING || phase == Phase.AWAITING_EPOCH) {
+            order.follow(state, plan.changed(), dropped -> abort(dropped.kind(), dropped.detail()), this::beginAnew);
         }
     }
 
-    private void again() {
+    private void beginAnew() {
         lane.meters().add(Counter.REQUESTS_PLANNED_ANEW);
         SlotTally before = tally;
         if (patience != null) {
             patience.cancel();
             patience = null;
         }
-        stale = false;
+        phase = Phase.REPLICATING;
         crowded = null;
         number = ending.reenter(this);
         plan = WritePlan.of(lane, order);
@@ -290,7 +320,7 @@ final class Replication implements Request {
         long asked = number;
         pause = Pauses.after(pause);
         lane.lane().schedule(pause, () -> {
-            if (asked == number && !ending.hasLeft()) {
+            if (asked == number && phase != Phase.ENDED) {
                 List<NodeId> again = crowded;
                 crowded = null;
                 again.forEach(this::askAgain);
@@ -347,7 +377,7 @@ final class Replication implements Request {
 
     /** Asks fallbacks until as many slots are expected as are to be filled, or nobody is left to be asked. */
     private void fill() {
-        while (!stale && !isEnoughExpected()) {
+        while (phase != Phase.AWAITING_EPOCH && !isEnoughExpected()) {
             NodeId next = plan.next(tally).orElse(null);
             NodeId writer = tally.lacking()
                     .or(() -> toWriters ? tally.uncovered() : Optional.empty())
@@ -369,7 +399,7 @@ final class Replication implements Request {
 
     /** Sets the time after which those that were asked until now are late. */
     private void watch() {
-        if (patience != null || stale || !plan.hasUnused() || ending.hasLeft()) {
+        if (patience != null || phase != Phase.REPLICATING || !plan.hasUnused()) {
             return;
         }
         List<NodeId> awaited = tally.awaited();
@@ -383,7 +413,7 @@ final class Replication implements Request {
         long wait = Math.min(longest, Math.max(shortest, USUAL_TIMES * usual));
         patience = lane.lane().schedule(wait, () -> {
             patience = null;
-            if (!ending.hasLeft()) {
+            if (phase != Phase.ENDED) {
                 // A late sync of this node is no reason to ask somebody else: the disk has the write, or stops the
                 // node.
                 for (NodeId node : awaited) {
@@ -414,7 +444,7 @@ final class Replication implements Request {
         } else if (answer instanceof ReplicaMessage.Refuse refuse) {
             lastRefusal = "node " + from + " said " + refuse.reason() + " (" + refuse.detail() + ")";
             if (refuse.reason() == Refusal.STALE_EPOCH) {
-                isStale();
+                awaitEpoch();
             } else if (refuse.reason() == Refusal.OVERLOADED && isAskedAgain(from)) {
                 askLater(from);
                 fill();
@@ -426,8 +456,8 @@ final class Replication implements Request {
     }
 
     /** There are other slots, in an epoch that is on its way: nobody else is asked until it is here. */
-    private void isStale() {
-        stale = true;
+    private void awaitEpoch() {
+        phase = Phase.AWAITING_EPOCH;
         if (patience != null) {
             patience.cancel();
             patience = null;
@@ -456,7 +486,7 @@ final class Replication implements Request {
 
     @Override
     public void abort(Failure.Kind kind, String detail) {
-        ending.leave();
+        forget();
         ending.fail(new Failure(kind, Outcome.UNKNOWN, tally.acknowledged(), tally.required(), detail));
     }
 
@@ -472,7 +502,7 @@ final class Replication implements Request {
                 lane.meters().add(Counter.WRITES_WITH_FALLBACKS);
             }
             succeed();
-        } else if (verdict == Verdict.IMPOSSIBLE && !stale) {
+        } else if (verdict == Verdict.IMPOSSIBLE && phase != Phase.AWAITING_EPOCH) {
             // It is stored here, and others may yet learn of it: nobody can say that it was not applied.
             ending.fail(Failures.failed(tally, Outcome.UNKNOWN, "the write", lastRefusal));
         }
@@ -489,7 +519,12 @@ final class Replication implements Request {
         if (replaced.isPresent()) {
             ending.handOver(caller -> Removal.begin(lane, order, replaced.get(), made, caller));
         } else {
-            own.next().ifPresentOrElse(ending::handOver, () -> ending.succeed(made.result));
+            Optional<Consumer<Callback<WriteResult>>> next = own.next();
+            if (next.isPresent()) {
+                ending.handOver(next.get());
+            } else {
+                ending.succeed(made.result);
+            }
         }
     }
 
@@ -499,10 +534,10 @@ final class Replication implements Request {
 
     /** Nothing more is done for the write from here; what a holder may lack is left to anti-entropy and to its hints. */
     private void leave(boolean givenTime) {
-        if (ending.hasLeft()) {
+        if (phase == Phase.ENDED) {
             return;
         }
-        ending.leave();
+        forget();
         if (patience != null) {
             patience.cancel();
         }
@@ -518,5 +553,10 @@ final class Replication implements Request {
                 lane.replicationFailed(writer, order.id());
             }
         }
+    }
+
+    private void forget() {
+        phase = Phase.ENDED;
+        ending.leave();
     }
 }

@@ -35,13 +35,18 @@ import org.slf4j.LoggerFactory;
  * <p>Each target is served by itself, in passes through its hints, in the order of replica and key, with one batch of one replica under way
  * at a time:
  *
- * <pre> RESTING      nothing is kept for the target a hint is kept, or was found at the start   PAUSING, for a moment, so that others can
- * join it PAUSING      the next batch, or the next look whether the target can be reached, is due at a time the time has come
- * SENDING, or PAUSING if nobody can take anything, or RESTING SENDING      a batch is on its way it was taken
- * SENDING to the next of its recipients; after the last, PAUSING as long as it asks for it was refused for what it holds
- * PAUSING, and on with the next replica it was refused otherwise, or is lost        BACKING_OFF BACKING_OFF  as PAUSING, twice as long
- * after each failure, and no new hint makes it shorter any          the target has come back         PAUSING for no time, from the first
- * hint on
+ * <pre>
+ * RESTING      nothing is kept for the target
+ *     a hint is kept, or was found at the start → PAUSING, for a moment, so that others can join it
+ * PAUSING      the next batch, or the next look whether the target can be reached, is due at a time
+ *     the time has come                         → SENDING, or PAUSING if nobody can take anything, or RESTING
+ * SENDING      a batch is on its way
+ *     it was taken                              → SENDING to its next recipient; after the last, PAUSING as long as that asks for
+ *     it was refused for what it holds          → PAUSING, and on with the next replica
+ *     it was refused otherwise, or is lost      → BACKING_OFF
+ * BACKING_OFF  as PAUSING, twice as long after each failure; no new hint makes it shorter
+ * in any phase
+ *     the target has come back                  → PAUSING for no time, from the first hint on
  * </pre>
  *
  * <p>A batch goes to all present holders of the target's slot, one after the other: to the target alone at rest, to the new holder too while the slot

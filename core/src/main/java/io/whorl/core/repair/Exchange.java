@@ -20,18 +20,35 @@ import java.util.List;
  * What one of this node's replicas takes from, and pushes to, the same replica of one peer: at most one question at a time.
  * Questions carry everything that their answer needs, so the answering side keeps no state, and a lost message costs a timeout.
  *
- * <p>The most important question comes first:
- *
  * <pre>
- * stream  the peer no longer has in its dot log what is lacking here: the whole replica is taken, stretch by stretch ({@link Taking})
- * pull    the peer has told of something that is lacking here, or this side has to be certain that nothing is
- * push    a record here names what the peer may never ask for, because no seen-set has it
+ * IDLE        no question is open; the first of these that applies is asked
+ *     a stream is open ({@link Taking})                              → STREAMING
+ *     the peer has what is lacking here, or this has to be certain  → PULLING
+ *     a record here names what no seen-set has, so nobody would ask → PUSHING
+ * PULLING     for what the peer's dot log has beyond this side's seen-set
+ *     records come                                                  → IDLE; caught up if they were all
+ *     the log does not reach back so far                            → IDLE, with a stream open
+ * STREAMING   for the next stretch of the whole replica
+ *     it comes                                                      → IDLE, but nothing is asked until it is joined; caught up after the last
+ * PUSHING     such records
+ *     the peer has joined them                                      → IDLE
+ * in any phase
+ *     a refusal, no answer in time, a lost connection               → IDLE, to be asked again at a later round
  * </pre>
  *
- * <p>A question is asked again at a later round when it was refused or not answered. Everything here is about the present runs of both nodes: another run
- * of the peer begins from nothing.
+ * <p>Why it is safe: an answer has records and seen-set of one instant, a dot is taken for seen only with the record that carries its effect,
+ * and joining twice is joining once. Only the answer to the open question counts. Everything here is about the present runs of both nodes:
+ * another run of the peer may have lost what it had, so with it all begins from nothing. {@link PeerRepair} decides when to ask.
  */
 final class Exchange {
+
+    private enum Phase {
+        IDLE,
+        PULLING,
+        STREAMING,
+        PUSHING
+    }
+
     private final LocalReplica local;
     private final Replica replica;
     private final NodeId peer;
@@ -47,7 +64,11 @@ final class Exchange {
     private boolean asks;
     private boolean holder;
     private boolean told;
+    private Phase phase = Phase.IDLE;
+
+    /** The number of the last question. */
     private long question;
+
     private boolean interrupted;
     private long askedAt;
     private long pushedUpTo;
@@ -136,7 +157,7 @@ final class Exchange {
 
     /** The connection was lost, or is another one: what was asked by the former may never be answered. */
     void interrupted() {
-        question = 0;
+        phase = Phase.IDLE;
         interrupted = taking.isOpen();
     }
 
@@ -185,8 +206,6 @@ final class Exchange {
         // A question of verification that was refused is asked again until it is answered whole.
         pulls |= told && catchUp.isVerifying();
         pulls |= lacks() && (atOnce || !replica.seen().containsAll(lookedAt));
-        // Also after a refusal: who has to be certain asks until there is an answer.
-        pulls |= told && catchUp.isVerifying();
     }
 
     /** A round is over. */
@@ -196,12 +215,12 @@ final class Exchange {
 
     /** Whether a question is open that may still be answered, or an answer is being worked on. */
     boolean isOpen() {
-        return question != 0 || taking.isWalking();
+        return phase != Phase.IDLE || taking.isWalking();
     }
 
     /** Whether a question is open that may still be answered. */
     boolean isAsked() {
-        return question != 0;
+        return phase != Phase.IDLE;
     }
 
     /** Whether it is as a new one of two replicas that hold nothing. */
@@ -222,8 +241,8 @@ final class Exchange {
 
     /** Gives up waiting for what has taken too long. */
     void expire(long now) {
-        if (question != 0 && now - askedAt > settings.patience()) {
-            question = 0;
+        if (phase != Phase.IDLE && now - askedAt > settings.patience()) {
+            phase = Phase.IDLE;
         }
         if (taking.isOpen() && now - taking.progressAt() > settings.streamPatience()) {
             taking.giveUp();
@@ -263,6 +282,7 @@ final class Exchange {
         lane.meters().add(Counter.REPAIR_PULLS);
         return ask(
                 lane,
+                Phase.PULLING,
                 number,
                 new ReplicaMessage.Pull(
                         number, replica.id(), replica.fingerprint(), seen, replica.durable(), share.bytes()));
@@ -275,6 +295,7 @@ final class Exchange {
         interrupted = false;
         return ask(
                 lane,
+                Phase.STREAMING,
                 number,
                 new ReplicaMessage.Stream(number, replica.id(), replica.fingerprint(), taking.upTo(), share.bytes()));
     }
@@ -290,6 +311,7 @@ final class Exchange {
         lane.meters().add(Counter.REMNANTS_PUSHED, beyond.entries().size());
         return ask(
                 lane,
+                Phase.PUSHING,
                 number,
                 new RepairMessage.Push(
                         number,
@@ -299,18 +321,19 @@ final class Exchange {
                         beyond.entries()));
     }
 
-    private boolean ask(ReplicaLane lane, long number, Message message) {
-        question = lane.send(peer, message) == SendResult.SENT ? number : 0;
+    private boolean ask(ReplicaLane lane, Phase next, long number, Message message) {
+        question = number;
+        phase = lane.send(peer, message) == SendResult.SENT ? next : Phase.IDLE;
         askedAt = lane.lane().nanoTime();
-        return question != 0;
+        return phase != Phase.IDLE;
     }
 
     /** Whether this is the answer to the open question, which is closed then. */
     boolean closes(long number, long now) {
-        if (question == 0 || number != question) {
+        if (phase == Phase.IDLE || number != question) {
             return false;
         }
-        question = 0;
+        phase = Phase.IDLE;
         catchUp.answered(now);
         return true;
     }

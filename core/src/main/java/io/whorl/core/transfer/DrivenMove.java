@@ -23,6 +23,17 @@ import java.util.function.ToIntFunction;
  * A move that this node carries out. Steps are taken again and again until it ends, and each looks at everything anew: nothing but
  * answers is remembered, so that a restart costs nothing but questions.
  *
+ * <p>The phase is that of the agreed {@link Move}. When its condition holds the end of the move is proposed:
+ *
+ * <pre>
+ * TAKING          all of the old holder is durable here, and it has stopped serving reads
+ *                 (it stays away → EXCLUDED is proposed, if the other slots have every acknowledged write)
+ * EXCLUDED        all of so many other holders is durable here that every write quorum had one of them
+ * ADDING          the same; and one of them has stopped serving reads, if a write could be acknowledged here alone
+ * REMOVING        enough of the holders that stay have durably what this one had, and it has stopped serving reads
+ * REMOVING_LOST   nothing is left to be done
+ * </pre>
+ *
  * <p>What a source had seen when it was asked is the measure: once all of it is durable here, so is every write that was
  * acknowledged before, since the source refuses whatever was asked in an older epoch.
  */
