@@ -20,7 +20,7 @@ import java.util.Set;
 final class PlantedBugs {
     private static final String FILE = "planted-bugs.txt";
     private static final int FIELDS = 4;
-    private static final String NONE = "-";
+    private static final String SCRIPTED = "scripted";
     /** Before a seed of the exploration of registers, which is not one of the simulator. */
     private static final String EXPLORED = "x";
 
@@ -33,7 +33,7 @@ final class PlantedBugs {
      * @param hunts how many seeds each hunt took, in order
      */
     record Recorded(Set<Checker> checkers, OptionalLong seed, OptionalLong explored, List<Integer> hunts) {
-        boolean isCaught() {
+        boolean hasSeed() {
             return seed.isPresent() || explored.isPresent();
         }
 
@@ -50,6 +50,13 @@ final class PlantedBugs {
         Map<PlantedBug, Recorded> all = new EnumMap<>(PlantedBug.class);
         for (String line : lines()) {
             String[] fields = line.split("\\s+");
+            if (fields.length == 2 && fields[1].equals(SCRIPTED)) {
+                all.put(
+                        PlantedBug.valueOf(fields[0]),
+                        new Recorded(
+                                EnumSet.noneOf(Checker.class), OptionalLong.empty(), OptionalLong.empty(), List.of()));
+                continue;
+            }
             if (fields.length != FIELDS) {
                 throw new IllegalStateException(FILE + " has a line without " + FIELDS + " fields: " + line);
             }
@@ -59,19 +66,16 @@ final class PlantedBugs {
                 // A read that lacks a write may return what that has replaced.
                 checkers.add(Checker.NOT_REPLACED);
             }
-            boolean caught = !fields[1].equals(NONE);
             boolean explored = fields[1].startsWith(EXPLORED);
-            List<Integer> hunts = !caught
-                    ? List.of()
-                    : Arrays.stream(fields[3].split(","))
-                            .map(Integer::valueOf)
-                            .sorted()
-                            .toList();
+            List<Integer> hunts = Arrays.stream(fields[3].split(","))
+                    .map(Integer::valueOf)
+                    .sorted()
+                    .toList();
             all.put(
                     PlantedBug.valueOf(fields[0]),
                     new Recorded(
                             checkers,
-                            caught && !explored ? seed(fields[1]) : OptionalLong.empty(),
+                            !explored ? seed(fields[1]) : OptionalLong.empty(),
                             explored ? seed(fields[1].substring(EXPLORED.length())) : OptionalLong.empty(),
                             hunts));
         }
@@ -86,20 +90,21 @@ final class PlantedBugs {
     static String text() {
         Map<PlantedBug, Recorded> all = recorded();
         StringBuilder medians = new StringBuilder();
-        List<PlantedBug> never = new ArrayList<>();
+        List<PlantedBug> scripted = new ArrayList<>();
         for (PlantedBug bug : PlantedBug.values()) {
-            if (all.containsKey(bug) && all.get(bug).isCaught()) {
+            if (all.containsKey(bug) && all.get(bug).hasSeed()) {
                 medians.append(medians.isEmpty() ? "" : ", ")
                         .append(bug)
                         .append(' ')
                         .append(all.get(bug).median());
             } else {
-                never.add(bug);
+                scripted.add(bug);
             }
         }
-        int caught = PlantedBug.values().length - never.size();
-        return "planted bugs: " + caught + " of " + PlantedBug.values().length + " caught, seeds in the median: "
-                + medians + (never.isEmpty() ? "" : "; not caught yet: " + never)
+        int caught = PlantedBug.values().length - scripted.size();
+        return "planted bugs: " + caught + " of " + PlantedBug.values().length
+                + " caught by seeds, so many in the median: "
+                + medians + (scripted.isEmpty() ? "" : "; caught by scripted schedules: " + scripted)
                 + " (as recorded; PlantedBugTest catches them anew)";
     }
 

@@ -21,7 +21,7 @@ class PlantedBugTest {
     private static final int NEAR_SEEDS = 20;
 
     @Test
-    void every_one_has_a_line_that_says_whether_it_was_caught() {
+    void every_one_has_a_line_that_says_how_it_is_caught() {
         assertThat(PlantedBugs.recorded()).containsOnlyKeys(PlantedBug.values());
     }
 
@@ -56,8 +56,8 @@ class PlantedBugTest {
     @EnabledIfSystemProperty(named = "deep", matches = "true")
     void fresh_seeds_catch_each_within_200_in_the_median() {
         for (PlantedBug bug : PlantedBug.values()) {
-            if (PlantedBugs.recorded().get(bug).explored().isPresent()) {
-                continue; // RegisterExplorationTest hunts it
+            if (PlantedBugs.recorded().get(bug).seed().isEmpty()) {
+                continue; // RegisterExplorationTest hunts it, or its schedule is scripted
             }
             Set<Checker> named = PlantedBugs.recorded().get(bug).checkers();
             List<Integer> needed = new ArrayList<>();

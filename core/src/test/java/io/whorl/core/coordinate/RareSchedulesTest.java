@@ -1,0 +1,363 @@
+package io.whorl.core.coordinate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.api.BucketOptions;
+import io.whorl.api.Quorums;
+import io.whorl.core.message.AgreementMessage;
+import io.whorl.core.message.ChangeMessage;
+import io.whorl.core.message.HintMessage;
+import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.Write;
+import io.whorl.core.node.NodeOptions;
+import io.whorl.core.replica.PlantedBug;
+import io.whorl.core.ring.Change;
+import io.whorl.core.ring.ClusterState;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.spi.Space;
+import io.whorl.core.testing.Answer;
+import io.whorl.core.testing.TestNode;
+import io.whorl.core.testing.World;
+import io.whorl.core.testing.World.Sent;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Some rules matter only when three or four faults meet in a certain order, which the simulator's seeds hardly ever draw. Each has that
+ * schedule here, for whole nodes, and is judged by what callers read alone: the promise holds, and is broken once the rule's bug is planted.
+ */
+class RareSchedulesTest extends SlotThatMoves {
+
+    private static final Path RECORDED =
+            Path.of("../testkit/src/main/resources/io/whorl/testkit/simulation/planted-bugs.txt");
+    private static final BucketOptions STRICT =
+            BucketOptions.builder().quorums(Quorums.STRICT).build();
+    private static final Predicate<Sent> NOTHING = message -> false;
+    private static final Predicate<Sent> RECORDS = message -> message.is(ReplicaMessage.Replicate.class);
+    private static final Predicate<Sent> REPAIR = message -> message.is(ReplicaMessage.Pull.class);
+
+    /** Null for none. */
+    private PlantedBug planted;
+
+    static Stream<PlantedBug> scripted() throws IOException {
+        return Files.readAllLines(RECORDED).stream()
+                .map(line -> line.split(" "))
+                .filter(fields -> fields[1].equals("scripted"))
+                .map(fields -> PlantedBug.valueOf(fields[0]));
+    }
+
+    @ParameterizedTest
+    @MethodSource("scripted")
+    void the_promise_holds(PlantedBug rule) {
+        assertThat(isBroken(rule)).isFalse();
+    }
+
+    @ParameterizedTest
+    @MethodSource("scripted")
+    void the_planted_bug_breaks_it(PlantedBug rule) {
+        planted = rule;
+        assertThat(isBroken(rule)).isTrue();
+    }
+
+    private boolean isBroken(PlantedBug rule) {
+        return switch (rule) {
+            case TAKEN_BEFORE_BEGIN -> twoHoldersMissAnExclusion();
+            case STALE_EPOCH_ACCEPTED -> theExcludedHolderWritesOn();
+            case TOO_FEW_SOURCES -> oneSourceLacksAWrite();
+            case FINISHED_WITHOUT_STOP -> twoHoldersMissTheEndOfAMove();
+            case DIRECT_READ_AFTER_STOP -> theOldHolderReadsAlone();
+            case OLD_ACKNOWLEDGEMENT_COUNTS -> aHolderComesBackEmptyDuringAWrite();
+            case COPY_GIVEN_UP_UNREAD -> theLastCopyIsDamaged();
+            case STRICT_READ_BEFORE_CAUGHT_UP -> anAcknowledgedWriteGoesWithThePower();
+            case REMNANT_KEPT -> aLostDeleteWasRead();
+            case FORGOTTEN_ABSENCE -> aDeletedValueArrivesBehindAStream();
+            case STREAM_RESUMED_ACROSS_RESTART -> theSourceOfAStreamLosesPower();
+            case HINTS_NOT_ASKED -> aHintOutlivesItsRun();
+            case CLOSED_WITHOUT_FREEZE -> aLostValueArrivesAfterTheReports();
+            default -> throw new AssertionError("there is no schedule for " + rule);
+        };
+    }
+
+    // ---- slots that move
+
+    private boolean twoHoldersMissAnExclusion() {
+        found(STRICT, planted);
+        exclude(NOTHING, outgoing, first);
+        return isAcknowledged(outgoing, 2, second) && misses(second, 2, first);
+    }
+
+    private boolean theExcludedHolderWritesOn() {
+        found(STRICT, planted);
+        exclude(NOTHING, outgoing);
+        assertThat(hasMoved()).isTrue();
+        return isAcknowledged(outgoing, 2, second) && misses(second, 2, first);
+    }
+
+    private boolean oneSourceLacksAWrite() {
+        found(STRICT, planted);
+        assertThat(isAcknowledged(outgoing, 2, second)).isTrue();
+        exclude(REPAIR, outgoing);
+        return misses(second, 2, first);
+    }
+
+    private boolean twoHoldersMissTheEndOfAMove() {
+        found(STRICT, planted);
+        epochs.tellAll(moving);
+        finishWithout(outgoing, first);
+        assertThat(isAcknowledged(second, 2, first)).isTrue();
+        return misses(outgoing, 2, second);
+    }
+
+    private boolean theOldHolderReadsAlone() {
+        found(STRICT, planted);
+        epochs.tellAll(moving);
+        finishWithout(outgoing);
+        assertThat(isAcknowledged(second, 3, outgoing)).isTrue();
+        return misses(outgoing, 1, incoming);
+    }
+
+    private boolean aHolderComesBackEmptyDuringAWrite() {
+        found(STRICT, planted);
+        epochs.tellAll(moving);
+        incoming.storage.holdsSyncs = true;
+        world.loses = Epochs.PROGRESS.or(REPAIR).or(RECORDS.and(to(second, outgoing)));
+        Answer<WriteResult> put = new Answer<>();
+        Write write = new Write(TestNode.bytes("v"), null, 0);
+        first.node.write(bucket, TestNode.bytes(key), write, RequestOptions.of(2, 20 * TIMEOUT), put);
+        world.run(10);
+        world.loses = world.loses.or(RECORDS);
+        losePower(incoming);
+        // It drops the replica, and takes the slot in a second move, from a holder that lacks the write.
+        epochs.tellAll(moving.after(new Change.AbortMove(moveId())).state());
+        world.loses = REPAIR.or(RECORDS);
+        world.until(this::hasMoved);
+        world.until(put::ended);
+        world.run(100);
+        return put.failure == null && misses(second, 2, first);
+    }
+
+    /** The old holder's slot is rebuilt from the others, of which some nodes hear nothing. */
+    private void exclude(Predicate<Sent> lost, TestNode... deaf) {
+        world.loses = lost.or(news(deaf));
+        tellAllBut(moving.after(new Change.ExcludeHolder(moveId())).state(), deaf);
+        world.run(30_000);
+    }
+
+    private void finishWithout(TestNode... deaf) {
+        world.loses = news(deaf);
+        world.until(this::hasMoved);
+        world.run(100);
+    }
+
+    private boolean hasMoved() {
+        return slots(second.node.state().orElseThrow()).isReader(incoming.id());
+    }
+
+    private Change.MoveId moveId() {
+        return new Change.MoveId(move.partition(), move.begun());
+    }
+
+    private void tellAllBut(ClusterState state, TestNode... deaf) {
+        nodes.stream().filter(node -> !List.of(deaf).contains(node)).forEach(node -> epochs.tell(node, state));
+    }
+
+    /** Whatever would tell these nodes of a newer epoch. */
+    private Predicate<Sent> news(TestNode... deaf) {
+        return to(deaf).and(message ->
+                epochs.isState(message) || message.is(ChangeMessage.class) || message.is(AgreementMessage.class));
+    }
+
+    private boolean theLastCopyIsDamaged() {
+        start(2, STRICT, builder -> builder);
+        first.put(bucket, key, "v");
+        world.run(10_000);
+        first.storage.entries(Space.RECORDS).firstEntry().getValue()[3] ^= 1;
+        second.change(new Change.Leave(second.id()));
+        world.until(() -> first.node.state().orElseThrow().members().size() == 1);
+        Answer<ReadResult> read = read(first, 1);
+        world.until(read::ended);
+        return read.failure != null || read.result.siblings().isEmpty();
+    }
+
+    // ---- power that fails, and streams
+
+    private boolean anAcknowledgedWriteGoesWithThePower() {
+        start(3, STRICT, builder -> builder);
+        second.storage.holdsSyncs = true;
+        assertThat(isAcknowledged(first, 2, nodes.get(2))).isTrue();
+        losePower(second);
+        return misses(second, 2, first);
+    }
+
+    private boolean aLostDeleteWasRead() {
+        start(3, STRICT, builder -> builder);
+        second.put(bucket, key, "v");
+        world.run(10_000);
+        first.storage.holdsSyncs = true;
+        world.loses = REPAIR.or(RECORDS);
+        first.write(bucket, key, new Write(null, null, 0), 1);
+        world.run(5);
+        world.loses = REPAIR.or(to(nodes.get(2)));
+        assertThat(first.values(bucket, key, 2)).isEmpty();
+        world.run(20);
+        losePower(first);
+        heal();
+        return !second.values(bucket, key, 1).equals(nodes.get(2).values(bucket, key, 1));
+    }
+
+    private boolean aDeletedValueArrivesBehindAStream() {
+        TestNode taker = missTooMuch();
+        world.loses = REPAIR;
+        world.holds = RECORDS.and(to(taker));
+        first.put(bucket, "a", "v");
+        Sent late = world.held.remove(0);
+        world.loses = REPAIR.or(world.holds);
+        first.delete(bucket, "a");
+        streamOneStretch(taker);
+        world.deliver(late);
+        world.run(10);
+        world.release();
+        world.run(10_000);
+        heal();
+        return !taker.values(bucket, "a", 1).isEmpty();
+    }
+
+    private boolean theSourceOfAStreamLosesPower() {
+        TestNode taker = missTooMuch();
+        first.storage.holdsSyncs = true;
+        assertThat(second.put(bucket, "z", "v").failure).isNull();
+        streamOneStretch(taker);
+        losePower(first);
+        world.run(10_000);
+        heal();
+        return taker.values(bucket, "z", 3).isEmpty();
+    }
+
+    /** The third node, which has missed more than the dot logs of the others hold. */
+    private TestNode missTooMuch() {
+        start(3, STRICT, builder -> builder.dotLogLimit(1).repairBatchBytes(32));
+        world.loses = REPAIR.or(RECORDS.and(to(nodes.get(2))));
+        for (int i = 0; i < 8; i++) {
+            first.put(bucket, "m" + i, "v");
+        }
+        world.run(5_000);
+        return nodes.get(2);
+    }
+
+    /** From the first node alone; the question for the next stretch is held back. */
+    private void streamOneStretch(TestNode taker) {
+        world.isolate(second);
+        world.loses = NOTHING;
+        world.holds = sent -> sent.from() == taker
+                && sent.envelope().message() instanceof ReplicaMessage.Stream next
+                && next.after() != null;
+        world.until(() -> !world.held.isEmpty());
+        world.holds = NOTHING;
+    }
+
+    // ---- runs that are closed
+
+    private boolean aHintOutlivesItsRun() {
+        startClosing();
+        world.loses = REPAIR.or(RECORDS).or(message -> message.is(HintMessage.HandOver.class));
+        assertThat(first.put(bucket, key, "v").failure).isNull();
+        losePower(first);
+        world.run(30_000);
+        heal();
+        return second.values(bucket, key, 2).isEmpty();
+    }
+
+    private boolean aLostValueArrivesAfterTheReports() {
+        startClosing();
+        assertThat(isAcknowledged(first, 1, second)).isTrue();
+        world.loses = REPAIR;
+        world.holds = RECORDS;
+        assertThat(nodes.get(2).values(bucket, key, 2)).containsExactly("v");
+        first.crash();
+        first.start();
+        world.loses = NOTHING;
+        world.until(() -> second.node.state().orElseThrow().closings().freeze().isPresent());
+        List<Sent> late = List.copyOf(world.held);
+        world.held.clear();
+        world.loses = REPAIR;
+        world.holds = message -> message.is(AgreementMessage.class);
+        world.until(() -> !world.held.isEmpty());
+        late.forEach(world::deliver);
+        world.run(10);
+        world.holds = NOTHING;
+        world.release();
+        world.until(() -> second.node.state().orElseThrow().closings().closed().newest() > 0);
+        heal();
+        return !first.values(bucket, key, 1).equals(second.values(bucket, key, 1));
+    }
+
+    /** Two holders and a fallback. The first has written in its present run, and syncs nothing more. */
+    private void startClosing() {
+        start(
+                3,
+                BucketOptions.builder().replicas(2).readQuorum(2).writeQuorum(2).build(),
+                builder -> builder.closingAtLeast(1).closingInterval(2_000 * World.MILLISECOND));
+        first.put(bucket, "earlier", "v");
+        world.run(5_000);
+        first.storage.holdsSyncs = true;
+    }
+
+    // ---- steps
+
+    /** A cluster of one partition, with its nodes in the order of the preference list. */
+    private void start(int count, BucketOptions options, UnaryOperator<NodeOptions.Builder> more) {
+        for (int i = 0; i < count; i++) {
+            world.node(i).options = builder -> more.apply(planted == null ? builder : builder.plantedBug(planted))
+                    .partitions(1);
+        }
+        nodes.addAll(world.cluster(count));
+        bucket = nodes.get(0).bucket("b", options);
+        world.run(3_000);
+        List<NodeId> preferred = nodes.get(0).node.state().orElseThrow().ring().preferenceList(0);
+        nodes.sort(Comparator.comparing(node -> preferred.indexOf(node.id())));
+        first = nodes.get(0);
+        second = nodes.get(1);
+        key = "k";
+    }
+
+    private static Predicate<Sent> to(TestNode... receivers) {
+        return message -> List.of(receivers).contains(message.to());
+    }
+
+    /** A strict write, which one node does not get, by repair either. */
+    private boolean isAcknowledged(TestNode at, int quorum, TestNode without) {
+        world.loses = world.loses.or(REPAIR).or(RECORDS.and(to(without)));
+        Answer<WriteResult> put = write(at, quorum);
+        world.until(put::ended);
+        return put.failure == null;
+    }
+
+    /** Whether a strict read, which one node does not answer, says that there is no value. */
+    private boolean misses(TestNode at, int quorum, TestNode without) {
+        world.loses = world.loses.or(to(without));
+        Answer<ReadResult> read = read(at, quorum);
+        world.until(read::ended);
+        return read.failure == null && read.result.siblings().isEmpty();
+    }
+
+    private void losePower(TestNode node) {
+        node.crash();
+        node.start();
+        world.until(() -> node.ready);
+    }
+
+    private void heal() {
+        world.loses = NOTHING;
+        world.holds = NOTHING;
+        world.heal();
+        world.run(60_000);
+    }
+}
