@@ -224,6 +224,8 @@
                   <!-- Links, HTML and tags of what others can call. Prose tells what a call needs and gives, so no tag is demanded. -->
                   <arg>-Xdoclint:all/protected,-missing</arg>
                   <arg>-Xdoclint/package:${whorl.doclint.packages}</arg>
+                  <!-- Else a new JVM makes classes for each shape of concatenation that a start comes to. -->
+                  <arg>-XDstringConcat=inline</arg>
                 </compilerArgs>
               </configuration>
             </execution>

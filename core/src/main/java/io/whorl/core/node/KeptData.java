@@ -28,7 +28,14 @@ import java.util.function.IntConsumer;
  * its replicas are when it is asked. Callable on any thread, except where it says otherwise.
  */
 public final class KeptData {
+
+    /** So many keys are estimated, which reads thousands of records and says much the same each time: it is done at few of the counts. */
+    private static final int MANY = 10_000;
+
+    private static final int COUNTS_PER_ESTIMATE = 16;
+
     private final Node node;
+    private volatile int counts;
     private final Map<NodeId, Kept> told = new ConcurrentSkipListMap<>();
     private volatile boolean lasting;
     private volatile List<KeptKeys> own = List.of();
@@ -55,9 +62,12 @@ public final class KeptData {
         }
         long batches = node.meters().get(Counter.STORAGE_BATCHES);
         if (batches != counted || state.epoch() != epoch || onDisk != lasting) {
-            counted = batches;
+            boolean all = state.epoch() != epoch || ++counts % COUNTS_PER_ESTIMATE == 0;
+            List<KeptKeys> kept =
+                    own.stream().filter(each -> !all && each.keys() >= MANY).toList();
+            counted = kept.isEmpty() ? batches : -1;
             epoch = state.epoch();
-            List<KeptKeys> now = keys(state);
+            List<KeptKeys> now = keys(state, kept);
             if (onDisk != lasting || differ(own, now)) {
                 heard.clear();
                 own = now;
@@ -86,12 +96,17 @@ public final class KeptData {
         return run.isPresent() && !Objects.equals(heard.get(member), run.getAsLong());
     }
 
-    private List<KeptKeys> keys(ClusterState state) {
+    /** @param kept of buckets that are not counted again */
+    private List<KeptKeys> keys(ClusterState state, List<KeptKeys> kept) {
         List<KeptKeys> keys = new ArrayList<>();
         for (BucketDefinition bucket : state.buckets()) {
-            node.dataLosses()
-                    .count(state, bucket)
-                    .ifPresent(held -> keys.add(new KeptKeys(bucket.number(), held.replicas(), held.keys())));
+            kept.stream()
+                    .filter(each -> each.bucket() == bucket.number())
+                    .findFirst()
+                    .or(() -> node.dataLosses()
+                            .count(state, bucket)
+                            .map(held -> new KeptKeys(bucket.number(), held.replicas(), held.keys())))
+                    .ifPresent(keys::add);
         }
         return List.copyOf(keys);
     }

@@ -30,8 +30,18 @@ final class DotLog {
     private final ReplicaId replica;
     private final StorageEngine storage;
     private final Checkpoints checkpoints;
-    private DotSet dots = DotSet.empty();
-    private DotSet stored = DotSet.empty();
+    private Logged logged = Logged.of(DotSet.empty());
+    private Logged stored = logged;
+
+    /**
+     * The dots of the log: some, and all by which the seen-set has grown from one instant to another. Every write adds its dot to both sets,
+     * and this one is asked for once a round.
+     */
+    private record Logged(DotSet some, DotSet seenThen, DotSet seenNow) {
+        static Logged of(DotSet all) {
+            return new Logged(all, null, null);
+        }
+    }
 
     DotLog(ReplicaId replica, StorageEngine storage) {
         this.replica = replica;
@@ -41,36 +51,47 @@ final class DotLog {
 
     /** Its dots, those included whose batch is still to be stored. */
     DotSet dots() {
-        return dots;
+        if (logged.seenNow != null) {
+            logged = Logged.of(logged.some.join(logged.seenNow.minus(logged.seenThen)));
+        }
+        return logged.some;
     }
 
     /** Reads the log and the checkpoint; their join is the seen-set. */
     DotSet recover() {
-        DotSet.Builder logged = DotSet.builder();
+        DotSet.Builder found = DotSet.builder();
         byte[] prefix = ReplicaKeys.replica(replica);
         try (StorageEngine.Cursor cursor = storage.scan(Space.DOTS, prefix, ReplicaKeys.end(prefix))) {
             while (cursor.next()) {
-                logged.add(ReplicaKeys.dotOf(cursor.key()));
+                found.add(ReplicaKeys.dotOf(cursor.key()));
             }
         }
-        dots = logged.build();
-        stored = dots;
-        return checkpoints.recover().join(dots);
+        logged = Logged.of(found.build());
+        stored = logged;
+        return checkpoints.recover().join(dots());
     }
 
     void add(Dot dot, byte[] key, WriteBatch batch) {
-        dots = dots.add(dot);
+        logged = Logged.of(dots().add(dot));
+        batch.put(Space.DOTS, ReplicaKeys.dot(replica, dot), StoredForms.sealKey(key));
+    }
+
+    /** The same for the one dot by which the seen-set grows. */
+    void add(Dot dot, byte[] key, WriteBatch batch, DotSet before, DotSet after) {
+        logged = logged.seenNow == before
+                ? new Logged(logged.some, logged.seenThen, after)
+                : new Logged(dots(), before, after);
         batch.put(Space.DOTS, ReplicaKeys.dot(replica, dot), StoredForms.sealKey(key));
     }
 
     /** All batches that have changed the log are stored. */
     void committed() {
-        stored = dots;
+        stored = logged;
     }
 
     /** What has changed the log since the last commit was not stored. */
     void undo() {
-        dots = stored;
+        logged = stored;
     }
 
     /** Checkpoints the seen-set of those actors that the dots belong to. */
@@ -80,12 +101,12 @@ final class DotLog {
 
     /** What may be removed: what all have durably, and, if the log is over its limit, what comes first of the rest. */
     Pruned prunable(DotSet durable, Collection<DotSet> peers, long limit) {
-        DotSet mine = dots.intersect(durable);
+        DotSet mine = dots().intersect(durable);
         DotSet known = mine;
         for (DotSet peer : peers) {
             known = known.intersect(peer);
         }
-        long excess = dots.size() - known.size() - limit;
+        long excess = dots().size() - known.size() - limit;
         if (excess <= 0) {
             return new Pruned(known, 0);
         }
@@ -105,18 +126,18 @@ final class DotLog {
                 batch.deleteRange(Space.DOTS, from, ReplicaKeys.after(last));
             }
         }
-        dots = dots.minus(pruned);
+        logged = Logged.of(dots().minus(pruned));
     }
 
     /** Removes everything of these actors: their runs are closed, so that nobody lacks anything of theirs, and a number says so. */
     void close(DotSet seen, Predicate<Actor> closed, WriteBatch batch) {
-        DotSet gone = dots.only(closed);
+        DotSet gone = dots().only(closed);
         for (Actor actor : gone.actors()) {
             byte[] prefix = ReplicaKeys.dots(replica, actor);
             batch.deleteRange(Space.DOTS, prefix, ReplicaKeys.end(prefix));
         }
         checkpoints.remove(seen.only(closed).actors(), batch);
-        dots = dots.minus(gone);
+        logged = Logged.of(dots().minus(gone));
     }
 
     /** The first so many of these dots, in order: what a log over its limit gives up. */
@@ -137,7 +158,7 @@ final class DotLog {
     /** What a peer with this seen-set lacks; all of it has to be in the log, else it must stream. */
     Missing missing(DotSet seen, DotSet theirs, int maxBytes, Function<byte[], Record> records) {
         DotSet lacking = seen.minus(theirs);
-        if (lacking.closed() != 0 || !dots.containsAll(lacking)) {
+        if (lacking.closed() != 0 || !dots().containsAll(lacking)) {
             return new Missing(List.of(), true, false);
         }
         Map<ByteKey, DotSet.Builder> byKey = new TreeMap<>();

@@ -229,7 +229,7 @@ final class Holdings {
      */
     Record commit(byte[] key, Record held, Record filled, Dot dot, DotSet after) {
         WriteBatch batch = new WriteBatch();
-        log.add(dot, key, batch);
+        log.add(dot, key, batch, seen, after);
         Record stripped = store(key, held, filled, after, batch);
         if (remnants.size() > 0) {
             restripInto(batch, after, List.of(new ByteKey(key)), RESTRIPPED_IN_PASSING);
