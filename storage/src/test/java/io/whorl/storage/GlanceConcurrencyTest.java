@@ -145,7 +145,7 @@ class GlanceConcurrencyTest {
     /** One write by itself, then some that are stored together, and so on. */
     private void writeUntilOver(Replica replica, StorageEngine engine) {
         GroupCommit commits = new GroupCommit(new TestLane(), engine, () -> {});
-        replica.commitWith(commits);
+        replica.commitWith(commits, changed -> {});
         long end = System.nanoTime() + NANOS;
         long number = 0;
         while (!over && System.nanoTime() - end < 0) {

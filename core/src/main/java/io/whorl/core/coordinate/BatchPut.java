@@ -159,7 +159,6 @@ public final class BatchPut implements Replication.Own, GroupCommit.Step {
 
     @Override
     public void committed() {
-        lane.syncs().touched(replica);
         DotSet.Builder dots = DotSet.builder();
         made.entries().forEach(entry -> dots.join(entry.dots()));
         announced = announced.join(dots.build());

@@ -145,7 +145,6 @@ public final class Put implements Replication.Own, GroupCommit.Step {
             lane.manySiblings.written(
                     order, written.excerpt().record(), lane.lane().nanoTime());
         }
-        lane.syncs().touched(replica);
         replication.stored(
                 new Replication.Made(written.excerpt(), DotSet.of(written.dot()), result, write.replacesAll()),
                 this,
@@ -204,9 +203,7 @@ public final class Put implements Replication.Own, GroupCommit.Step {
             return false;
         }
         try {
-            if (now.get().receive(arrivals)) {
-                lane.syncs().touched(now.get());
-            }
+            now.get().receive(arrivals);
             return true;
         } catch (InDoubtException e) {
             LOG.debug("Replica {} cannot take its own write once more", order.id(), e);

@@ -67,7 +67,6 @@ record ReadRepair(RequestLane lane, Order order) {
             try {
                 if (replica.receive(List.of(new Arrival(order.key(), joined, DotSet.empty())))) {
                     lane.meters().add(Counter.READ_REPAIRS);
-                    lane.syncs().touched(replica);
                 }
             } catch (InDoubtException e) {
                 LOG.debug("Read repair of replica {} has to wait until it is repaired itself", order.id());

@@ -93,7 +93,6 @@ final class Removal implements Replication.Own, GroupCommit.Step {
 
     @Override
     public void committed() {
-        lane.syncs().touched(replica);
         WriteResult result = new WriteResult(
                 first.result().history().join(made.history()), first.result().timestamp());
         replication.stored(

@@ -368,9 +368,7 @@ public final class Handover {
             List<Arrival> arrivals = sent.batch().hints().stream()
                     .map(hint -> new Arrival(hint.key(), hint.record(), hint.announced()))
                     .toList();
-            if (own.get().receive(arrivals)) {
-                lane.syncs().touched(own.get());
-            }
+            own.get().receive(arrivals);
             lane.syncs().afterSync(() -> {
                 if (open == sent) {
                     taken(sent, true);

@@ -162,9 +162,7 @@ public final class HintService {
             arrivals.add(new Arrival(hint.key(), hint.record(), hint.announced()));
             versions.add(hint.version());
         }
-        if (replica.get().receive(arrivals)) {
-            lane.syncs().touched(replica.get());
-        }
+        replica.get().receive(arrivals);
         lane.meters().add(Counter.HINTS_TAKEN_OVER, versions.size());
         open++;
         Runnable answer = () -> {

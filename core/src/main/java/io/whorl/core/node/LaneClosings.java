@@ -14,7 +14,6 @@ import io.whorl.core.replica.HeldReplicas;
 import io.whorl.core.replica.InDoubtException;
 import io.whorl.core.replica.PlantedBug;
 import io.whorl.core.replica.Replica;
-import io.whorl.core.replica.SyncScheduler;
 import io.whorl.core.ring.Closings;
 import io.whorl.core.ring.ClusterState;
 import io.whorl.core.ring.ReplicaId;
@@ -49,12 +48,12 @@ final class LaneClosings {
     record Named(int most, Set<Long> runs) {}
 
     /** There is a new cluster state. A replica of which something cannot be read says so by its standing. */
-    void learn(Closings newer, SyncScheduler syncs) {
+    void learn(Closings newer) {
         boolean closed = newer.closed().newest() > closings.closed().newest();
         closings = newer;
         if (closed) {
             hints.learn(newer.closed());
-            close(syncs);
+            close();
         }
     }
 
@@ -64,20 +63,16 @@ final class LaneClosings {
      *
      * @return whether some still have to
      */
-    boolean finish(boolean hasSpace, SyncScheduler syncs) {
+    boolean finish(boolean hasSpace) {
         if (unfinished && hasSpace) {
-            close(syncs);
+            close();
         }
         return unfinished;
     }
 
-    private void close(SyncScheduler syncs) {
+    private void close() {
         unfinished = false;
-        for (Replica replica : replicas.all()) {
-            if (opened(replica)) {
-                syncs.touched(replica);
-            }
-        }
+        replicas.all().forEach(this::opened);
     }
 
     /** The runs that are closed, as far as this lane knows. */
@@ -86,21 +81,18 @@ final class LaneClosings {
     }
 
     /**
-     * A replica learns what is closed; false if something of it could not be read, which its standing tells too, or if the disk is full.
-     * Others go on in both cases: a replica that did not know what its lane knows could not store what peers send.
+     * A replica learns what is closed. Others go on if it cannot be read, or if the disk is full: a replica that did not know what its lane knows
+     * could not store what peers send.
      */
-    boolean opened(Replica replica) {
+    void opened(Replica replica) {
         try {
             replica.learn(closings.closed());
-            return true;
-        } catch (InDoubtException e) {
-            return false;
+        } catch (InDoubtException e) { // Its standing tells.
         } catch (StorageException e) {
             if (!e.isFull()) {
                 throw e;
             }
             unfinished = true;
-            return false;
         }
     }
 

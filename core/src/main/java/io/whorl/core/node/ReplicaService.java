@@ -267,16 +267,10 @@ final class ReplicaService {
             this.message = message;
         }
 
-        /** Whether anything is stored anew. */
-        abstract boolean hasChanged();
-
         abstract void acknowledge();
 
         @Override
         public void committed() {
-            if (hasChanged()) {
-                lane.syncs().touched(replica);
-            }
             if (replica.syncsEveryWrite() && !lane.has(PlantedBug.DURABLE_BEFORE_SYNC)) {
                 // Also when nothing changed: what is here already need not be on disk yet.
                 lane.syncs().afterSync(this::acknowledge);
@@ -308,11 +302,6 @@ final class ReplicaService {
         }
 
         @Override
-        boolean hasChanged() {
-            return reception.changed();
-        }
-
-        @Override
         void acknowledge() {
             Excerpt beside = named.of(said.run(), message, reception.beside());
             ReplicaMessage.Acknowledge answer = beside == null
@@ -339,11 +328,6 @@ final class ReplicaService {
                 arrivals.add(new Arrival(entry.key(), entry.record().fill(message.bases()), entry.dots()));
             }
             reception = replica.receiveBatch(arrivals);
-        }
-
-        @Override
-        boolean hasChanged() {
-            return reception.changed();
         }
 
         @Override

@@ -328,15 +328,11 @@ final class Roster {
                 ? Replica.open(id, bucket, storage, actor, closings.closed(), options.plantedBug())
                 : Replica.create(id, bucket, storage, actor, closings.closed(), options.plantedBug());
         closings.opened(replica);
-        replica.commitWith(commits);
+        replica.commitWith(commits, syncs::changed);
         replicas.add(replica);
         directReads.add(replica);
         antiEntropy.add(replica);
         recovery.add(replica);
-        if (!replica.seen().isEmpty()) {
-            // What was recovered counts as durable only after a sync of this run.
-            syncs.touched(replica);
-        }
     }
 
     /** Removes a replica from memory and from disk; not durable before the next sync. */

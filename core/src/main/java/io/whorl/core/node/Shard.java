@@ -267,7 +267,7 @@ final class Shard {
         directReads.adopting(newer);
         requests.adopt(newer);
         rounds.happened();
-        closings.learn(newer.closings(), syncs);
+        closings.learn(newer.closings());
         roster.adopt(newer);
         registers.adopt(newer);
         transfers.adopted();
@@ -339,7 +339,7 @@ final class Shard {
     }
 
     private boolean round() {
-        boolean busy = closings.finish(requests.hasSpace(), syncs) | antiEntropy.round() | recovery.round();
+        boolean busy = closings.finish(requests.hasSpace()) | antiEntropy.round() | recovery.round();
         if (requests.underWay() == 0) {
             roster.restAll();
         }

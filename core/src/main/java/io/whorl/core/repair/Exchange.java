@@ -345,8 +345,8 @@ final class Exchange {
         for (ReplicaMessage.Entry entry : answer.entries()) {
             arrivals.add(new Arrival(entry.key(), entry.record().fill(answer.seen()), entry.dots()));
         }
-        if (!arrivals.isEmpty() && replica.receive(arrivals)) {
-            lane.syncs().touched(replica);
+        if (!arrivals.isEmpty()) {
+            replica.receive(arrivals);
         }
         lane.meters().add(Counter.REPAIR_ENTRIES, arrivals.size());
         if (lane.has(PlantedBug.SEEN_WITHOUT_RECORDS)) {

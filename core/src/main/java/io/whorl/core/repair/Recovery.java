@@ -179,7 +179,6 @@ public final class Recovery {
         if (!replica.exchanges()) {
             boolean more = replica.salvage(ENTRIES_AT_ONCE);
             count(each);
-            lane.syncs().touched(replica);
             if (more) {
                 next(each);
                 return;
@@ -208,9 +207,7 @@ public final class Recovery {
         if (replica.standing() != Standing.SALVAGED) {
             return false;
         }
-        boolean more = replica.settle(ENTRIES_AT_ONCE);
-        lane.syncs().touched(replica);
-        return more;
+        return replica.settle(ENTRIES_AT_ONCE);
     }
 
     private void count(Case each) {
@@ -238,7 +235,6 @@ public final class Recovery {
         Replica replica = each.replica;
         boolean wasInDoubt = replica.doubt().isPresent();
         replica.trust();
-        lane.syncs().touched(replica);
         cases.remove(replica.id());
         lane.meters().add(Counter.REPLICAS_CAUGHT_UP);
         lane.happened(new NodeEvent.ReplicaCaughtUp(

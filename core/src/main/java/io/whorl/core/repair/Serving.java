@@ -88,8 +88,8 @@ final class Serving {
         for (ReplicaMessage.Entry entry : push.entries()) {
             arrivals.add(new Arrival(entry.key(), entry.record().fill(push.bases()), DotSet.empty()));
         }
-        if (!arrivals.isEmpty() && replica.receive(arrivals)) {
-            lane.syncs().touched(replica);
+        if (!arrivals.isEmpty()) {
+            replica.receive(arrivals);
         }
         lane.meters().add(Counter.REPAIR_ENTRIES, arrivals.size());
         lane.answer(said, new RepairMessage.PushAnswer(push.request(), replica.id()));

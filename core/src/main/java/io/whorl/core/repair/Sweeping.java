@@ -4,7 +4,6 @@ import io.whorl.core.replica.PlantedBug;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaLane;
 import io.whorl.core.ring.ReplicaId;
-import io.whorl.core.version.DotSet;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Map;
@@ -53,12 +52,8 @@ final class Sweeping {
         Replica replica = local.replica();
         long now = byItself ? lane.lane().wallMillis() : lane.clock().lower();
         long began = lane.lane().nanoTime();
-        DotSet seen = replica.seen();
         boolean more = replica.sweep(now, KEYS_AT_ONCE, isComplete(replica));
         share.worked(began);
-        if (!seen.equals(replica.seen())) {
-            lane.syncs().touched(replica); // it has made deletes
-        }
         if (more) {
             share.afterRest(() -> sweep(local));
         }

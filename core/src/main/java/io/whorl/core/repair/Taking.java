@@ -135,9 +135,7 @@ final class Taking {
         int next = taken;
         List<Arrival> arrivals = arrivals(own, stepUpTo, skipsAbsent(lane));
         try {
-            if (replica.receiveStreamed(peer, began, arrivals)) {
-                lane.syncs().touched(replica);
-            }
+            replica.receiveStreamed(peer, began, arrivals);
             lane.meters().add(Counter.REPAIR_ENTRIES, taken - next);
         } catch (RuntimeException e) {
             dropStretch();
@@ -153,7 +151,6 @@ final class Taking {
         stretch = null;
         if (end == null) {
             replica.finishStream(peer, began);
-            lane.syncs().touched(replica);
             close();
         }
         return false;

@@ -76,7 +76,6 @@ final class Upkeep {
         long began = lane.lane().nanoTime();
         boolean more = replica.settle(SETTLED_AT_ONCE);
         share.worked(began);
-        lane.syncs().touched(replica);
         if (more) {
             settling.add(local);
             share.afterRest(() -> settle(local));

@@ -22,7 +22,6 @@ final class Ahead implements GroupCommit.Member {
 
     void commitWith(GroupCommit group) {
         commits = group;
-        holdings.commitWith(group);
     }
 
     /** Who looks at what is known here sees nothing that is not stored. */

@@ -40,6 +40,10 @@ final class Holdings {
 
     private GroupCommit commits;
     private Glance glance;
+    private Runnable onChange = () -> {};
+
+    /** Whether {@link #onChange} was run since the last sync began. */
+    private boolean reported;
 
     // What was known at the last commit; null and false unless steps have run ahead of it.
     private DotSet seenBefore;
@@ -54,9 +58,31 @@ final class Holdings {
         this.remnants = new Remnants(id);
     }
 
-    /** From now on what steps change is stored together with what other steps of the lane change. */
-    void commitWith(GroupCommit group) {
+    /**
+     * From now on what steps change is stored together with what other steps of the lane change.
+     *
+     * @param told asks for a sync
+     */
+    void commitWith(GroupCommit group, Runnable told) {
         commits = group;
+        onChange = told;
+        reported = false;
+        if (!seen.isEmpty()) {
+            changed(); // What was recovered counts as durable only after a sync of this run.
+        }
+    }
+
+    /** Something was stored, or is about to be, that has to become durable. */
+    void changed() {
+        if (!reported) {
+            reported = true;
+            onChange.run();
+        }
+    }
+
+    /** A sync begins, which covers all changes so far. */
+    void syncing() {
+        reported = false;
     }
 
     /** Where what is stored is shown to other threads. */
@@ -251,6 +277,7 @@ final class Holdings {
             applyNow(batch, after);
             marked |= first;
         }
+        changed();
     }
 
     /** Nothing is shown in between; and nothing afterwards if the batch failed, unless nothing of it was applied. */
@@ -329,6 +356,7 @@ final class Holdings {
         }
         storage.apply(batch);
         marked &= !seen.isEmpty();
+        changed();
     }
 
     /** Makes all of a peer's seen-set seen, in this batch. */

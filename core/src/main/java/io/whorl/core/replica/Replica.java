@@ -18,6 +18,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
@@ -35,7 +36,6 @@ public final class Replica {
     private final ReplicaId id;
     private final BucketDefinition bucket;
     private final long fingerprint;
-    private final Optional<PlantedBug> bug;
     private final Holdings holdings;
     private final Soundness soundness;
     private final OwnDots own;
@@ -55,7 +55,6 @@ public final class Replica {
         this.id = id;
         this.bucket = bucket;
         this.fingerprint = bucket.fingerprint();
-        this.bug = bug;
         this.misreading = bug.map(Misreading::new).orElse(null);
         this.own = new OwnDots(id, actor);
         this.holdings = new Holdings(id, storage, bug);
@@ -116,9 +115,14 @@ public final class Replica {
         return replica;
     }
 
-    /** From now on steps that are taken with this group are stored together with others of it. */
-    public void commitWith(GroupCommit group) {
+    /**
+     * From now on its steps are stored together with others of this group.
+     *
+     * @param onChange told of the first change after each sync has begun, so that another one follows
+     */
+    public void commitWith(GroupCommit group, Consumer<Replica> onChange) {
         ahead.commitWith(group);
+        holdings.commitWith(group, () -> onChange.accept(this));
     }
 
     /** A step that may run ahead of the storage engine until its group commits. */
@@ -147,15 +151,9 @@ public final class Replica {
         }
     }
 
-    /**
-     * Whether what names these dots may be taken, whoever it is from: of runs that were frozen after the sender last reported, this replica
-     * must have seen them.
-     *
-     * @param doubtful what {@link Closure#doubtful} gave
-     */
+    /** Whether dots that {@link Closure#doubtful} gave may be taken, whoever they are from: this replica must have seen them. */
     public boolean takes(DotSet doubtful) {
         return doubtful.isEmpty()
-                || bug.filter(PlantedBug.CLOSED_WITHOUT_FREEZE::equals).isPresent()
                 || Closure.takes(doubtful, seen(), holdings.records().closed());
     }
 
@@ -235,8 +233,7 @@ public final class Replica {
 
     /** Whether it certainly has all that it ever acknowledged. */
     public boolean answersStrictReads() {
-        return standing() == Standing.SOUND
-                || bug.filter(PlantedBug.STRICT_READ_BEFORE_CAUGHT_UP::equals).isPresent();
+        return standing() == Standing.SOUND || holdings.has(PlantedBug.STRICT_READ_BEFORE_CAUGHT_UP);
     }
 
     /** Whether it is as one that was opened just now and found nothing. */
@@ -270,6 +267,7 @@ public final class Replica {
         if (exchanges()) {
             return false;
         }
+        holdings.changed();
         if (soundness.salvage(most)) {
             return true;
         }
@@ -481,6 +479,13 @@ public final class Replica {
     /** Whether {@link #restrip} would find something to do. */
     public boolean hasDueRemnants() {
         return holdings.hasDueRemnants();
+    }
+
+    /** A sync begins; what it will make durable. */
+    DotSet syncing() {
+        DotSet seen = seen();
+        holdings.syncing();
+        return seen;
     }
 
     /** Takes note of what a finished sync made durable: the seen-set as it was when the sync was asked for. */

@@ -41,11 +41,10 @@ public final class SyncScheduler {
         this.onFailure = onFailure;
     }
 
-    /** Takes note that a replica has changed: it will be synced within the interval. */
-    public void touched(Replica replica) {
-        if (touched.add(replica)) {
-            touched();
-        }
+    /** A replica has changed for the first time since the last sync began: it will be synced within the interval. */
+    public void changed(Replica replica) {
+        touched.add(replica);
+        touched();
     }
 
     /** The replica is dropped: what is synced from now on says nothing of it. */
@@ -94,9 +93,11 @@ public final class SyncScheduler {
         List<Waiting> tasks = waiting;
         waiting = new ArrayList<>();
         Map<Replica, DotSet> marks = new LinkedHashMap<>();
-        touched.forEach(replica -> marks.put(replica, replica.seen()));
-        touched.clear();
-        unsynced = false;
+        for (Replica replica : List.copyOf(touched)) {
+            marks.put(replica, replica.syncing());
+            touched.remove(replica);
+        }
+        unsynced = !touched.isEmpty();
         storage.sync(new StorageEngine.Completion() {
             @Override
             public void succeeded() {

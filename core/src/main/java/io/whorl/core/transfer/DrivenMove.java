@@ -273,16 +273,15 @@ final class DrivenMove {
             return false;
         }
         if (!replica.durable().containsAll(seen.get())) {
-            sync(replica);
+            sync();
             return false;
         }
         return true;
     }
 
-    private void sync(Replica replica) {
+    private void sync() {
         if (!syncing) {
             syncing = true;
-            lane.syncs().touched(replica);
             lane.syncs().afterSync(() -> {
                 syncing = false;
                 step();

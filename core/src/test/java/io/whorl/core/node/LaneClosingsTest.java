@@ -10,13 +10,11 @@ import io.whorl.core.message.Write;
 import io.whorl.core.meter.Meters;
 import io.whorl.core.replica.HeldReplicas;
 import io.whorl.core.replica.Replica;
-import io.whorl.core.replica.SyncScheduler;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.Closings;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Space;
 import io.whorl.core.testing.TestStorage;
-import io.whorl.core.testing.World;
 import io.whorl.core.version.Actor;
 import io.whorl.core.version.ClosedRuns;
 import io.whorl.core.version.Role;
@@ -32,9 +30,6 @@ class LaneClosingsTest {
     private static final Closings CLOSED = new Closings(ClosedRuns.none().with(7, List.of(RUN)), Optional.empty());
 
     private final TestStorage storage = new TestStorage();
-    private final SyncScheduler syncs = new SyncScheduler(new World(1).lane(), storage, 1_000, failure -> {
-        throw failure;
-    });
     private final Replica replica = Replica.create(
             new ReplicaId(1, 0),
             new BucketDefinition(1, "b", BucketOptions.defaults()),
@@ -55,7 +50,7 @@ class LaneClosingsTest {
 
     @Test
     void a_report_that_cannot_be_kept_is_none() {
-        lane.learn(FROZEN, syncs);
+        lane.learn(FROZEN);
         storage.full = true;
         assertThat(lane.report(7, List.of())).isEmpty();
         storage.full = false;
@@ -64,14 +59,14 @@ class LaneClosingsTest {
 
     @Test
     void replicas_close_them_when_there_is_space_without_another_cluster_state() {
-        lane.learn(FROZEN, syncs);
+        lane.learn(FROZEN);
         lane.report(7, List.of());
         storage.full = true;
-        lane.learn(CLOSED, syncs);
-        assertThat(lane.finish(false, syncs)).isTrue();
+        lane.learn(CLOSED);
+        assertThat(lane.finish(false)).isTrue();
         assertThat(replica.seen().closed()).isZero();
         storage.full = false;
-        assertThat(lane.finish(true, syncs)).isFalse();
+        assertThat(lane.finish(true)).isFalse();
         assertThat(replica.seen().closed()).isEqualTo(7);
         assertThat(storage.entries(Space.DOTS)).isEmpty();
     }

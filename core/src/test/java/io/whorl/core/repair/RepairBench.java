@@ -152,13 +152,12 @@ final class RepairBench {
                 ReplicaId replicaId = new ReplicaId(held.number(), partition);
                 Replica replica =
                         Replica.open(replicaId, held, storage, new Actor(run, 0, Role.REPLICA), ClosedRuns.none(), bug);
-                replica.commitWith(commits);
+                replica.commitWith(commits, durable::changed);
                 replicas.put(replicaId, replica);
                 repair.add(replica);
                 TreeSet<NodeId> others = new TreeSet<>(state.replicaNodes(held, partition));
                 others.remove(id);
                 repair.peers(replica.id(), new Peers(others, others, others, new TreeSet<>(), fresh));
-                durable.touched(replica);
             }
         }
 
@@ -206,12 +205,10 @@ final class RepairBench {
 
         void put(int partition, String key, String value) {
             replica(partition).write(bytes(key), new Write(bytes(value), null, 0), now);
-            durable.touched(replica(partition));
         }
 
         void delete(int partition, String key) {
             replica(partition).write(bytes(key), new Write(null, null, 0), now);
-            durable.touched(replica(partition));
         }
 
         long count(Counter counter) {

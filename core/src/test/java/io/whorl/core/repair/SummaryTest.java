@@ -186,7 +186,6 @@ class SummaryTest {
 
         Replica written = a.replicas.get(new ReplicaId(another.number(), 3));
         written.write(RepairBench.bytes("k"), new Write(RepairBench.bytes("v"), null, 0), 1);
-        a.durable.touched(written);
         bench.run(6);
         Replica there = b.replicas.get(written.id());
         assertThat(there.seen()).isEqualTo(written.seen());
@@ -203,7 +202,6 @@ class SummaryTest {
         a.hold(another, true);
         Replica written = a.replicas.get(new ReplicaId(another.number(), 3));
         written.write(RepairBench.bytes("k"), new Write(RepairBench.bytes("v"), null, 0), 1);
-        a.durable.touched(written);
         bench.run(4);
         b.hold(another, true);
         bench.run(6);
@@ -365,7 +363,6 @@ class SummaryTest {
             to.replica(partition)
                     .receive(List.of(new Arrival(
                             key, from.replica(partition).excerpt(key).filled(), DotSet.empty())));
-            to.durable.touched(to.replica(partition));
         }
     }
 
@@ -376,7 +373,6 @@ class SummaryTest {
                         RepairBench.bytes(key),
                         from.excerpt(RepairBench.bytes(key)).filled(),
                         from.seen())));
-        b.durable.touched(b.replica(partition));
     }
 
     private List<Sent> since(int before) {

@@ -234,7 +234,7 @@ class GroupCommitTest {
                 ClosedRuns.none(),
                 Optional.empty());
         if (group != null) {
-            replica.commitWith(group);
+            replica.commitWith(group, changed -> {});
         }
         return replica;
     }
