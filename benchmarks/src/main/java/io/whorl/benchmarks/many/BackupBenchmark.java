@@ -20,7 +20,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 /**
- * A backup beside a mere scan; 16 callers while backups are made, beside the same callers alone; and a restore beside {@code putAll} of the same entries. Three nodes in this
+ * A backup beside a mere scan; 16 callers while backups are made, beside the same callers alone; and a restore beside {@code putAll} of the same
+ * 50,000 entries. Three nodes in this
  * JVM, on RocksDB and over loopback TCP, with values of 1,000 random bytes.
  *
  * <p>Arguments: keys, default 1,000,000; pairs of rounds, default 5; requests of the callers in a round, default 50,000.
@@ -30,6 +31,7 @@ public final class BackupBenchmark {
     private static final int VALUE = 1_000;
     private static final int CALLERS = 16;
     private static final int AT_ONCE = 10_000;
+    private static final int MOST_RESTORED = 50_000;
 
     private final AtomicInteger made = new AtomicInteger();
     private final Path directory;
@@ -57,7 +59,7 @@ public final class BackupBenchmark {
     private void run(Pairs pairs, Members members) throws InterruptedException {
         Whorl node = members.nodes().get(0);
         Bucket<byte[], byte[]> bucket = members.bucket("many").get(0);
-        putAll(bucket);
+        putAll(bucket, keys);
         System.out.println(keys + " keys of " + VALUE + " bytes");
         pairs.compare(
                 "backup",
@@ -73,30 +75,32 @@ public final class BackupBenchmark {
                 "callers alone",
                 requests,
                 () -> call(bucket));
-        Path backup = next();
-        Backup.of(node).buckets("many").to(backup);
+        int fewer = Math.min(keys, MOST_RESTORED);
         Bucket<byte[], byte[]> other = members.bucket("put").get(0);
+        putAll(other, fewer);
+        Path backup = next();
+        Backup.of(node).buckets("put").to(backup);
         pairs.compare(
                 "restore",
-                keys,
-                () -> Restore.from(backup).bucketAs("many", "restored").into(node),
+                fewer,
+                () -> Restore.from(backup).bucketAs("put", "restored").into(node),
                 "putAll",
-                keys,
-                () -> putAll(other));
+                fewer,
+                () -> putAll(other, fewer));
     }
 
     private Path next() {
         return directory.resolve("backup-" + made.incrementAndGet());
     }
 
-    private void putAll(Bucket<byte[], byte[]> bucket) {
+    private void putAll(Bucket<byte[], byte[]> bucket, int count) {
         SplittableRandom random = new SplittableRandom(1);
         Map<byte[], byte[]> some = new LinkedHashMap<>();
-        for (int i = 0; i < keys; i++) {
+        for (int i = 0; i < count; i++) {
             byte[] value = new byte[VALUE];
             random.nextBytes(value);
             some.put(key(i), value);
-            if (some.size() == AT_ONCE || i == keys - 1) {
+            if (some.size() == AT_ONCE || i == count - 1) {
                 bucket.putAll(some);
                 some.clear();
             }

@@ -1,7 +1,6 @@
 package io.whorl.benchmarks.micro;
 
 import io.whorl.api.BucketOptions;
-import io.whorl.core.coordinate.KeySlots;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterId;
 import io.whorl.core.ring.ClusterState;
@@ -10,6 +9,7 @@ import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.Placement;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.ring.ReplicaSlots;
+import io.whorl.core.ring.ReplicaTable;
 import io.whorl.core.ring.Ring;
 import java.util.List;
 import java.util.Optional;
@@ -41,7 +41,7 @@ public class PlacementBenchmark {
     private ClusterState state;
     private BucketDefinition bucket;
     private ReplicaId replica;
-    private KeySlots.Table table;
+    private ReplicaTable<ReplicaSlots> table;
 
     /** Founds a cluster. */
     @Setup
@@ -51,7 +51,8 @@ public class PlacementBenchmark {
         bucket = new BucketDefinition(1, "benchmark", BucketOptions.defaults());
         state = ClusterState.found(new ClusterId(1), "benchmark", members, partitions, List.of(bucket));
         replica = new ReplicaId(1, partitions - 1);
-        table = new KeySlots.Table();
+        table = new ReplicaTable<>();
+        table.put(replica, slots());
     }
 
     /** A ring from nothing. */
@@ -78,10 +79,10 @@ public class PlacementBenchmark {
         return state.fallbacks(bucket, replica.partition());
     }
 
-    /** Both, from the table that a lane keeps for an epoch. */
+    /** Slots from a table such as a lane keeps for an epoch. */
     @Benchmark
-    public KeySlots table() {
-        return table.of(state, replica, bucket);
+    public ReplicaSlots table() {
+        return table.get(replica);
     }
 
     /** What every message about a replica says of its bucket. */

@@ -36,6 +36,8 @@ final class Goals {
         ratio("get 100 B, R=1 on an owner, 16 callers", "whorl-r1", "get100x16", Figure.THROUGHPUT, 0.7, ROCKS);
         throughput("50/50 zipfian 100 B, 16 callers", "a100x16", 1.3, FLOOR);
         throughput("50/50 zipfian 100 B, 16 callers", "a100x16", 1.8, IGNITE);
+        throughput("50/50 zipfian 100 B, 16 callers", "a100x16", 1, BATCH);
+        throughput("put 100 B, 1,024 in flight", "put100async1024", 2.5, IGNITE);
         throughput("put 100 B, 1,024 in flight", "put100async1024", 1, BATCH);
         throughput("put 100 B, 1,024 in flight", "put100async1024", 2, HAZELCAST);
         throughput("get 100 B, 1,024 in flight", "get100async1024", 1, BATCH);
@@ -44,6 +46,8 @@ final class Goals {
         ratio("p99 of put at 16 callers", WHORL, "put100x16", Figure.P99, 1, FLOOR);
         ratio("p99 of get at 16 callers", WHORL, "get100x16", Figure.P99, 1, FLOOR);
         ratio("CPU per put at 16 callers", WHORL, "put100x16", Figure.CPU, 1, FLOOR);
+        ratio("CPU per put at 16 callers", WHORL, "put100x16", Figure.CPU, 1.3, BATCH);
+        ratio("CPU per put at 1,024 in flight", WHORL, "put100async1024", Figure.CPU, 2.3, BATCH);
         ratio("single node, N=1, put, 16 callers", SINGLE, "put100x16", Figure.THROUGHPUT, 0.6, ROCKS);
         ratio("single node, N=1, get, 16 callers", SINGLE, "get100x16", Figure.THROUGHPUT, 0.7, ROCKS);
         all.add(new Start("three nodes started, first put, RocksDB and TCP", WHORL, 600));
