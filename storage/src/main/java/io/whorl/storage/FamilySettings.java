@@ -29,6 +29,9 @@ record FamilySettings(RocksOptions options, Cache cache, BloomFilter bloom, long
     /** How many write buffers a family may have before writers wait: one is filled while the others become files. */
     private static final int BUFFERS = 4;
 
+    /** The part of a write buffer that is its Bloom filter. Each write reads its key first, and would search the buffers for a new one. */
+    private static final double BUFFER_FILTER = 0.01;
+
     // A replica's records begin with its id, and its dots with its id and an actor, of whom the next dot is the largest
     // yet. The search for the place of the next one in the memtable begins where the last of them went.
     private static final int REPLICA_BYTES = 12;
@@ -42,7 +45,10 @@ record FamilySettings(RocksOptions options, Cache cache, BloomFilter bloom, long
     /** The settings of a space's family. */
     ColumnFamilyOptions of(Space space) {
         return switch (space) {
-            case RECORDS -> of(6, true, REPLICA_BYTES);
+            case RECORDS ->
+                of(6, true, REPLICA_BYTES)
+                        .setMemtableWholeKeyFiltering(true)
+                        .setMemtablePrefixBloomSizeRatio(BUFFER_FILTER);
             // Logs: read in order, never by a single key, and removed soon.
             case DOTS -> of(3, false, REPLICA_BYTES + ACTOR_BYTES);
             case HINTS -> of(2, true, 0);

@@ -72,8 +72,8 @@ public final class RocksMemory {
         return Math.max(LEAST, writeBufferBytes / engines);
     }
 
-    /** How long one engine's {@link DotJournal} may be: some seconds of all the writes that a node can take. */
-    long journalBytesPerEngine() {
+    /** How long one engine's journal of dots may be, on the heap too: some seconds of all the writes that a node can take. */
+    public long journalBytesPerEngine() {
         return writeBufferBytesPerEngine() / 8;
     }
 

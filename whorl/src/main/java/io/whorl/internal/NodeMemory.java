@@ -52,7 +52,7 @@ public final class NodeMemory {
         return bytes / PARTS * 4;
     }
 
-    /** What is for records on the heap. */
+    /** What is for records and the journal of dots on the heap. */
     public long cacheBytes() {
         return bytes / PARTS * 2;
     }
@@ -82,7 +82,7 @@ public final class NodeMemory {
         RocksStorageEngine engine = RocksStorageEngine.open(directory, limit(RocksOptions.defaults()), rocks);
         try {
             long seed = ThreadLocalRandom.current().nextLong();
-            return new CachingStorageEngine(engine, cacheBytes() / nodes, seed);
+            return new CachingStorageEngine(engine, cacheBytes() / nodes - rocks.journalBytesPerEngine(), seed);
         } catch (RuntimeException | Error e) {
             engine.close();
             throw e;
