@@ -101,6 +101,24 @@
     </testResources>
     <plugins>
       <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <!-- With transport's TestAuthority, as source: profiles that skip the tests build no jar of it. -->
+              <compileSourceRoots>
+                <root>${project.basedir}/java</root>
+                <root>${maven.multiModuleProjectDirectory}/transport/src/test/java/io/whorl/transport/tls</root>
+              </compileSourceRoots>
+              <testExcludes>
+                <exclude>*Test.java</exclude>
+              </testExcludes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- One at a time: these start many processes, on ports that they have to find again. -->

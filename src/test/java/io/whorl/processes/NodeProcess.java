@@ -1,5 +1,6 @@
 package io.whorl.processes;
 
+import io.whorl.Tls;
 import io.whorl.Whorl;
 import io.whorl.WhorlBuilder;
 import java.io.IOException;
@@ -39,10 +40,24 @@ public final class NodeProcess {
         if (arguments.length > FOUNDERS) {
             builder.foundingNodes(Integer.parseInt(arguments[FOUNDERS])).movesAtOnce(MOVES_AT_ONCE);
         }
+        String pem = System.getProperty("whorl.test.tls");
+        if (pem != null) {
+            Tls tls = Tls.pem(Path.of(pem));
+            builder.tls(Boolean.getBoolean("whorl.test.plain") ? tls.acceptingPlain() : tls);
+        }
         try (Whorl node = builder.start()) {
             LockOwner owner = new LockOwner(node);
+            Runnable days =
+                    () -> Conversation.say("days " + node.metrics().gauges().get("certificate_days_left"));
             Map<String, Runnable> commands = Map.of(
-                    "settle", () -> node.awaitNextMayStop(PATIENCE), "acquire", owner::acquire, "use", owner::use);
+                    "settle",
+                    () -> node.awaitNextMayStop(PATIENCE),
+                    "acquire",
+                    owner::acquire,
+                    "use",
+                    owner::use,
+                    "certificate",
+                    days);
             new Conversation(List.of(node), commands).run();
         }
     }

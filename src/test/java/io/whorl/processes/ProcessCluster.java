@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,13 +26,14 @@ final class ProcessCluster implements Serving, AutoCloseable {
     private final int founders;
     private final int[] ports;
     private final FaultProxy proxy;
-    private final String contactPoints;
+    private final List<List<String>> options = new ArrayList<>();
     private final NodeHandle[] processes;
     private final String[] ids;
     private final String[] classPaths;
     private final AtomicReferenceArray<NodeHandle> serving;
     private final List<Path> logs = new ArrayList<>();
     private boolean keepsLogs;
+    private boolean direct;
 
     ProcessCluster(int nodes, Path directory, SplittableRandom random) throws IOException {
         this(nodes, 0, directory, random);
@@ -43,7 +45,7 @@ final class ProcessCluster implements Serving, AutoCloseable {
         this.directory = directory;
         this.ports = FreePorts.find(nodes, random);
         this.proxy = new FaultProxy(ports);
-        this.contactPoints = IntStream.range(0, nodes).mapToObj(proxy::address).collect(Collectors.joining(","));
+        options.addAll(Collections.nCopies(nodes, List.of()));
         this.processes = new NodeHandle[nodes];
         this.ids = new String[nodes];
         this.classPaths = new String[nodes];
@@ -70,6 +72,26 @@ final class ProcessCluster implements Serving, AutoCloseable {
         keepsLogs = true;
     }
 
+    /** From their next starts on the nodes talk without the proxy, which cannot read what is encrypted. */
+    void connectDirectly() {
+        direct = true;
+    }
+
+    private String address(int node) {
+        return direct ? "127.0.0.1:" + ports[node] : proxy.address(node);
+    }
+
+    /** From its next start on a node uses TLS, with this PEM file. */
+    void setTls(int node, Path pem, boolean acceptingPlain) {
+        options.set(node, List.of("-Dwhorl.test.tls=" + pem, "-Dwhorl.test.plain=" + acceptingPlain));
+    }
+
+    /** For how many days the certificate that a node shows is valid. */
+    long certificateDays(int node) {
+        processes[node].tell("certificate");
+        return Long.parseLong(processes[node].expect("days ", STARTED_WITHIN).split(" ")[1]);
+    }
+
     /** What all processes have logged. */
     List<String> logged() throws IOException {
         List<String> lines = new ArrayList<>();
@@ -89,13 +111,13 @@ final class ProcessCluster implements Serving, AutoCloseable {
     void start(int node) throws IOException {
         List<String> arguments = new ArrayList<>(List.of(
                 "127.0.0.1:" + ports[node],
-                proxy.address(node),
+                address(node),
                 directory.resolve("node-" + node).toString(),
-                contactPoints));
+                IntStream.range(0, size()).mapToObj(this::address).collect(Collectors.joining(","))));
         if (founders > 0) {
             arguments.add(String.valueOf(founders));
         }
-        List<String> own = new ArrayList<>();
+        List<String> own = new ArrayList<>(options.get(node));
         if (classPaths[node].equals(SharedClasses.OF_TESTS.classPath())) {
             own.addAll(SharedClasses.OF_TESTS.options());
         }

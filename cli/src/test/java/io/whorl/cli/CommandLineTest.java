@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.Codec;
 import io.whorl.testkit.TestCluster;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -193,6 +196,20 @@ class CommandLineTest {
         assertThat(whorl("import", "names", directory.resolve("missing.csv").toString())
                         .code())
                 .isEqualTo(4);
+    }
+
+    @Test
+    void input_that_is_not_utf_8_is_refused() {
+        whorl("bucket", "create", "names");
+        InputStream before = System.in;
+        System.setIn(new ByteArrayInputStream("m\u00fcller".getBytes(StandardCharsets.ISO_8859_1)));
+        try {
+            assertThat(whorl("put", "names", "k"))
+                    .matches(refused -> refused.code() == 4 && refused.err().contains("not UTF-8"));
+        } finally {
+            System.setIn(before);
+        }
+        assertThat(whorl("get", "names", "k").code()).isEqualTo(3);
     }
 
     @Test

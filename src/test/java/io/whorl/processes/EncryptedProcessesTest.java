@@ -1,0 +1,63 @@
+package io.whorl.processes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.transport.tls.TestAuthority;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three processes go from plain connections to TLS, and then to certificates of another authority, while callers write and read. */
+class EncryptedProcessesTest {
+
+    private static final int NODES = 3;
+
+    @TempDir
+    Path directory;
+
+    @Test
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    void no_request_fails() throws Exception {
+        TestAuthority old = new TestAuthority(directory, "old");
+        TestAuthority next = new TestAuthority(directory, "next");
+        TestAuthority.Signed first = old.sign("CN=node", "-validity", "30");
+        TestAuthority.Signed renewed = next.sign("CN=node", "-validity", "80");
+        String both = old.certificate() + next.certificate();
+        Path pem = old.write("node.pem", first.key() + first.certificate() + both);
+
+        try (ProcessCluster cluster = new ProcessCluster(NODES, directory, new SplittableRandom(19));
+                RestartsUnderLoad load = new RestartsUnderLoad(cluster)) {
+            cluster.connectDirectly();
+            cluster.keepLogs();
+            load.start();
+            for (boolean acceptingPlain : new boolean[] {true, false}) {
+                for (int node = 0; node < NODES; node++) {
+                    cluster.setTls(node, pem, acceptingPlain);
+                    load.restart(node);
+                }
+            }
+
+            Files.move(
+                    next.write("new.pem", renewed.key() + renewed.certificate() + both),
+                    pem,
+                    StandardCopyOption.ATOMIC_MOVE);
+            Awaitility.await("all have read the new file")
+                    .atMost(2, TimeUnit.MINUTES)
+                    .until(() -> IntStream.range(0, NODES).allMatch(node -> cluster.certificateDays(node) > 30));
+            // It trusts the new authority alone, so the others, which run on, have to show their new certificates.
+            cluster.setTls(0, next.write("only.pem", renewed), false);
+            load.restart(0);
+
+            assertThat(load.failures()).isEmpty();
+            cluster.awaitEqualReplicas(NODES, 120);
+            assertThat(cluster.logged()).noneMatch(line -> line.contains(" ERROR "));
+        }
+    }
+}
