@@ -20,36 +20,34 @@ final class StoredEntries {
     /** More than a cluster has partitions: a bucket is cut as finely as it can be. */
     private static final int FINEST = 1 << 20;
 
-    /** So long it rests after each page, in times of what the page took: others want the processors, too. */
-    private static final double REST = 0.75;
-
     private StoredEntries() {}
 
     /** The parts of a bucket, each to be read by pages that show every write acknowledged before. */
     static List<PartFile.Source> parts(BucketOperations cluster, String name, BucketOptions options) {
+        Pace pace = Pace.of(cluster);
         StoredKeys keys = new StoredKeys(options.partitionKeys());
         ReadOptions reading =
                 ReadOptions.quorum(Math.max(options.readQuorum(), options.replicas() - options.writeQuorum() + 1));
         if (options.counters()) {
             return cluster.counters(name, keys).with(reading).scan().split(FINEST).stream()
-                    .map(part -> source(part, StoredEntries::counted))
+                    .map(part -> source(part, pace, StoredEntries::counted))
                     .toList();
         }
         Bucket<ByteBuffer, byte[]> bucket = cluster.bucket(name, keys, Codec.bytes());
         return bucket.with(reading).scanVersions().split(FINEST).stream()
-                .map(part -> source(part, StoredEntries::versions))
+                .map(part -> source(part, pace, StoredEntries::versions))
                 .toList();
     }
 
     private static <V> PartFile.Source source(
-            Scan<ByteBuffer, V> part, Function<Map.Entry<ByteBuffer, V>, Entry> saved) {
+            Scan<ByteBuffer, V> part, Pace pace, Function<Map.Entry<ByteBuffer, V>, Entry> saved) {
         return entries -> {
             Scan<ByteBuffer, V> rest = part;
             while (true) {
                 long began = System.nanoTime();
                 Page<ByteBuffer, V> page = Patience.request(rest::page);
                 page.entries().forEach(entry -> entries.accept(saved.apply(entry)));
-                LockSupport.parkNanos((long) (REST * (System.nanoTime() - began)));
+                LockSupport.parkNanos(pace.restAfter(System.nanoTime() - began));
                 if (page.next().isEmpty()) {
                     return;
                 }
