@@ -82,6 +82,7 @@
     <!-- mvn verify -Djacoco.skip=false measures coverage. -->
     <jacoco.skip>true</jacoco.skip>
     <whorl.test.heap>1g</whorl.test.heap>
+    <whorl.test.forks>2</whorl.test.forks>
   </properties>
 
   <dependencyManagement>
@@ -237,7 +238,7 @@
           <configuration>
             <argLine>@{argLine} ${whorl.jvm} ${whorl.test.jit} -Xmx${whorl.test.heap}</argLine>
             <!-- Most tests wait, or compute on one thread: two at a time take little more than half of the time. -->
-            <forkCount>2</forkCount>
+            <forkCount>${whorl.test.forks}</forkCount>
             <!-- Nested classes run with the class around them. The file with the longest tests would replace this default. -->
             <excludes>
               <exclude>**/*$*</exclude>
@@ -474,6 +475,10 @@
       </activation>
       <properties>
         <surefire.excludesFile>${maven.multiModuleProjectDirectory}/.mvn/long-tests</surefire.excludesFile>
+        <!-- Without those that compute for long, a third one fills what the others wait. -->
+        <whorl.test.forks>3</whorl.test.forks>
+        <!-- javac has checked the comments; their pages take a tenth of the build. -->
+        <maven.javadoc.skip>true</maven.javadoc.skip>
       </properties>
     </profile>
 
