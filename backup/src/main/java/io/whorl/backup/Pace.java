@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
 final class Pace {
 
     // In times of what the page took. Reads through other nodes go unnoticed, so there is always some rest.
-    static final double BUSY_REST = 2;
+    static final double BUSY_REST = 3;
     static final double IDLE_REST = 0.1;
 
     private static final long LOOK_NANOS = 250_000_000L;

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -130,22 +129,20 @@ public final class BackupBenchmark {
                 while (true) {
                     Backup.of(node)
                             .buckets("many")
-                            .progress(progress -> {
-                                saved.set(progress.keys());
-                                if (ended.get()) {
-                                    throw new CancellationException("the callers are done");
-                                }
-                            })
+                            .progress(progress -> saved.set(progress.keys()))
                             .to(next());
                     all.addAndGet(saved.getAndSet(0));
                 }
-            } catch (CancellationException e) {
-                ended.set(true);
+            } catch (RuntimeException e) {
+                if (!ended.get()) {
+                    throw e;
+                }
             }
         });
         backups.start();
         round.run();
         ended.set(true);
+        backups.interrupt(); // The round is timed, and would wait for the end of a part.
         backups.join();
         double seconds = (System.nanoTime() - began) / 1e9;
         System.out.printf(Locale.ROOT, "meanwhile %,.0f keys/s were saved%n", (all.get() + saved.get()) / seconds);
