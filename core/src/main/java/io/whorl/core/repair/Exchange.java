@@ -263,9 +263,9 @@ final class Exchange {
         return pushedUpTo < replica.lastRemnant() || replica.isStreamed();
     }
 
-    /** Remnants are pushed when nothing that is under way will resolve them; what a stream has left is resolved by its end. */
+    /** Remnants are pushed when nothing that is under way will resolve them: the end of a stream, or what is still to be pulled. */
     private boolean mayPush() {
-        return pushedUpTo < local.ripe() && !replica.isStreamed();
+        return pushedUpTo < local.ripe() && !replica.isStreamed() && !(asks && lacks());
     }
 
     /** Asks for the most important thing; false if nothing was asked after all. */
