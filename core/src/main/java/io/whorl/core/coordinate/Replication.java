@@ -89,6 +89,9 @@ final class Replication implements Request {
     private List<NodeId> crowded;
 
     private long pause;
+
+    /** What {@link Lead#acknowledged} gave; 0 before it has its quorum. */
+    private long count;
     /** What stands beside the write elsewhere; null as long as nobody has named anything. */
     private Beside beside;
 
@@ -427,6 +430,9 @@ final class Replication implements Request {
 
     @Override
     public void answered(NodeId from, ReplicaMessage answer) {
+        if (count != 0 && !(answer instanceof ReplicaMessage.Refuse)) {
+            lane.lead.followed(from, count);
+        }
         if (answer instanceof ReplicaMessage.Acknowledge acknowledge) {
             if (acknowledge.record() != null && !ending.isTold()) {
                 // What is named once the write is decided may be newer.
@@ -515,6 +521,7 @@ final class Replication implements Request {
     }
 
     private void succeed() {
+        count = lane.lead.acknowledged();
         Optional<DotSet> replaced = beside == null ? Optional.empty() : own.replaced(beside);
         if (replaced.isPresent()) {
             ending.handOver(caller -> Removal.begin(lane, order, replaced.get(), made, caller));

@@ -82,6 +82,7 @@ public final class RequestLane implements ReplicaLane {
     private ClusterState state;
     private boolean stopped;
 
+    final Lead lead;
     final Deadlines deadlines;
     final Latencies readLatencies = new Latencies();
     final Latencies writeLatencies = new Latencies();
@@ -97,6 +98,7 @@ public final class RequestLane implements ReplicaLane {
             Lane lane,
             Gauges gauges,
             Stored stored,
+            Lead lead,
             DoubleSupplier inbox,
             Runnable onRequest,
             BiConsumer<NodeId, ReplicaId> onMissed) {
@@ -104,6 +106,7 @@ public final class RequestLane implements ReplicaLane {
         this.lane = lane;
         this.gauges = gauges;
         this.stored = stored;
+        this.lead = lead;
         this.inbox = inbox;
         this.onRequest = onRequest;
         this.onMissed = onMissed;

@@ -1,6 +1,7 @@
 package io.whorl.core.node;
 
 import io.whorl.core.coordinate.Failures;
+import io.whorl.core.coordinate.Lead;
 import io.whorl.core.message.Failure;
 import io.whorl.core.spi.Lane;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -18,6 +19,7 @@ final class Admission {
 
     private final Lane lane;
     private final AdmissionLimits limits;
+    final Lead lead;
     private final AdmissionQueue queue;
     private final AtomicInteger underWay = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
@@ -34,6 +36,7 @@ final class Admission {
         this.lane = lane;
         this.limits = limits;
         this.queue = new AdmissionQueue(lane, this, limits, expiring);
+        this.lead = new Lead(lane, underWay::get, queue::room);
         this.limit = AdmissionLimit.first(limits);
         this.intervalEnd = new AtomicLong(lane.nanoTime() + limits.intervalNanos());
     }
@@ -47,7 +50,8 @@ final class Admission {
         int count = underWay.incrementAndGet();
         long all = bytes.addAndGet(size);
         int most = limit.requests();
-        if (count <= most && (count == 1 || all <= limits.bytes())) {
+        boolean heldBack = count > 1 && lead.pauses();
+        if (count <= most && !heldBack && (count == 1 || all <= limits.bytes())) {
             return true;
         }
         giveBack(size);

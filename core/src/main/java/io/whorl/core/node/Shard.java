@@ -105,7 +105,8 @@ final class Shard {
                 HintStore.open(storage, node.hintBudget(), node.run(), mine, node.meters(), options.plantedBug());
         closings = new LaneClosings(replicas, hints, options.plantedBug());
         RequestLane.Stored stored = new RequestLane.Stored(replicas, hints, stops, commits, syncs);
-        requests = new RequestLane(node.shared(), lane, gauges, stored, inbox::load, rounds::happened, this::missed);
+        requests = new RequestLane(
+                node.shared(), lane, gauges, stored, inbox.admission.lead, inbox::load, rounds::happened, this::missed);
 
         RepairSettings repair = new RepairSettings(
                 options.repairInterval(),
