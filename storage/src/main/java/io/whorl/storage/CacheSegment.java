@@ -53,9 +53,6 @@ final class CacheSegment {
     /** As the length of a value: it is not known. */
     private static final int UNKNOWN = -1;
 
-    /** So many bytes are copied as the beginning of a value that is here as a whole; who needs more gets all of it. */
-    private static final int HEAD = 32;
-
     private static final int BYTES_PER_BUCKET = 128;
     private static final int FIRST_BYTES = 4 << 10;
     private static final int VERSIONS = 64;
@@ -116,7 +113,7 @@ final class CacheSegment {
                 misses++;
                 return null;
             }
-            return taken(entry, key.length, REFERENCED | READ, most);
+            return taken(entry, key.length, REFERENCED | READ);
         } finally {
             lock.unlock();
         }
@@ -129,9 +126,7 @@ final class CacheSegment {
         }
         try {
             int entry = known(key, hash);
-            return entry == NONE || !has(entry, WRITTEN)
-                    ? null
-                    : taken(entry, key.length, REFERENCED, has(entry, PARTIAL) ? most : HEAD);
+            return entry == NONE || !has(entry, WRITTEN) ? null : taken(entry, key.length, REFERENCED);
         } finally {
             lock.unlock();
         }
@@ -142,11 +137,11 @@ final class CacheSegment {
         return entry == NONE || number(entry, VALUE_LENGTH) == UNKNOWN ? NONE : entry;
     }
 
-    private byte[] taken(int entry, int keyLength, int flags, int longest) {
+    private byte[] taken(int entry, int keyLength, int flags) {
         hits++;
         number(entry, FLAGS, number(entry, FLAGS) | flags);
         int from = entry + HEADER + keyLength;
-        return Arrays.copyOfRange(data, from, from + Math.min(longest, number(entry, VALUE_LENGTH)));
+        return Arrays.copyOfRange(data, from, from + number(entry, VALUE_LENGTH));
     }
 
     private boolean has(int entry, int flag) {
