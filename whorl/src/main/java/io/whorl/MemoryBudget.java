@@ -97,7 +97,7 @@ public final class MemoryBudget {
         return memory.writeBufferBytes();
     }
 
-    /** For records that were read or written lately, on the heap: 2/16. */
+    /** For records that were read or written lately, and the names of the last writes, on the heap: 2/16. */
     public long recordBytes() {
         return memory.cacheBytes();
     }

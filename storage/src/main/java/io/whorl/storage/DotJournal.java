@@ -40,6 +40,9 @@ final class DotJournal {
     /** What a page takes in memory besides its bytes, about. */
     private static final int PAGE_OVERHEAD = 48;
 
+    /** The journal goes in so many steps, since writers wait for each. */
+    private static final int STEPS = 16;
+
     /** Hands changes to RocksDB, in one batch. */
     interface Writer {
         /** @param ofJournal changes of the journal's column family, whatever space they name */
@@ -49,7 +52,7 @@ final class DotJournal {
     private final RocksHandles rocks;
     private final Writer writer;
     private final long longest;
-    private final ReadWriteLock lock = new ReentrantReadWriteLock();
+    private final ReadWriteLock lock = new ReentrantReadWriteLock(true);
     private final RecentDots recent = new RecentDots();
     private final Queue<JournalPage> unread = new ConcurrentLinkedQueue<>();
 
@@ -124,7 +127,7 @@ final class DotJournal {
         }
         if (entries > 0 && end.get() - start > longest) {
             // Before the batch, since nothing may fail after it; and not for one that only removes, which makes space.
-            shorten(longest - longest / 4);
+            removeBefore(end.get() - longest + longest / STEPS);
         }
         Lock needed = others == 0 ? lock.readLock() : lock.writeLock();
         needed.lock();
@@ -184,11 +187,18 @@ final class DotJournal {
         unread.clear();
     }
 
-    /** Lets the oldest pages go, so that no more than so many bytes are left. */
-    void shorten(long kept) throws RocksDBException {
+    /** Lets all pages go that there are at this instant. */
+    void empty() throws RocksDBException {
+        long last = end.get();
+        while (start < last) {
+            removeBefore(Math.min(last, start + longest / STEPS));
+        }
+    }
+
+    private void removeBefore(long cut) throws RocksDBException {
         lock.writeLock().lock();
         try {
-            long cut = end.get() - kept;
+
             if (cut > start) {
                 readPages();
                 WriteBatch left = new WriteBatch();

@@ -364,7 +364,7 @@ public final class RocksStorageEngine implements StorageEngine {
     private boolean emptyJournal() {
         try {
             refuseAfterFailure();
-            journal.shorten(0);
+            journal.empty();
             return true;
         } catch (RocksDBException | StorageException e) {
             LOG.debug("the journal in {} stays as it is", directory, e);

@@ -4,8 +4,8 @@
  *
  * <p>Entry classes: {@link io.whorl.storage.RocksStorageEngine} for nodes with a data directory, behind a
  * {@link io.whorl.storage.CachingStorageEngine};
- * {@link io.whorl.storage.HeapStorageEngine} for nodes without one. May import {@code io.whorl.core.spi}, RocksDB, slf4j and
- * the JDK; no type of RocksDB is in a public signature.
+ * {@link io.whorl.storage.HeapStorageEngine} for nodes without one. May import {@code io.whorl.core.spi}, core's readers and
+ * writers of bytes, RocksDB, slf4j and the JDK; no type of RocksDB is in a public signature.
  *
  * <p>Invariants:
  *
