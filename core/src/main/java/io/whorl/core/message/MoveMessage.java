@@ -23,7 +23,7 @@ public sealed interface MoveMessage extends Message {
     /**
      * What have you of this partition? Not answered before the receiver knows that epoch, which is repeated until then.
      *
-     * @param stop the receiver is to be read no more, durably, before it answers: it is the outgoing holder of a moving slot, or one of
+     * @param stop the receiver is to serve no more reads, durably, before it answers: it is the outgoing holder of a moving slot, or one of
      *     the holders of a partition that gets a slot more
      */
     record Ask(int partition, long changed, boolean stop) implements MoveMessage {}
@@ -31,7 +31,7 @@ public sealed interface MoveMessage extends Message {
     /**
      * Answer to {@link Ask}.
      *
-     * @param stopped the receiver is read no more, durably
+     * @param stopped the receiver serves no more reads, durably
      * @param replicas those that the sender holds as a complete holder and can count on, as they were after it stopped
      */
     record Told(int partition, long changed, boolean stopped, List<Held> replicas) implements MoveMessage {

@@ -76,7 +76,7 @@ final class DirectReads {
         }
     }
 
-    /** What this node may do with a replica by one state; null for the bucket's definition if it is read no more. */
+    /** What this node may do with a replica by one state; null for the bucket's definition if it serves no more reads. */
     private record Rights(ClusterState state, BucketDefinition bucket, ReplicaSlots slots) {
         static Rights of(ClusterState state, ReplicaId id, NodeId self) {
             Optional<BucketDefinition> bucket = state.bucket(id.bucket());
@@ -142,7 +142,7 @@ final class DirectReads {
         view = new View(state, stopped);
     }
 
-    /** The lane is read no more of this partition. */
+    /** The lane serves no more reads of this partition. */
     void stopped(int partition) {
         View before = view;
         if (before != null && !isBlind()) {

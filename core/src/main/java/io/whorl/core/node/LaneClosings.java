@@ -87,7 +87,8 @@ final class LaneClosings {
     void opened(Replica replica) {
         try {
             replica.learn(closings.closed());
-        } catch (InDoubtException e) { // Its standing tells.
+        } catch (InDoubtException e) {
+            // Its standing tells.
         } catch (StorageException e) {
             if (!e.isFull()) {
                 throw e;

@@ -193,9 +193,7 @@ public final class GroupCommit {
         for (Member member : ahead) {
             member.committed();
         }
-        for (Taken each : taken) {
-            outcomes.add(each);
-        }
+        outcomes.addAll(taken);
     }
 
     /** What it goes back to may have become unreadable: that is its own matter, and not that of the others. */

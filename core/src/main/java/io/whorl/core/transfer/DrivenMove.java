@@ -240,7 +240,7 @@ final class DrivenMove {
         return all;
     }
 
-    /** This node, whose slot is given up, is read no more, durably, before it says that the move can end. */
+    /** This node, whose slot is given up, serves no more reads, durably, before it says that the move can end. */
     private boolean hasStopped() {
         if (lane.has(PlantedBug.FINISHED_WITHOUT_STOP)) {
             return true;

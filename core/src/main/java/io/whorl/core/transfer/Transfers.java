@@ -234,7 +234,7 @@ public final class Transfers {
         }
     }
 
-    /** Whether this node may be told to be read no more for this move. */
+    /** Whether this node may be told to serve no more reads for this move. */
     private boolean stopsThisNode(Move move) {
         return switch (move.phase()) {
             case TAKING -> move.outgoing().filter(lane.self()::equals).isPresent();

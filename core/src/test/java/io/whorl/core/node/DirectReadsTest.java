@@ -260,7 +260,7 @@ class DirectReadsTest {
     }
 
     @Test
-    void who_has_stopped_to_be_read_asks_though_it_is_a_holder_still() {
+    void who_serves_no_more_reads_asks_though_it_is_a_holder_still() {
         begin(4, R1);
         assertThat(node.change(new Change.Leave(node.id())).failure).isNull();
         Shard lane = lane();
