@@ -14,6 +14,11 @@ final class Sweeping {
     private static final long INTERVAL_NANOS = 60_000_000_000L;
     private static final int KEYS_AT_ONCE = 1_000;
 
+    /** So often, and so long each time, a replica waits for what it lacks: perhaps just the deletes of a peer that has swept before it. */
+    private static final int WAITS = 3;
+
+    private static final long WAIT_NANOS = 3_000_000_000L;
+
     private final ReplicaLane lane;
     private final LaneShare share;
     private final Map<ReplicaId, LocalReplica> replicas;
@@ -39,23 +44,28 @@ final class Sweeping {
             lane.lane().schedule(INTERVAL_NANOS, () -> {
                 begun = false;
                 begin();
-                new ArrayList<>(replicas.values()).forEach(this::sweep);
+                new ArrayList<>(replicas.values()).forEach(local -> sweep(local, WAITS));
             });
         }
     }
 
-    private void sweep(LocalReplica local) {
+    private void sweep(LocalReplica local, int waits) {
         boolean byItself = lane.has(PlantedBug.SWEPT_BY_OWN_CLOCK);
         if (!local.isSound() || !lane.hasSpace() || !(byItself || lane.clock().isKnown())) {
             return;
         }
         Replica replica = local.replica();
+        boolean complete = isComplete(replica);
+        if (!complete && waits > 0 && replica.bucket().expiresWhole()) {
+            lane.lane().schedule(WAIT_NANOS, () -> sweep(local, waits - 1));
+            return;
+        }
         long now = byItself ? lane.lane().wallMillis() : lane.clock().lower();
         long began = lane.lane().nanoTime();
-        boolean more = replica.sweep(now, KEYS_AT_ONCE, isComplete(replica));
+        boolean more = replica.sweep(now, KEYS_AT_ONCE, complete);
         share.worked(began);
         if (more) {
-            share.afterRest(() -> sweep(local));
+            share.afterRest(() -> sweep(local, waits));
         }
     }
 

@@ -1,6 +1,5 @@
 package io.whorl.core.replica;
 
-import io.whorl.api.Conflicts;
 import io.whorl.core.message.Write;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ReplicaId;
@@ -78,8 +77,7 @@ final class Expiries {
         if (due.isEmpty()) {
             return false;
         }
-        boolean whole = bucket.options().conflicts() == Conflicts.LAST_WRITE_WINS
-                || bucket.options().counters();
+        boolean whole = bucket.expiresWhole();
         if (whole && complete) {
             // Before the entries go that ask for it: if there is no space for all, the rest is looked at again.
             due.forEach(entry -> deleteLiving(ReplicaKeys.keyOfExpiry(entry), now));

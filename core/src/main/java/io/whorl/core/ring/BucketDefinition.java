@@ -1,6 +1,7 @@
 package io.whorl.core.ring;
 
 import io.whorl.api.BucketOptions;
+import io.whorl.api.Conflicts;
 import java.util.Objects;
 
 /** A bucket as the cluster has agreed on it. An immutable value. */
@@ -112,5 +113,10 @@ public final class BucketDefinition {
     @Override
     public String toString() {
         return "BucketDefinition[number=" + number + ", name=" + name + ", options=" + options + "]";
+    }
+
+    /** Whether a record expires as a whole with its newest value, since an older one would come back otherwise. */
+    public boolean expiresWhole() {
+        return options().conflicts() == Conflicts.LAST_WRITE_WINS || options().counters();
     }
 }
