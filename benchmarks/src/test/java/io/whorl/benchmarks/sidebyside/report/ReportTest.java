@@ -87,7 +87,7 @@ class ReportTest {
         round("whorl", PUT, 0, 100, 20);
         assertThat(new Report(results).text())
                 .doesNotContain("| put 100 B, 16 callers |")
-                .contains("Not measured in this run: 28 more.");
+                .contains("Not measured in this run: 32 more.");
     }
 
     @Test
