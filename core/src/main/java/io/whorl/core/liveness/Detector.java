@@ -151,6 +151,10 @@ public final class Detector {
         }
         if (message instanceof LivenessMessage.Probe probe) {
             probing.answer(from, run, probe);
+            if (view != null && view.status == Status.ALIVE && !view.isDirect()) {
+                // The link may have healed, and on a node that distrusts itself the member's turn is a minute away.
+                probing.begin(view, now);
+            }
         } else if (message instanceof LivenessMessage.ProbeAnswer answer) {
             probing.answered(from, answer, now);
         } else if (message instanceof LivenessMessage.IndirectProbe asked) {
