@@ -7,6 +7,7 @@ import io.whorl.core.ring.Layout;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.Move;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -155,7 +156,7 @@ final class Epochs {
     }
 
     /** The states from an epoch on, the newest last. */
-    Iterable<ClusterState> from(long epoch) {
+    Collection<ClusterState> from(long epoch) {
         return states.tailMap(epoch, true).values();
     }
 

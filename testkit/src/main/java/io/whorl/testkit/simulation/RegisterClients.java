@@ -9,11 +9,14 @@ import io.whorl.core.message.RegisterMessage.Wish;
 import io.whorl.core.register.RegisterResult;
 import io.whorl.core.register.RegisterWish;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.KeyHash;
+import io.whorl.core.ring.ReplicaId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -165,20 +168,18 @@ final class RegisterClients {
                 }));
     }
 
-    /** Now that all is well: every register answers, and what was told of it was true. */
-    boolean check() {
+    /**
+     * Now that all is well: every register answers, and what was told of it was true.
+     *
+     * @param givenUp partitions whose loss an operator has accepted since the clients stopped: their histories end there
+     */
+    boolean check(Predicate<ReplicaId> givenUp) {
         for (Register register : registers) {
-            if (fleet.isComplete() && !answers(register)) {
-                return false;
-            }
-            RegisterHistory.Verdict verdict = register.history.judge();
-            if (verdict == RegisterHistory.Verdict.NOT_LINEARIZABLE) {
-                violations.add(
-                        Checker.NOT_LINEARIZABLE,
-                        "no single register could have said this:\n"
-                                + register.history.operations().stream()
-                                        .map(Object::toString)
-                                        .collect(Collectors.joining("\n")));
+            int partition = KeyHash.partition(KeyHash.of(register.key), options.partitions());
+            boolean well = givenUp.test(new ReplicaId(buckets.get(0).number(), partition))
+                    ? isLinearizable(register) && answers(register)
+                    : answers(register) && isLinearizable(register);
+            if (!well) {
                 return false;
             }
             kernel.probes().hit(Probe.REGISTER_JUDGED);
@@ -186,7 +187,23 @@ final class RegisterClients {
         return true;
     }
 
+    private boolean isLinearizable(Register register) {
+        if (register.history.judge() != RegisterHistory.Verdict.NOT_LINEARIZABLE) {
+            return true;
+        }
+        violations.add(
+                Checker.NOT_LINEARIZABLE,
+                "no single register could have said this:\n"
+                        + register.history.operations().stream()
+                                .map(Object::toString)
+                                .collect(Collectors.joining("\n")));
+        return false;
+    }
+
     private boolean answers(Register register) {
+        if (!fleet.isComplete()) {
+            return true;
+        }
         SimulatedHost host = fleet.living().get(0);
         RegisterHistory.Operation operation =
                 register.history.call(RegisterHistory.Kind.GET, ++operations, 0, kernel.now());

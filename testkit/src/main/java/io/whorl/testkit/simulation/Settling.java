@@ -36,6 +36,7 @@ final class Settling {
     private final SimulatedNetwork network;
     private final Fleet fleet;
     private final MemberFaults members;
+    private final Set<ReplicaId> givenUp = new TreeSet<>();
     private final SimulationOptions options;
     private final History history;
     private final Violations violations;
@@ -116,9 +117,29 @@ final class Settling {
             List<NodeId> readers = state.slots(bucket, partition).readers();
             SimulatedHost last = readers.size() == 1 ? fleet.of(readers.get(0)) : null;
             if (last != null && last.isReady()) {
-                last.node().acceptLoss(bucket, OptionalInt.of(partition), found -> {});
+                ReplicaId replica = new ReplicaId(bucket.number(), partition);
+                last.node().acceptLoss(bucket, OptionalInt.of(partition), found -> {
+                    if (found > 0) {
+                        givenUp.add(replica);
+                    }
+                });
             }
         }
+    }
+
+    /** Whether a partition's only holder was destroyed, and the operator has accepted the loss. */
+    boolean isGivenUp(ReplicaId replica) {
+        return givenUp.contains(replica)
+                && history.epochs().from(0).stream()
+                        .flatMap(state -> state.bucket(replica.bucket()).stream()
+                                .map(bucket ->
+                                        state.slots(bucket, replica.partition()).readers()))
+                        .anyMatch(readers -> readers.size() == 1 && isDestroyed(readers.get(0)));
+    }
+
+    private boolean isDestroyed(NodeId node) {
+        SimulatedHost host = fleet.of(node);
+        return host != null && (host.isDead() || !node.equals(host.id()));
     }
 
     /** Waits until everything has settled, at the most as long as the configuration permits, and checks what there is then. */

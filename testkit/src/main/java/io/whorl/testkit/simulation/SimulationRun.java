@@ -153,7 +153,7 @@ final class SimulationRun {
             // What was said before the healing may yet arrive, however late, and be done.
             kernel.runUntil(Math.max(network.lastArrival(), kernel.now() + options.timeout()));
             if (settling.settle("after the faults")
-                    && registers.check()
+                    && registers.check(settling::isGivenUp)
                     && batching.readInCalm()
                     && appending.appendInCalm()
                     && moving.run(settling.values())
