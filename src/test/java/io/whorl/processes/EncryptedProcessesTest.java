@@ -7,6 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 class EncryptedProcessesTest {
 
     private static final int NODES = 3;
+    private static final int HELD_UP_MILLIS = 4_500;
 
     @TempDir
     Path directory;
@@ -58,6 +61,32 @@ class EncryptedProcessesTest {
             assertThat(load.failures()).isEmpty();
             cluster.awaitEqualReplicas(NODES, 120);
             assertThat(cluster.logged()).noneMatch(line -> line.contains(" ERROR "));
+
+            assertThat(firstPutAfterSlowHandshakes(cluster)).startsWith("ok");
+        }
+    }
+
+    /** A node starts while the others are held up for some seconds, and is asked as soon as it serves. */
+    private static String firstPutAfterSlowHandshakes(ProcessCluster cluster) throws Exception {
+        cluster.close(0);
+        cluster.pause(1);
+        cluster.pause(2);
+        cluster.start(0);
+        FutureTask<Void> resume = new FutureTask<>(() -> {
+            cluster.resume(1);
+            cluster.resume(2);
+            return null;
+        });
+        CompletableFuture.delayedExecutor(HELD_UP_MILLIS, TimeUnit.MILLISECONDS).execute(resume);
+        try {
+            cluster.awaitServing(0);
+            return cluster.serving(0)
+                    .orElseThrow()
+                    .ask("put", "first", "value", "-")
+                    .get()
+                    .orElseThrow();
+        } finally {
+            resume.get();
         }
     }
 }

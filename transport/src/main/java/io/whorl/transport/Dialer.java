@@ -52,7 +52,7 @@ final class Dialer {
 
     private int misses;
     private int refusals;
-    private boolean trying;
+    private volatile boolean trying;
     private boolean ended;
     private int pauses; // how many were begun, so that one that was overtaken knows
     private boolean pausing;
@@ -95,7 +95,7 @@ final class Dialer {
         return encrypted;
     }
 
-    /** Whether an attempt is under way. */
+    /** Whether an attempt is under way; on any thread. */
     boolean isTrying() {
         return trying;
     }

@@ -191,6 +191,11 @@ public final class NettyTransport implements Transport {
     }
 
     @Override
+    public boolean isSecuring(NodeId node) {
+        return carrier.hasTls() && carrier.peers().isDialing(node);
+    }
+
+    @Override
     public TransportCounters counters() {
         return carrier.peers().complaints().counters();
     }

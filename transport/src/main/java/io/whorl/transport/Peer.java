@@ -21,7 +21,7 @@ final class Peer implements Dialer.Owner {
     private final List<Connection> up = new ArrayList<>();
     private final List<Connection> waiting = new ArrayList<>();
     private volatile Connection active;
-    private Dialer dialer;
+    private volatile Dialer dialer;
 
     Peer(NodeId node) {
         this.node = node;
@@ -34,6 +34,12 @@ final class Peer implements Dialer.Owner {
     /** Whether messages can be sent; on any thread. */
     boolean isUp() {
         return active != null;
+    }
+
+    /** Whether there is no connection, but an attempt is under way, or is about to be repeated with TLS; on any thread. */
+    boolean isDialing() {
+        Dialer present = dialer;
+        return !isUp() && present != null && (present.isTrying() || present.isEncrypted());
     }
 
     /** Sends an envelope that stands behind a frame's headroom; on any thread. */

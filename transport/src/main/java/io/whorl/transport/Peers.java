@@ -212,6 +212,11 @@ final class Peers {
         return peer == null ? SendResult.UNREACHABLE : peer.send(frame);
     }
 
+    boolean isDialing(NodeId node) {
+        Peer peer = peers.get(node);
+        return peer != null && peer.isDialing();
+    }
+
     boolean isUp(NodeId node) {
         Peer peer = peers.get(node);
         return peer != null && peer.isUp();

@@ -51,6 +51,9 @@ public final class Node implements Gateway {
     /** For how many seek intervals, one second by default, a member without all of its connections is not ready yet. */
     private static final int READY_PATIENCE_IN_SEEKS = 20;
 
+    /** So many times it waits that long, at the most, while an encrypted connection is being made. */
+    private static final int READY_WAITS_WITH_TLS = 10;
+
     private final NodeOptions options;
     private final Ports ports;
     private final NodeListener listener;
@@ -445,8 +448,7 @@ public final class Node implements Gateway {
             ClusterNews.between(id, before, newer).forEach(this::happened);
         } else {
             announceIfConnected();
-            long patience = READY_PATIENCE_IN_SEEKS * options.seekInterval();
-            ports.cluster().schedule(patience, () -> guarded(this::announce));
+            announceLater(READY_WAITS_WITH_TLS);
         }
     }
 
@@ -457,6 +459,21 @@ public final class Node implements Gateway {
     void announceIfConnected() {
         ClusterState known = state;
         if (known != null && known.members().stream().map(Member::id).allMatch(this::isReachable)) {
+            announce();
+        }
+    }
+
+    private void announceLater(int waits) {
+        long patience = READY_PATIENCE_IN_SEEKS * options.seekInterval();
+        ports.cluster().schedule(patience, () -> guarded(() -> announceUnlessSecuring(waits - 1)));
+    }
+
+    private void announceUnlessSecuring(int waits) {
+        boolean securing = ports.transport().stream()
+                .anyMatch(transport -> state.members().stream().map(Member::id).anyMatch(transport::isSecuring));
+        if (waits > 0 && securing) {
+            announceLater(waits);
+        } else {
             announce();
         }
     }

@@ -149,6 +149,11 @@ final class PatientTransport implements Transport {
     }
 
     @Override
+    public boolean isSecuring(NodeId node) {
+        return transport.isSecuring(node);
+    }
+
+    @Override
     public TransportCounters counters() {
         return transport.counters();
     }

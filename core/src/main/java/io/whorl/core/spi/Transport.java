@@ -33,6 +33,11 @@ public interface Transport extends AutoCloseable {
     /** Sends to whoever listens at an address, connecting first if necessary; for nodes whose identity is not known yet. */
     void send(Address to, Envelope envelope);
 
+    /** Whether an encrypted connection to a node is being made, which can take seconds in a new JVM on a busy machine. */
+    default boolean isSecuring(NodeId node) {
+        return false;
+    }
+
     /** What it has met so far that it should not have; nothing, if it is of a kind that meets nothing of the sort. */
     default TransportCounters counters() {
         return TransportCounters.NONE;
