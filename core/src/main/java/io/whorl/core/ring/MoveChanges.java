@@ -103,9 +103,20 @@ final class MoveChanges {
                 ? Optional.empty()
                 : new Steps(list, draft.goal.get().preferenceList(partition), draft.copies(partition)).next();
         Optional<Move> move = step.isPresent() ? move(partition, list, step.get()) : resize(partition, list);
+        if (move.isPresent() && move.get().phase() == Move.Phase.EXCLUDED && hasLostAllHolders(partition)) {
+            // Former holders wait for a holder to hand their copies to, so the move cannot wait for them.
+            return move;
+        }
         return move.filter(each -> draft.retiring.stream()
                 .noneMatch(entry ->
                         entry.partition() == partition && (each.bucket() != 0 || each.involves(entry.node()))));
+    }
+
+    /** Whether that is so for the bucket with the fewest copies. */
+    private boolean hasLostAllHolders(int partition) {
+        return draft.lists.get(partition).stream()
+                .limit(draft.copies(partition)[0])
+                .allMatch(node -> draft.has(node, Member.Status.REMOVED));
     }
 
     private Optional<Move> move(int partition, List<NodeId> list, Steps.Step step) {

@@ -104,7 +104,12 @@ public final class Transfers {
         departures.clear();
         for (Retiring each : layout.retiring()) {
             int partition = each.partition();
-            if (mine.test(partition) && each.node().equals(lane.self())) {
+            // One that takes its slot back stays listed until it has it: its copy may be the last.
+            if (mine.test(partition)
+                    && each.node().equals(lane.self())
+                    && layout.move(partition)
+                            .filter(move -> move.involves(lane.self()))
+                            .isEmpty()) {
                 long changed = layout.changed(partition);
                 Departure known = before.get(partition);
                 departures.put(

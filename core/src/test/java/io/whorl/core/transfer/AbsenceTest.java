@@ -25,6 +25,7 @@ import io.whorl.core.version.Record;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Nodes that stay away, or come back with less, while moves wait for them. */
@@ -237,5 +238,28 @@ class AbsenceTest {
         for (int i = 0; i < 30; i++) {
             assertThat(nodes.get(2).values(bucket, "k" + i, 3)).containsExactly("v" + i);
         }
+    }
+
+    @Test
+    void a_former_holder_takes_its_slot_back_when_the_only_holder_is_lost() {
+        found(3, BucketOptions.builder().replicas(1).build());
+        TestNode first = nodes.get(0);
+        List<String> keys = IntStream.range(0, state(first).ring().partitions())
+                .mapToObj(this::keyOf)
+                .toList();
+        keys.forEach(key -> first.put(bucket, key, "kept"));
+        TestNode lost = world.node(3);
+        world.loses = message -> message.from() == lost && message.is(MoveMessage.Told.class);
+        lost.contacts(first, lost).start();
+        world.until(() -> !state(first).layout().retiring().isEmpty());
+        NodeId lostId = lost.id();
+
+        lost.kill();
+        change(first, new Change.Remove(lostId));
+
+        world.until(() -> state(first).member(lostId).isEmpty()
+                && state(first).layout().retiring().isEmpty());
+        assertThat(keys)
+                .allSatisfy(key -> assertThat(first.values(bucket, key, 1)).containsExactly("kept"));
     }
 }
