@@ -8,6 +8,7 @@ import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.version.Actor;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.MalformedBytesException;
+import io.whorl.core.version.Sealed;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -17,7 +18,7 @@ import java.util.function.Consumer;
  *
  * <p>Records are stripped of what the seen-set says; where it cannot be read, nobody knows any more what they had replaced, and no
  * peer can tell. So it is the one thing on the disk that a single damaged place must not take away. Both copies are written in one
- * batch; one that is found damaged is written anew from the other.
+ * batch; one that is found damaged is written anew from the other, and two that are damaged in different places from each other.
  */
 final class Checkpoints {
     private final ReplicaId replica;
@@ -128,7 +129,13 @@ final class Checkpoints {
                     seen.join(StoredForms.openDots(value));
                     intact.put(actor, value);
                 } catch (MalformedBytesException e) {
-                    damaged.put(actor, e);
+                    if (damaged.put(actor, e) != null && e.kind() == MalformedBytesException.Kind.CHECKSUM) {
+                        byte[] first = storage.get(Space.META, ReplicaKeys.seen(replica, false, actor));
+                        Sealed.spliced(first, value).ifPresent(whole -> {
+                            seen.join(StoredForms.openDots(whole));
+                            intact.put(actor, whole);
+                        });
+                    }
                 }
             }
         }

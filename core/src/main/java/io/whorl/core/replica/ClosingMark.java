@@ -65,7 +65,10 @@ record ClosingMark(long closed, long reported) {
             }
         }
         if (found.isEmpty() && damage != null) {
-            throw damage;
+            found = spliced(replica, storage);
+            if (found.isEmpty()) {
+                throw damage;
+            }
         }
         if (found.isPresent() && !both) {
             WriteBatch mending = new WriteBatch();
@@ -77,6 +80,7 @@ record ClosingMark(long closed, long reported) {
 
     /** What can be read of it, by who gives up what cannot; nothing, if neither copy can be. */
     static ClosingMark readable(ReplicaId replica, StorageEngine storage) {
+        int damaged = 0;
         for (boolean second : new boolean[] {false, true}) {
             try {
                 byte[] stored = storage.get(Space.META, ReplicaKeys.closing(replica, second));
@@ -85,13 +89,22 @@ record ClosingMark(long closed, long reported) {
                 }
             } catch (MalformedBytesException e) {
                 Salvage.requireDamage(e);
+                damaged++;
             } catch (StorageException e) {
                 if (e.kind() != StorageException.Kind.CORRUPTION) {
                     throw e;
                 }
             }
         }
-        return NONE;
+        return damaged == 2 ? spliced(replica, storage).orElse(NONE) : NONE;
+    }
+
+    private static Optional<ClosingMark> spliced(ReplicaId replica, StorageEngine storage) {
+        byte[] first = storage.get(Space.META, ReplicaKeys.closing(replica, false));
+        byte[] second = storage.get(Space.META, ReplicaKeys.closing(replica, true));
+        return first == null || second == null
+                ? Optional.empty()
+                : Sealed.spliced(first, second).map(ClosingMark::open);
     }
 
     private static ClosingMark open(byte[] stored) {

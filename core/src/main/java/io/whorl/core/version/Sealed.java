@@ -2,6 +2,8 @@ package io.whorl.core.version;
 
 import io.whorl.core.version.MalformedBytesException.Kind;
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
@@ -13,6 +15,7 @@ public final class Sealed {
     public static final int OVERHEAD = 5;
 
     private static final int CRC_BYTES = 4;
+    private static final int MOST_DIFFERENCES = 64;
 
     private Sealed() {}
 
@@ -73,6 +76,32 @@ public final class Sealed {
     public static ByteReader reader(byte format, byte[] sealed) {
         check(format, sealed);
         return new ByteReader(sealed, 1, sealed.length - CRC_BYTES);
+    }
+
+    /**
+     * Puts sealed bytes together from two copies that are damaged in different places: the beginning of one, and the end of the other. Each
+     * try passes the checksum by chance once in 2^32, so copies that differ in more than {@value #MOST_DIFFERENCES} bits are given up.
+     *
+     * @return a new array; empty if no place is found at which they fit
+     */
+    public static Optional<byte[]> spliced(byte[] one, byte[] other) {
+        BitSet differences = BitSet.valueOf(one);
+        differences.xor(BitSet.valueOf(other));
+        if (one.length != other.length || one.length < OVERHEAD || differences.cardinality() > MOST_DIFFERENCES) {
+            return Optional.empty();
+        }
+        byte[] tried = one.clone();
+        int end = tried.length - CRC_BYTES;
+        // Bit by bit from one to the other, and back.
+        for (int way = 0; way < 2; way++) {
+            for (int bit : differences.stream().toArray()) {
+                tried[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
+                if (new ByteReader(tried, end, tried.length).i32() == crc(tried, end)) {
+                    return Optional.of(tried);
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     private static void check(byte format, byte[] sealed) {

@@ -140,6 +140,26 @@ class FullReplicaTest {
         storage.full = false;
     }
 
+    @Test
+    void two_copies_that_are_damaged_in_different_places_mend_each_other() {
+        put(replica, "a", 1, 0);
+        replica.markDurable(replica.seen());
+        replica.prune(List.of(replica.seen()), 0);
+        replica.report(5, run -> true);
+        for (int copy = 0; copy < 2; copy++) {
+            storage.entries(Space.META).get(new ByteKey(ReplicaKeys.seen(ID, copy == 1, actor(1))))[1 + copy]++;
+            storage.entries(Space.META).get(new ByteKey(ReplicaKeys.closing(ID, copy == 1)))[2 - copy]++;
+        }
+        assertThat(ClosingMark.readable(ID, storage).reported()).isEqualTo(5);
+
+        Replica again = open(storage, 2);
+
+        assertThat(again.standing()).isEqualTo(Standing.SOUND);
+        assertThat(again.seen()).isEqualTo(replica.seen());
+        assertThat(StoredForms.openDots(storage.get(Space.META, ReplicaKeys.seen(ID, false, actor(1)))))
+                .isEqualTo(replica.seen());
+    }
+
     private void refused(Runnable step) {
         storage.full = true;
         assertThatThrownBy(step::run).isInstanceOf(StorageException.class);

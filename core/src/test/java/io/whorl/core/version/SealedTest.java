@@ -136,4 +136,19 @@ class SealedTest {
         return catchThrowableOfType(MalformedBytesException.class, () -> Sealed.open(format, sealed))
                 .kind();
     }
+
+    @Test
+    void two_copies_are_spliced_unless_the_same_bit_is_damaged_in_both() {
+        byte[] sealed = Sealed.seal((byte) 1, new Generators(1).bytes(12));
+        for (int first = 0; first < sealed.length * Byte.SIZE; first++) {
+            for (int second = 0; second < sealed.length * Byte.SIZE; second++) {
+                byte[] one = sealed.clone();
+                byte[] other = sealed.clone();
+                one[first / Byte.SIZE] ^= (byte) (1 << first % Byte.SIZE);
+                other[second / Byte.SIZE] ^= (byte) (1 << second % Byte.SIZE);
+
+                assertThat(Sealed.spliced(one, other).orElse(null)).isEqualTo(first == second ? null : sealed);
+            }
+        }
+    }
 }
