@@ -30,6 +30,7 @@ import java.util.TreeSet;
  */
 public final class Detector {
     private static final long NEVER = Long.MAX_VALUE;
+    private static final int MOST_AVOIDED = 3;
 
     private final NodeId self;
     private final LivenessSettings settings;
@@ -151,7 +152,7 @@ public final class Detector {
         }
         if (message instanceof LivenessMessage.Probe probe) {
             probing.answer(from, run, probe);
-            if (view != null && view.status == Status.ALIVE && !view.isDirect()) {
+            if (view != null && view.isAvoided()) {
                 // The link may have healed, and on a node that distrusts itself the member's turn is a minute away.
                 probing.begin(view, now);
             }
@@ -181,6 +182,7 @@ public final class Detector {
             opinions.noticeCutOff(now);
             Optional<NodeId> next = rotation.next(opinions.others());
             next.ifPresent(member -> probing.begin(opinions.view(member), now));
+            probeAvoided(now);
             nextRound = now + settings.interval() * (1 + health.multiplier());
         }
     }
@@ -215,6 +217,17 @@ public final class Detector {
     /** How much this node distrusts itself: 0 for not at all, at most 8. */
     public int distrust() {
         return health.multiplier();
+    }
+
+    /** Probes a few of the avoided members out of turn: until a healed link is known as such, nodes disagree on who coordinates updates. */
+    private void probeAvoided(long now) {
+        List<NodeId> avoided = opinions.views().stream()
+                .filter(MemberView::isAvoided)
+                .map(view -> view.id)
+                .toList();
+        rotation.shuffled(avoided).stream()
+                .limit(MOST_AVOIDED)
+                .forEach(member -> probing.begin(opinions.view(member), now));
     }
 
     private void probeAtOnce(long now) {

@@ -44,6 +44,11 @@ final class MemberView {
         return misses < MISSES_OF_A_BAD_LINK;
     }
 
+    /** Whether it is alive and connected, and is asked last because it has not answered this node. */
+    boolean isAvoided() {
+        return status == Status.ALIVE && isConnected() && !isDirect();
+    }
+
     void heard(long now) {
         heardAt = now;
     }

@@ -91,9 +91,9 @@ final class FailureDetection {
         }
     }
 
-    /** A peer says something about a replica: if it counts as dead, that is a reason to probe it. Callable on any thread. */
+    /** A peer says something about a replica: if it is dead or asked last, that is a reason to probe it. Callable on any thread. */
     void heard(NodeId peer) {
-        if (table.isDead(peer)) {
+        if (table.isDoubtful(peer)) {
             doubt(peer);
         }
     }

@@ -189,4 +189,22 @@ class DetectorPropertyTest {
         network.run(100 * SECOND);
         assertThat(network.sent - before).isBetween(2 * 10 * 99L, 2 * 10 * 101L);
     }
+
+    @Test
+    void a_link_that_has_healed_is_used_again_without_waiting_for_its_turn() {
+        for (long seed = 0; seed < SEEDS; seed++) {
+            DetectorNetwork network = network(seed);
+            Process one = network.processes.get(0);
+            Process other = network.processes.get(1);
+            network.cut(one, other);
+            network.run(60 * SECOND);
+
+            network.heal();
+            network.run(2 * SETTINGS.interval());
+
+            assertThat(one.detector.snapshot(other.id).orElseThrow().isDoubtful())
+                    .as("seed %d", seed)
+                    .isFalse();
+        }
+    }
 }
