@@ -1,10 +1,10 @@
 package io.whorl.backup;
 
 import java.io.BufferedOutputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
@@ -25,7 +25,7 @@ import java.util.zip.Deflater;
  */
 final class PartFile {
     static final long MAGIC = 0x77686f726c626b31L;
-    private static final int BLOCK = 1 << 20;
+    private static final int BLOCK = 256 << 10;
     /** The largest key with the largest values fits, and nobody makes room for more. */
     static final int MOST = 64 << 20;
 
@@ -115,62 +115,72 @@ final class PartFile {
     /** Gathers entries until there are enough for a block. */
     private static final class Blocks implements AutoCloseable {
         /** So much of a block tells whether deflating the rest is worth the time. */
-        private static final int SAMPLE = 16 << 10;
+        private static final int SAMPLE = 4 << 10;
 
         private final DataOutputStream out;
         /** One for each level: after a change of it a deflater writes nothing when it is first called. */
         private final Deflater shrinking = new Deflater(Deflater.BEST_SPEED);
 
         private final Deflater wrapping = new Deflater(Deflater.NO_COMPRESSION);
-        private final ByteArrayOutputStream gathered = new ByteArrayOutputStream();
-        private final DataOutputStream entries = new DataOutputStream(gathered);
+        private ByteBuffer gathered = ByteBuffer.allocate(SAMPLE);
+        private byte[] deflated = new byte[0];
 
         Blocks(DataOutputStream out) {
             this.out = out;
         }
 
         void add(Entry entry) {
-            try {
-                entries.writeInt(entry.key().length);
-                entries.write(entry.key());
-                entries.writeLong(entry.expiry());
-                entries.writeInt(entry.values().size());
-                for (byte[] value : entry.values()) {
-                    entries.writeInt(value.length);
-                    entries.write(value);
-                }
-                if (gathered.size() >= BLOCK) {
+            room(Integer.BYTES + entry.key().length + Long.BYTES + Integer.BYTES)
+                    .putInt(entry.key().length)
+                    .put(entry.key())
+                    .putLong(entry.expiry())
+                    .putInt(entry.values().size());
+            for (byte[] value : entry.values()) {
+                room(Integer.BYTES + value.length).putInt(value.length).put(value);
+            }
+            if (gathered.position() >= BLOCK) {
+                try {
                     write();
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
                 }
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
             }
         }
 
+        private ByteBuffer room(int bytes) {
+            if (gathered.remaining() < bytes) {
+                gathered =
+                        ByteBuffer.allocate(gathered.position() + bytes + BLOCK).put(gathered.flip());
+            }
+            return gathered;
+        }
+
         void end() throws IOException {
-            if (gathered.size() > 0) {
+            if (gathered.position() > 0) {
                 write();
             }
             out.writeInt(0);
         }
 
         private void write() throws IOException {
-            byte[] whole = gathered.toByteArray();
-            gathered.reset();
-            byte[] deflated = new byte[whole.length + whole.length / 1_000 + 64];
-            boolean shrinks = whole.length <= SAMPLE || deflate(shrinking, whole, SAMPLE, deflated) < SAMPLE / 20 * 19;
-            // What does not shrink, such as pictures and encrypted values, is only wrapped: that takes a tenth of the
-            // time.
-            int length = deflate(shrinks ? shrinking : wrapping, whole, whole.length, deflated);
+            int whole = gathered.position();
+            int most = gathered.capacity() + gathered.capacity() / 1_000 + 64;
+            if (deflated.length < most) {
+                deflated = new byte[most];
+            }
+            // Pictures and encrypted values do not shrink, and are only wrapped: that takes a tenth of the time.
+            boolean shrinks = whole <= SAMPLE || deflate(shrinking, SAMPLE) < SAMPLE / 20 * 19;
+            int length = deflate(shrinks ? shrinking : wrapping, whole);
+            gathered.clear();
             out.writeInt(length);
-            out.writeInt(whole.length);
+            out.writeInt(whole);
             out.writeInt(checksum(deflated, length));
             out.write(deflated, 0, length);
         }
 
-        private static int deflate(Deflater deflater, byte[] bytes, int length, byte[] deflated) {
+        private int deflate(Deflater deflater, int length) {
             deflater.reset();
-            deflater.setInput(bytes, 0, length);
+            deflater.setInput(gathered.array(), 0, length);
             deflater.finish();
             int size = deflater.deflate(deflated);
             if (!deflater.finished()) {

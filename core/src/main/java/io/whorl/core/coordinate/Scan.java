@@ -5,7 +5,6 @@ import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Refusal;
 import io.whorl.core.message.ReplicaMessage;
-import io.whorl.core.replica.ByteKey;
 import io.whorl.core.replica.InDoubtException;
 import io.whorl.core.replica.PlantedBug;
 import io.whorl.core.replica.Replica;
@@ -29,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 
 /**
  * A scan of a stretch of one partition's keys, in their order: a strict read of all of them at once.
@@ -303,28 +301,67 @@ public final class Scan implements Request {
         }
     }
 
+    /** Merges the answers, each of which is in the order of its keys. */
     private void join() {
         byte[] end = end();
-        Map<ByteKey, Record> joined = new TreeMap<>();
-        for (ReplicaMessage.ScanAnswer answer : answers.values()) {
-            for (ReplicaMessage.Entry entry : answer.entries()) {
-                if (end == null || Arrays.compareUnsigned(entry.key(), end) <= 0) {
-                    joined.put(new ByteKey(entry.key()), Record.empty());
-                }
+        List<Unjoined> rests = answers.values().stream().map(Unjoined::new).toList();
+        List<Entry> entries = new ArrayList<>();
+        boolean lacking = false;
+        for (byte[] key = lowest(rests); key != null && !isBefore(end, key); key = lowest(rests)) {
+            Record joined = Record.empty();
+            for (Unjoined rest : rests) {
+                joined = joined.join(rest.take(key));
             }
+            ReadResult result = ReadResult.of(joined, order.bucket().options(), lane.clock()::lower);
+            lane.timestamps().returning(result, lane.lane().wallMillis());
+            lacking |= range.values()
+                    && !joined.isComplete()
+                    && result.siblings().stream().anyMatch(Sibling::isWithheld);
+            entries.add(new Entry(key, result));
         }
-        for (ReplicaMessage.ScanAnswer answer : answers.values()) {
-            Map<ByteKey, Record> told = new LinkedHashMap<>();
-            answer.entries().forEach(entry -> told.put(new ByteKey(entry.key()), entry.record()));
-            Record absent = lane.has(PlantedBug.ABSENT_NOT_FILLED)
+        if (lacking) {
+            new Scan(lane, order, range, callback, true).run();
+        } else {
+            ending.succeed(new Found(entries, bases(), end));
+        }
+    }
+
+    private static byte[] lowest(List<Unjoined> rests) {
+        byte[] lowest = null;
+        for (Unjoined rest : rests) {
+            lowest = isBefore(rest.key(), lowest) ? rest.key() : lowest;
+        }
+        return lowest;
+    }
+
+    /** Null comes after all keys. */
+    private static boolean isBefore(byte[] key, byte[] other) {
+        return key != null && (other == null || Arrays.compareUnsigned(key, other) < 0);
+    }
+
+    /** What is left of one answer. */
+    private final class Unjoined {
+        private final ReplicaMessage.ScanAnswer answer;
+        private int next;
+
+        Unjoined(ReplicaMessage.ScanAnswer answer) {
+            this.answer = answer;
+        }
+
+        /** The next key; null at the end. */
+        byte[] key() {
+            return next < answer.entries().size() ? answer.entries().get(next).key() : null;
+        }
+
+        /** What the holder has of a key that is not after its next one, filled. */
+        Record take(byte[] key) {
+            if (Arrays.equals(key, key())) {
+                return answer.entries().get(next++).record().fill(answer.bases());
+            }
+            return lane.has(PlantedBug.ABSENT_NOT_FILLED)
                     ? Record.empty()
                     : Record.empty().fill(answer.bases());
-            joined.replaceAll((key, record) -> {
-                Record held = told.get(key);
-                return record.join(held == null ? absent : held.fill(answer.bases()));
-            });
         }
-        finish(joined, end);
     }
 
     /** The lowest key at which an answer ends; null if none ends before the range does. */
@@ -338,22 +375,6 @@ public final class Scan implements Request {
             }
         }
         return end;
-    }
-
-    private void finish(Map<ByteKey, Record> joined, byte[] end) {
-        List<Entry> entries = new ArrayList<>(joined.size());
-        boolean[] lacking = new boolean[1];
-        joined.forEach((key, record) -> {
-            ReadResult result = ReadResult.of(record, order.bucket().options(), lane.clock()::lower);
-            lane.timestamps().returning(result, lane.lane().wallMillis());
-            lacking[0] |= range.values() && result.siblings().stream().anyMatch(Sibling::isWithheld);
-            entries.add(new Entry(key.bytes(), result));
-        });
-        if (lacking[0]) {
-            new Scan(lane, order, range, callback, true).run();
-        } else {
-            ending.succeed(new Found(entries, bases(), end));
-        }
     }
 
     private DotSet bases() {

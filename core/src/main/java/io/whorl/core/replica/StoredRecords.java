@@ -115,34 +115,29 @@ final class StoredRecords {
 
     /** The records with keys after {@code after}, up to about so many bytes. */
     Section section(byte[] after, int maxBytes) {
-        List<Section.Entry> entries = new ArrayList<>();
-        int bytes = 0;
         try (StorageEngine.Cursor cursor = scan(after, null)) {
-            while (cursor.next()) {
-                byte[] key = ReplicaKeys.keyOfRecord(cursor.key());
-                entries.add(new Section.Entry(key, open(cursor.value())));
-                bytes += key.length + cursor.value().length;
-                if (bytes >= maxBytes) {
-                    return new Section(entries, key);
-                }
-            }
+            return section(cursor, Integer.MAX_VALUE, maxBytes);
         }
-        return new Section(entries, null);
     }
 
     /** The records with keys from one on and before another (null: to the last), so many and about so many bytes at the most. */
     Section range(byte[] first, byte[] to, int most, int maxBytes) {
-        List<Section.Entry> entries = new ArrayList<>();
-        int bytes = 0;
         byte[] end = to == null ? ReplicaKeys.end(ReplicaKeys.replica(replica)) : ReplicaKeys.record(replica, to);
         try (StorageEngine.Cursor cursor = storage.scan(Space.RECORDS, ReplicaKeys.record(replica, first), end)) {
-            while (cursor.next()) {
-                byte[] key = ReplicaKeys.keyOfRecord(cursor.key());
-                entries.add(new Section.Entry(key, open(cursor.value())));
-                bytes += key.length + cursor.value().length;
-                if (entries.size() >= most || bytes >= maxBytes) {
-                    return new Section(entries, key);
-                }
+            return section(cursor, most, maxBytes);
+        }
+    }
+
+    private Section section(StorageEngine.Cursor cursor, int most, int maxBytes) {
+        List<Section.Entry> entries = new ArrayList<>();
+        long bytes = 0;
+        while (cursor.next()) {
+            byte[] key = ReplicaKeys.keyOfRecord(cursor.key());
+            byte[] stored = cursor.value();
+            entries.add(new Section.Entry(key, open(stored)));
+            bytes += key.length + stored.length;
+            if (entries.size() >= most || bytes >= maxBytes) {
+                return new Section(entries, key);
             }
         }
         return new Section(entries, null);
