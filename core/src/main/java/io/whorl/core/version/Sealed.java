@@ -80,7 +80,7 @@ public final class Sealed {
 
     /**
      * Puts sealed bytes together from two copies that are damaged in different places: the beginning of one, and the end of the other. Each
-     * try passes the checksum by chance once in 2^32, so copies that differ in more than {@value #MOST_DIFFERENCES} bits are given up.
+     * try passes the checksum by chance once in 2^32, so copies that differ in more than a few dozen bits are given up.
      *
      * @return a new array; empty if no place is found at which they fit
      */
