@@ -12,33 +12,21 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
-import org.rocksdb.Snapshot;
 
 /**
- * A scan of a column family, as of the moment it is made.
- *
- * <p>A scan that turns out long goes on without filling the block cache: a backup or a stream reads each block once, and would push out
- * what callers read again and again. That takes a second iterator, on the same snapshot.
+ * A scan of a column family. RocksDB's iterator has a snapshot of its own from the moment it is made.
  *
  * <p>Each step holds the engine's guard. A cursor that is open when the engine closes is freed by the engine, once no thread
  * is inside the guard any more; so it can be freed by one of the two only.
  */
 final class RocksCursor implements Cursor {
-    /** From so many bytes of values on a scan is long, and reads so many ahead. */
-    private static final long LONG_BYTES = 64 << 10;
-
-    private final RocksDB db;
-    private final ColumnFamilyHandle family;
-    private final Snapshot snapshot;
     private final UseGuard guard;
     private final Failures failures;
     private final Set<RocksCursor> open;
     private final byte[] from;
     private final Slice upperBound;
     private final ReadOptions options;
-    private RocksIterator iterator;
-    private long bytes;
-    private boolean caches = true;
+    private final RocksIterator iterator;
     private boolean started;
     private boolean present;
     private boolean closed;
@@ -52,8 +40,6 @@ final class RocksCursor implements Cursor {
             UseGuard guard,
             Failures failures,
             Set<RocksCursor> open) {
-        this.db = db;
-        this.family = family;
         this.guard = guard;
         this.failures = failures;
         this.open = open;
@@ -64,8 +50,7 @@ final class RocksCursor implements Cursor {
         boolean empty = to != null && Arrays.compareUnsigned(from, to) >= 0;
         this.started = empty;
         this.upperBound = to == null || empty ? null : new Slice(to);
-        this.snapshot = db.getSnapshot();
-        this.options = new ReadOptions().setSnapshot(snapshot);
+        this.options = new ReadOptions();
         if (upperBound != null) {
             options.setIterateUpperBound(upperBound);
         }
@@ -80,8 +65,6 @@ final class RocksCursor implements Cursor {
             if (!started) {
                 started = true;
                 iterator.seek(from);
-            } else if (present && caches && bytes >= LONG_BYTES) {
-                nextUncached();
             } else if (present) {
                 iterator.next();
             } else {
@@ -100,15 +83,6 @@ final class RocksCursor implements Cursor {
         }
     }
 
-    private void nextUncached() {
-        byte[] last = iterator.key();
-        RocksIterator before = iterator;
-        iterator = db.newIterator(family, options.setFillCache(false).setReadaheadSize(LONG_BYTES));
-        before.close();
-        caches = false;
-        iterator.seek(Arrays.copyOf(last, last.length + 1));
-    }
-
     @Override
     public byte[] key() {
         int stripe = enter();
@@ -125,9 +99,7 @@ final class RocksCursor implements Cursor {
         int stripe = enter();
         try {
             checkPresent();
-            byte[] value = iterator.value();
-            bytes += value.length;
-            return value;
+            return iterator.value();
         } finally {
             guard.exit(stripe);
         }
@@ -155,7 +127,6 @@ final class RocksCursor implements Cursor {
         open.remove(this);
         iterator.close();
         options.close();
-        db.releaseSnapshot(snapshot);
         if (upperBound != null) {
             upperBound.close();
         }
