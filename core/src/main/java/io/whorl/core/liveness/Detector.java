@@ -25,6 +25,8 @@ import java.util.TreeSet;
  * dead, gives everybody more time (Lifeguard, section IV). A lost connection is a reason to probe at once and no more; a standing
  * one is none not to.
  *
+ * <p>Up to three members that answer others, but not this node, are probed in each interval besides.
+ *
  * <p>Every time is in nanoseconds since an instant of the caller's choice, never negative and never decreasing. Each input may
  * bring outputs, which {@link #drain} hands over, and may change {@link #wakeAt}.
  */
