@@ -9,9 +9,15 @@ import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.ChangeRefusedException;
 import io.whorl.api.Codec;
+import io.whorl.api.CopyRole;
+import io.whorl.api.DataLoss;
+import io.whorl.api.KeyReport;
 import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.WhorlException;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -19,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
 /** A cluster that loses most of its voters for good, and goes on with who is left. */
 @Timeout(120)
 class RecoverFromTest {
+    private static final int PARTITIONS = 32;
 
     private static String id(TestCluster cluster, int index) {
         return cluster.node(index).nodeId();
@@ -26,10 +33,25 @@ class RecoverFromTest {
 
     @Test
     void survivors_go_on_with_what_they_have_and_the_old_line_ends() {
-        try (TestCluster cluster = TestCluster.start(5)) {
+        try (TestCluster cluster = TestCluster.builder(5).partitions(PARTITIONS).start()) {
             Bucket<String, String> bucket = cluster.node(0).bucket("b", Codec.utf8(), Codec.utf8());
-            for (int i = 0; i < 200; i++) {
-                bucket.put("key-" + i, "value");
+            Set<String> survivors = Set.of(id(cluster, 0), id(cluster, 1));
+            // Keys in every partition, and for each whether a survivor holds it.
+            Map<String, Boolean> kept = new HashMap<>();
+            Set<Integer> partitions = new HashSet<>();
+            Set<Integer> lostPartitions = new HashSet<>();
+            while (partitions.size() < PARTITIONS) {
+                String key = "key-" + kept.size();
+                bucket.put(key, "value");
+                KeyReport report = bucket.explain(key);
+                kept.put(
+                        key,
+                        report.copies().stream()
+                                .anyMatch(copy -> copy.role() == CopyRole.HOLDER && survivors.contains(copy.nodeId())));
+                partitions.add(report.partition());
+                if (!kept.get(key)) {
+                    lostPartitions.add(report.partition());
+                }
             }
             cluster.awaitConvergence();
             for (int lost = 2; lost < 5; lost++) {
@@ -38,20 +60,20 @@ class RecoverFromTest {
             assertThatExceptionOfType(WhorlException.class)
                     .isThrownBy(() -> cluster.node(0).createBucket("c", BucketOptions.defaults()));
 
-            cluster.node(0).recoverFrom(Set.of(id(cluster, 0), id(cluster, 1)));
+            cluster.node(0).recoverFrom(survivors);
 
             cluster.awaitBalance();
             assertThat(cluster.node(1).members()).hasSize(2);
             assertThat(cluster.node(1).status().epoch()).isGreaterThan(1_000_000);
             cluster.node(1).createBucket("c", BucketOptions.defaults());
-            int kept = 0;
-            for (int i = 0; i < 200; i++) {
-                bucket.put("more-" + i, "value");
-                kept += bucket.get("key-" + i).isPresent() ? 1 : 0;
-            }
-            // Of five nodes, three are all holders of one partition in ten, about; perhaps of none.
-            assertThat(kept).isBetween(120, 200);
-            assertThat(cluster.node(1).status().lost().isEmpty()).isEqualTo(kept == 200);
+            kept.forEach((key, held) -> {
+                bucket.put("more-" + key, "value");
+                assertThat(bucket.get(key).isPresent()).as(key).isEqualTo(held);
+            });
+            assertThat(cluster.node(1).status().lost().stream()
+                            .mapToInt(DataLoss::partitions)
+                            .sum())
+                    .isEqualTo(lostPartitions.size());
             cluster.awaitConvergence();
 
             assertThatExceptionOfType(Throwable.class).isThrownBy(() -> cluster.restart(2));
