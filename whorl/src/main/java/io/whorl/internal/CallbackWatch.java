@@ -82,8 +82,27 @@ final class CallbackWatch {
         return task;
     }
 
+    /** Leaves this to the next thread that {@linkplain #drain drains}; it is watched from here on. */
+    void add(Runnable work) {
+        waiting.add(new Task(work));
+        watch();
+    }
+
+    /** Runs callbacks until none waits. */
+    void drain() {
+        for (Task next = waiting.poll(); next != null; next = waiting.poll()) {
+            runUninterrupted(next);
+        }
+    }
+
+    /** An interrupt that one callback leaves on a thread of the node's is not meant for the next. */
+    private static void runUninterrupted(Task task) {
+        Thread.interrupted();
+        task.run();
+    }
+
     private void watch() {
-        if (watching.compareAndSet(false, true)) {
+        if (!watching.get() && watching.compareAndSet(false, true)) {
             timer.accept(patienceNanos / LOOKS, () -> {
                 look();
                 watching.set(false);
@@ -134,7 +153,7 @@ final class CallbackWatch {
     /** Runs what has waited for too long, and ends when there is no more of it. */
     private void help() {
         for (Task next = oldest(); next != null && next.hasWaited(); next = oldest()) {
-            next.run();
+            runUninterrupted(next);
         }
     }
 }

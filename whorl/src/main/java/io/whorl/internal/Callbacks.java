@@ -10,6 +10,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +28,11 @@ final class Callbacks {
     private final Executor executor;
     private final ThreadFactory threads;
     private final CallbackWatch watch;
+    private final Executor afterTask;
+    private final Runnable wake = this::wake;
+
+    /** For how many callbacks no thread of the pool has been woken yet. */
+    private final AtomicInteger unannounced = new AtomicInteger();
 
     /**
      * @param given the caller's executor; empty for a pool whose threads end when they are idle
@@ -34,8 +40,15 @@ final class Callbacks {
      * @param timeoutNanos how long requests may take: callbacks that the caller's executor has not begun by then, while it has ended none,
      *     are given threads of their own, so that every request ends
      * @param timer runs something after so many nanoseconds
+     * @param afterTask {@link io.whorl.internal.lane.LaneGroup#afterTask}: the pool is woken once for all requests that a task ends
      */
-    Callbacks(Optional<Executor> given, ThreadFactory threads, long timeoutNanos, BiConsumer<Long, Runnable> timer) {
+    Callbacks(
+            Optional<Executor> given,
+            ThreadFactory threads,
+            long timeoutNanos,
+            BiConsumer<Long, Runnable> timer,
+            Executor afterTask) {
+        this.afterTask = afterTask;
         this.threads = threads;
         this.ownPool = given.isPresent() ? Optional.empty() : Optional.of(pool());
         this.executor = given.orElseGet(ownPool::get);
@@ -62,7 +75,28 @@ final class Callbacks {
      * end, and none is completed on a lane.
      */
     void run(Runnable task) {
-        Runnable watched = watch.watched(task);
+        if (ownPool.isEmpty()) {
+            execute(watch.watched(task));
+            return;
+        }
+        watch.add(task);
+        unannounced.incrementAndGet();
+        afterTask.execute(wake);
+    }
+
+    /** A thread for each new callback, up to the pool's size: one that blocks must not hold up the next. */
+    private void wake() {
+        ThreadPoolExecutor pool = ownPool.orElseThrow();
+        int added = unannounced.getAndSet(0);
+        // A drain that has not begun will find the new callbacks too.
+        int room = pool.getCorePoolSize()
+                - (pool.isShutdown() ? 0 : pool.getQueue().size());
+        for (int left = Math.min(added, room); left > 0; left--) {
+            execute(watch::drain);
+        }
+    }
+
+    private void execute(Runnable watched) {
         try {
             executor.execute(watched);
         } catch (RuntimeException e) {

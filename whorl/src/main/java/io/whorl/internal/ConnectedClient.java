@@ -68,7 +68,8 @@ public final class ConnectedClient implements WhorlClient {
                 settings.callbackExecutor(),
                 threads.named("callback"),
                 settings.requestTimeout().toNanos(),
-                lanes.cluster()::schedule);
+                lanes.cluster()::schedule,
+                lanes::afterTask);
         this.requests = new Requests(
                 new RemoteGateway(links, lanes.cluster()),
                 lanes,

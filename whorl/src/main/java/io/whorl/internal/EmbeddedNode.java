@@ -93,7 +93,8 @@ public final class EmbeddedNode extends OperatedNode {
                 settings.callbackExecutor(),
                 threads.named("callback"),
                 settings.requestTimeout().toNanos(),
-                parts.lanes().cluster()::schedule);
+                parts.lanes().cluster()::schedule,
+                parts.lanes()::afterTask);
         this.subscribers = new Subscribers(callbacks);
         this.node = Node.create(
                 options(settings, world, address),

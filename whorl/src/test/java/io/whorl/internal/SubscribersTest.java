@@ -22,7 +22,7 @@ class SubscribersTest {
     private final List<NodeEvent> told = new ArrayList<>();
 
     private static Callbacks callbacks(Executor executor) {
-        return new Callbacks(Optional.of(executor), Thread::new, Long.MAX_VALUE, (nanos, task) -> {});
+        return new Callbacks(Optional.of(executor), Thread::new, Long.MAX_VALUE, (nanos, task) -> {}, Runnable::run);
     }
 
     private static NodeEvent event(int number) {
@@ -122,7 +122,8 @@ class SubscribersTest {
                     return made.get();
                 },
                 Long.MAX_VALUE,
-                (nanos, task) -> {});
+                (nanos, task) -> {},
+                Runnable::run);
         refusing.run(() -> ran.set(Thread.currentThread()));
         made.get().join();
         assertThat(ran.get()).isSameAs(made.get());

@@ -55,6 +55,9 @@ final class CombiningLane implements Lane {
 
     private volatile boolean closed;
 
+    /** What is to run when the present task has ended; null for nothing. Belongs to the owner. */
+    private Runnable afterTask;
+
     /**
      * @param capacity how many tasks may wait before {@link #offer} refuses
      * @param failures learns what a task threw, on the thread that ran it
@@ -195,6 +198,15 @@ final class CombiningLane implements Lane {
         return 1_000_000 * now.getEpochSecond() + now.getNano() / 1_000;
     }
 
+    /** See {@link LaneGroup#afterTask}; called by a task of this lane. */
+    void afterTask(Runnable action) {
+        if (afterTask == null) {
+            afterTask = action;
+        } else if (afterTask != action) {
+            action.run();
+        }
+    }
+
     /** How many tasks wait to be run. */
     int waiting() {
         return waiting.get();
@@ -304,6 +316,15 @@ final class CombiningLane implements Lane {
     }
 
     private void runOne(Runnable task) {
+        runGuarded(task);
+        while (afterTask != null) {
+            Runnable action = afterTask;
+            afterTask = null;
+            runGuarded(action);
+        }
+    }
+
+    private void runGuarded(Runnable task) {
         try {
             task.run();
         } catch (Throwable thrown) {

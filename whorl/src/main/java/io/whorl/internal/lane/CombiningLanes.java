@@ -66,6 +66,17 @@ public final class CombiningLanes implements LaneGroup {
     }
 
     @Override
+    public void afterTask(Runnable action) {
+        for (int i = 0; i < data.size(); i++) {
+            if (data.get(i).isCurrent()) {
+                data.get(i).afterTask(action);
+                return;
+            }
+        }
+        action.run();
+    }
+
+    @Override
     public void close() {
         cluster.beginClose();
         data.forEach(CombiningLane::beginClose);

@@ -27,6 +27,14 @@ public interface LaneGroup {
     }
 
     /**
+     * Runs something short: at once, or at the latest when the task of a data lane that asks for it has ended, also by throwing. Then one
+     * run stands for all the times that the task has asked.
+     */
+    default void afterTask(Runnable action) {
+        action.run();
+    }
+
+    /**
      * Ends the lanes: no task runs after this has returned, those still waiting are dropped. Must not be called on a lane. Repeated
      * calls do nothing.
      */
