@@ -204,23 +204,23 @@ public final class Get implements Request {
     }
 
     /**
-     * Of so many of the nodes this one first, then those in its zone, and those that were silent lately last: the first that answers
-     * in full is asked for values.
+     * Of so many of the nodes this one first, then those in its zone, and those that were silent lately last: the first that answers in
+     * full is asked for values.
+     *
+     * <p>Among equals, a node that is one of them asks its successor by id, whatever the partition: reads that are under way together
+     * then share their packets, and each node is asked by one other. Any other node goes by the preference list, which spreads its reads.
      */
     private List<NodeId> preferred(List<NodeId> nodes, int first) {
-        List<NodeId> order = new ArrayList<>(first);
-        String here = Zones.zone(lane.state(), lane.self());
-        int[] ranks = new int[first];
-        for (int i = 0; i < first; i++) {
-            NodeId node = nodes.get(i);
-            int rank = rank(node, here);
-            int at = order.size();
-            for (; at > 0 && ranks[at - 1] > rank; at--) {
-                ranks[at] = ranks[at - 1];
-            }
-            ranks[at] = rank;
-            order.add(at, node);
-        }
+        List<NodeId> order = new ArrayList<>(nodes.subList(0, first));
+        NodeId self = lane.self();
+        String here = Zones.zone(lane.state(), self);
+        boolean among = order.contains(self);
+        order.sort((one, other) -> {
+            int byRank = Integer.compare(rank(one, here), rank(other, here));
+            return byRank != 0 || !among
+                    ? byRank
+                    : Long.compareUnsigned(one.value() - self.value(), other.value() - self.value());
+        });
         return order;
     }
 

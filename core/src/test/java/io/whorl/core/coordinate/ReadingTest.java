@@ -13,7 +13,10 @@ import io.whorl.core.testing.TestNode;
 import io.whorl.core.testing.World;
 import io.whorl.core.testing.World.Sent;
 import io.whorl.core.version.Sibling;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -41,6 +44,22 @@ class ReadingTest {
                 .noneMatch(message -> ((ReplicaMessage.Read) message.envelope().message()).values());
         assertThat(since(before, ReplicaMessage.ReadAnswer.class))
                 .allMatch(message -> values(message).stream().allMatch(Sibling::isWithheld));
+    }
+
+    @Test
+    void each_holder_asks_one_other_whatever_the_partition_and_is_asked_by_one() {
+        List<TestNode> asked = new ArrayList<>();
+        for (TestNode reader : nodes) {
+            Set<TestNode> first = new HashSet<>();
+            for (int i = 0; i < 30; i++) {
+                int before = world.sent.size();
+                reader.values(bucket, "k" + i, 2);
+                first.add(since(before, ReplicaMessage.Read.class).get(0).to());
+            }
+            assertThat(first).hasSize(1);
+            asked.addAll(first);
+        }
+        assertThat(asked).containsExactlyInAnyOrderElementsOf(nodes);
     }
 
     @Test
