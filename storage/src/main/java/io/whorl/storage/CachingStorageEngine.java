@@ -150,6 +150,11 @@ public final class CachingStorageEngine implements StorageEngine {
     }
 
     @Override
+    public Cursor scanOnce(Space space, byte[] from, byte[] to) {
+        return engine.scanOnce(space, from, to);
+    }
+
+    @Override
     public long approximateBytes(Space space, byte[] from, byte[] to) {
         return engine.approximateBytes(space, from, to);
     }

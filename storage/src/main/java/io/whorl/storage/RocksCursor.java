@@ -20,6 +20,9 @@ import org.rocksdb.Slice;
  * is inside the guard any more; so it can be freed by one of the two only.
  */
 final class RocksCursor implements Cursor {
+    /** A single pass reads files by so many bytes, not block by block. */
+    private static final long READ_AHEAD = 64 << 10;
+
     private final UseGuard guard;
     private final Failures failures;
     private final Set<RocksCursor> open;
@@ -37,6 +40,7 @@ final class RocksCursor implements Cursor {
             ColumnFamilyHandle family,
             byte[] from,
             byte[] to,
+            boolean once,
             UseGuard guard,
             Failures failures,
             Set<RocksCursor> open) {
@@ -51,6 +55,9 @@ final class RocksCursor implements Cursor {
         this.started = empty;
         this.upperBound = to == null || empty ? null : new Slice(to);
         this.options = new ReadOptions();
+        if (once) {
+            options.setFillCache(false).setReadaheadSize(READ_AHEAD);
+        }
         if (upperBound != null) {
             options.setIterateUpperBound(upperBound);
         }

@@ -280,10 +280,19 @@ public final class RocksStorageEngine implements StorageEngine {
 
     @Override
     public Cursor scan(Space space, byte[] from, byte[] to) {
+        return scan(space, from, to, false);
+    }
+
+    @Override
+    public Cursor scanOnce(Space space, byte[] from, byte[] to) {
+        return scan(space, from, to, true);
+    }
+
+    private Cursor scan(Space space, byte[] from, byte[] to, boolean once) {
         int stripe = guard.enter();
         try {
             Supplier<RocksCursor> family =
-                    () -> new RocksCursor(rocks.db(), rocks.family(space), from, to, guard, failures, cursors);
+                    () -> new RocksCursor(rocks.db(), rocks.family(space), from, to, once, guard, failures, cursors);
             return space == Space.DOTS ? journal.scan(from, to, family) : family.get();
         } finally {
             guard.exit(stripe);

@@ -131,4 +131,26 @@ class RocksMemoryTest {
     private static byte[] key(int number) {
         return ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
     }
+
+    @Test
+    void a_single_pass_is_of_one_instant_and_leaves_the_cache_to_others() {
+        int keys = 4_000;
+        try (StorageEngine engine = open("one")) {
+            write(engine, 0, keys);
+        }
+        try (StorageEngine engine = open("one");
+                StorageEngine.Cursor cursor = engine.scanOnce(Space.RECORDS, key(0), key(keys - 1))) {
+            engine.apply(new WriteBatch().deleteRange(Space.RECORDS, key(0), key(keys)));
+            long before = memory.usedBytes();
+
+            for (int i = 0; i < keys - 1; i++) {
+                assertThat(cursor.next()).isTrue();
+                assertThat(cursor.key()).isEqualTo(key(i));
+                assertThat(cursor.value()).hasSize(VALUE_BYTES);
+            }
+
+            assertThat(cursor.next()).isFalse();
+            assertThat(memory.usedBytes() - before).isLessThan(keys * VALUE_BYTES / 10);
+        }
+    }
 }

@@ -53,6 +53,11 @@ final class DiskHandle implements StorageEngine {
     }
 
     @Override
+    public Cursor scanOnce(Space space, byte[] from, byte[] to) {
+        return disk.scanOnce(space, from, to);
+    }
+
+    @Override
     public long approximateBytes(Space space, byte[] from, byte[] to) {
         return disk.approximateBytes(space, from, to);
     }

@@ -102,7 +102,16 @@ final class WatchedStorage implements StorageEngine {
 
     @Override
     public Cursor scan(Space space, byte[] from, byte[] to) {
-        Cursor cursor = watched(() -> engine.scan(space, from, to));
+        return watchedCursor(() -> engine.scan(space, from, to));
+    }
+
+    @Override
+    public Cursor scanOnce(Space space, byte[] from, byte[] to) {
+        return watchedCursor(() -> engine.scanOnce(space, from, to));
+    }
+
+    private Cursor watchedCursor(Supplier<Cursor> open) {
+        Cursor cursor = watched(open);
         return new Cursor() {
             @Override
             public boolean next() {

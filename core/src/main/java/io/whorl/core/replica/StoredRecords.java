@@ -13,6 +13,9 @@ import java.util.Optional;
 
 /** A replica's records as they are stored, to be read. What cannot be read is an exception, never an absent record. */
 final class StoredRecords {
+    /** Who asks for so many keys of a range without an end reads the whole bucket, as a backup does. */
+    private static final int BULK_KEYS = 100;
+
     private final ReplicaId replica;
     private final StorageEngine storage;
     private final boolean trustsAbsence;
@@ -123,7 +126,10 @@ final class StoredRecords {
     /** The records with keys from one on and before another (null: to the last), so many and about so many bytes at the most. */
     Section range(byte[] first, byte[] to, int most, int maxBytes) {
         byte[] end = to == null ? ReplicaKeys.end(ReplicaKeys.replica(replica)) : ReplicaKeys.record(replica, to);
-        try (StorageEngine.Cursor cursor = storage.scan(Space.RECORDS, ReplicaKeys.record(replica, first), end)) {
+        byte[] from = ReplicaKeys.record(replica, first);
+        boolean bulk = to == null && most >= BULK_KEYS;
+        try (StorageEngine.Cursor cursor =
+                bulk ? storage.scanOnce(Space.RECORDS, from, end) : storage.scan(Space.RECORDS, from, end)) {
             return section(cursor, most, maxBytes);
         }
     }

@@ -96,6 +96,11 @@ public interface StorageEngine extends AutoCloseable {
     /** The entries from {@code from} (inclusive) to {@code to} (exclusive; null: to the end), as they are at this instant. */
     Cursor scan(Space space, byte[] from, byte[] to);
 
+    /** As {@link #scan}, for a pass over much that will not be read again soon: it takes no room in caches from what will. */
+    default Cursor scanOnce(Space space, byte[] from, byte[] to) {
+        return scan(space, from, to);
+    }
+
     /**
      * About how many bytes the entries from {@code from} (inclusive) to {@code to} (exclusive) take where they are kept: good for an
      * estimate, and for nothing else. What was deleted a short while ago may still be counted.
