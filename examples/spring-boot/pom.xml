@@ -94,6 +94,18 @@
   </build>
 
   <profiles>
+    <!-- As in the root, which is not this module's parent: mvn verify leaves out the longest tests. -->
+    <profile>
+      <id>short</id>
+      <activation>
+        <property>
+          <name>!tests</name>
+        </property>
+      </activation>
+      <properties>
+        <surefire.excludesFile>${project.basedir}/../../.mvn/long-tests</surefire.excludesFile>
+      </properties>
+    </profile>
     <profile>
       <id>shop</id>
       <properties>
