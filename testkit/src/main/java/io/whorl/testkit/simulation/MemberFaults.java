@@ -9,6 +9,7 @@ import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -41,6 +42,7 @@ final class MemberFaults {
     private final SimulationOptions options;
     private final List<BucketDefinition> buckets;
     private final NodeOptionsOf nodeOptions;
+    private final Set<NodeId> removing = new HashSet<>();
     private Wishes wishes;
     private DiskFaults disks;
     private Draws late;
@@ -115,17 +117,18 @@ final class MemberFaults {
 
     /**
      * A host that died while it was being let in may become a member after its operator found that it was none, since voters may have agreed to
-     * that long before most of them come back. Its operator removes it when it shows.
+     * that long before most of them come back. Its operator removes it when it shows, also while other changes are open:
+     * they may wait for it.
      */
     void removeThoseLetInLate() {
-        if (wishes == null || !isDone()) {
+        if (wishes == null || replacing > 0) {
             return;
         }
         for (ClusterState state : fleet.newest().stream().toList()) {
             for (Member member : state.members()) {
                 SimulatedHost host = fleet.of(member.id());
                 boolean gone = host != null && host.isDead() && !host.isInService();
-                if (gone && member.status() == Member.Status.ACTIVE) {
+                if (gone && member.status() == Member.Status.ACTIVE && !removing.contains(member.id())) {
                     removeLater(host, member.id(), late);
                 }
             }
@@ -218,6 +221,7 @@ final class MemberFaults {
 
     /** @param id of its last node, or of the one that this was to replace when it died */
     private void removeLater(SimulatedHost host, NodeId id, Draws draws) {
+        removing.add(id);
         wishes.add(
                 host + " is removed",
                 draws.exponential(SOON),
@@ -226,6 +230,7 @@ final class MemberFaults {
                         .filter(member -> member.status() != Member.Status.REMOVED)
                         .isEmpty(),
                 () -> {
+                    removing.remove(id);
                     host.retire();
                     history.probes().hit(Probe.MEMBER_REMOVED);
                 });
