@@ -200,6 +200,13 @@ public final class Backup {
         List<String> registers = there.keySet().stream()
                 .filter(name -> there.get(name).linearizable())
                 .toList();
+        for (String name : chosen.orElse(List.of())) {
+            if (registers.contains(name)) {
+                throw new BackupException(
+                        "bucket '" + name
+                                + "' has registers or locks, which are not saved: put back, they could have a second winner. Leave it out");
+            }
+        }
         registers.forEach(there::remove);
         if (chosen.isEmpty() && !registers.isEmpty()) {
             LOG.warn(

@@ -384,4 +384,20 @@ class BackupTest {
             assertThat(carts(node).get("user-7")).contains("newer");
         }
     }
+
+    @Test
+    void registers_are_left_out_and_refused_by_name() {
+        try (Whorl node = Whorl.builder().partitions(4).start();
+                Whorl other = Whorl.builder().partitions(4).start()) {
+            carts(node).put("alice", "book");
+            node.registers("names", Codec.utf8(), Codec.utf8()).putIfAbsent("alice", "taken");
+
+            Backup.of(node).to(monday);
+
+            assertThat(Restore.from(monday).into(other)).containsOnlyKeys("carts");
+            assertThatThrownBy(() -> Backup.of(node).buckets("names").to(directory.resolve("tuesday")))
+                    .isInstanceOf(BackupException.class)
+                    .hasMessageContainingAll("names", "registers");
+        }
+    }
 }
