@@ -62,6 +62,7 @@ public final class Handover {
     private static final int PATIENCE_IN_INTERVALS = 4;
     private static final int MOST_DOUBLINGS = 4;
     private static final int MOST_LATE = 8;
+    private static final int REREAD_IN_INTERVALS = 16;
 
     private final ReplicaLane lane;
     private final HintStore hints;
@@ -69,6 +70,7 @@ public final class Handover {
     private final HintOptions options;
     private final RandomSource random;
     private final Map<NodeId, Target> targets = new TreeMap<>();
+    private boolean rereading;
 
     private enum Phase {
         RESTING,
@@ -85,6 +87,7 @@ public final class Handover {
         this.options = options;
         this.random = random;
         hints.onKept(this::kept);
+        hints.stored().unreadable().onNoted(this::rereadLater);
     }
 
     /**
@@ -96,6 +99,22 @@ public final class Handover {
         for (NodeId target : hints.stored().counts().targets()) {
             target(target).adopted();
         }
+        rereadLater();
+    }
+
+    /** A hint that could not be read may be the only copy of a write, and the fault may pass. */
+    private void rereadLater() {
+        if (rereading || hints.stored().unreadable().places().isEmpty()) {
+            return;
+        }
+        rereading = true;
+        lane.lane().schedule(REREAD_IN_INTERVALS * options.interval(), () -> {
+            rereading = false;
+            rereadLater();
+            if (hints.stored().reread()) {
+                adopted();
+            }
+        });
     }
 
     private void kept(NodeId target) {

@@ -102,6 +102,12 @@ public final class HintBudget {
         share(target).unreadable.incrementAndGet();
     }
 
+    /** Undoes {@link #unreadable}. */
+    void readable(NodeId target) {
+        share(target).count.incrementAndGet();
+        share(target).unreadable.decrementAndGet();
+    }
+
     /** Whether this is the first refusal since something was handed over, which is when an operator is told. */
     boolean isFirstRefusal(NodeId target) {
         return share(target).refusing.compareAndSet(false, true);

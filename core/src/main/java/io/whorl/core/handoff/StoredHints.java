@@ -358,7 +358,44 @@ final class StoredHints {
         });
     }
 
+    Unreadable unreadable() {
+        return unreadable;
+    }
+
+    /** Tries the unreadable hints once more, and counts those again that can be read; whether there was one. */
+    boolean reread() {
+        boolean any = false;
+        for (byte[] at : unreadable.places()) {
+            Optional<StoredHint> hint = reread(at);
+            if (hint.isPresent()) {
+                lastVersion = Math.max(lastVersion, hint.get().version());
+                counts.add(HintKeys.targetOf(at), HintKeys.replicaOf(at));
+                unreadable.readable(at);
+                any = true;
+            }
+        }
+        return any;
+    }
+
+    private Optional<StoredHint> reread(byte[] at) {
+        try {
+            return Optional.ofNullable(storage.get(Space.HINTS, at))
+                    .map(stored -> StoredHint.open(stored).resolved(closed));
+        } catch (MalformedBytesException e) {
+            return Optional.empty();
+        } catch (StorageException e) {
+            if (e.kind() != StorageException.Kind.CORRUPTION) {
+                throw e;
+            }
+            unreadable.noteAll(e);
+            return Optional.empty();
+        }
+    }
+
     private Optional<StoredHint> opened(byte[] at, byte[] stored) {
+        if (unreadable.has(at)) {
+            return Optional.empty(); // It is not counted: handed over, it would be taken off the count of others.
+        }
         try {
             return Optional.of(StoredHint.open(stored).resolved(closed));
         } catch (MalformedBytesException e) {

@@ -6,7 +6,10 @@ import io.whorl.core.replica.ByteKey;
 import io.whorl.core.replica.InDoubtException;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,8 +24,12 @@ final class Unreadable {
     private final HintBudget budget;
     private final Meters meters;
     private final TreeSet<ByteKey> hints = new TreeSet<>();
-    private final TreeSet<ByteKey> keys = new TreeSet<>();
+
+    /** For how many targets the hint of a key is among them. */
+    private final Map<ByteKey, Integer> keys = new TreeMap<>();
+
     private String all;
+    private Runnable onNoted = () -> {};
 
     Unreadable(HintBudget budget, Meters meters) {
         this.budget = budget;
@@ -34,13 +41,37 @@ final class Unreadable {
         return all != null || !hints.isEmpty();
     }
 
+    /** Names who is told of each hint that turns out unreadable. */
+    void onNoted(Runnable listener) {
+        onNoted = listener;
+    }
+
+    boolean has(byte[] at) {
+        return !hints.isEmpty() && hints.contains(new ByteKey(at));
+    }
+
+    /** Where they are stored. */
+    List<byte[]> places() {
+        return hints.stream().map(ByteKey::bytes).toList();
+    }
+
+    /** A hint can be read again: the fault was on the way from the disk, and not on it. */
+    void readable(byte[] at) {
+        forget(at);
+        budget.readable(HintKeys.targetOf(at));
+        LOG.info(
+                "A hint of replica {} for node {} can be read again, and will be handed over",
+                HintKeys.replicaOf(at),
+                HintKeys.targetOf(at));
+    }
+
     /** Takes note of a hint; false if it was known. */
     boolean note(byte[] at, RuntimeException cause) {
         if (!hints.add(new ByteKey(at))) {
             return false;
         }
         NodeId target = HintKeys.targetOf(at);
-        keys.add(new ByteKey(HintKeys.withoutTarget(at)));
+        keys.merge(new ByteKey(HintKeys.withoutTarget(at)), 1, Integer::sum);
         budget.unreadable(target);
         meters.add(Counter.HINTS_UNREADABLE);
         LOG.error(
@@ -50,12 +81,14 @@ final class Unreadable {
                 target,
                 cause.getMessage(),
                 target);
+        onNoted.run();
         return true;
     }
 
-    /** A hint that could not be read is removed, with its bucket: its key will not be asked for. */
+    /** A hint that could not be read is removed with its bucket, or can be read again. */
     void forget(byte[] at) {
         hints.remove(new ByteKey(at));
+        keys.computeIfPresent(new ByteKey(HintKeys.withoutTarget(at)), (key, count) -> count == 1 ? null : count - 1);
     }
 
     /** The hints cannot even be listed: what is kept for which key cannot be told any more. */
@@ -74,7 +107,7 @@ final class Unreadable {
         if (all != null) {
             return Optional.of(new InDoubtException(all, null));
         }
-        if (keys.isEmpty() || !keys.contains(new ByteKey(HintKeys.withoutTarget(id, key)))) {
+        if (keys.isEmpty() || !keys.containsKey(new ByteKey(HintKeys.withoutTarget(id, key)))) {
             return Optional.empty();
         }
         return Optional.of(new InDoubtException(

@@ -270,4 +270,23 @@ class HandoverTest {
         world.until(() -> cluster.fallback.stopReason != null);
         assertThat(cluster.fallback.stopReason).contains("another process acts under this node's name");
     }
+
+    @Test
+    void a_hint_that_could_not_be_read_for_a_while_is_handed_over() {
+        cluster.start(builder -> builder);
+        world.isolate(cluster.target);
+        cluster.keep("k", 1);
+        byte[] stored =
+                cluster.fallback.storage.entries(Space.HINTS).firstEntry().getValue();
+        stored[9] ^= 4;
+        world.heal();
+        world.run(60_000);
+        assertThat(cluster.fallback.node.meters().get(Counter.HINTS_UNREADABLE)).isEqualTo(1);
+
+        stored[9] ^= 4;
+        world.run(60_000);
+
+        assertThat(cluster.valuesAtTarget("k")).containsExactly("v1");
+        assertThat(cluster.fallback.node.hintBudget().targets()).isEmpty();
+    }
 }

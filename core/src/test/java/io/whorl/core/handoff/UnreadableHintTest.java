@@ -88,4 +88,19 @@ class UnreadableHintTest {
         node.storage.failure = new StorageException(StorageException.Kind.IO, "the disk is gone");
         assertThatThrownBy(() -> node.restart(RUN + 1)).isInstanceOf(StorageException.class);
     }
+
+    @Test
+    void one_that_reads_well_the_next_time_is_not_taken_off_the_count_twice() {
+        keepThreeAndDamageTheSecond();
+        assertThat(keys(node.hintsFor(A).stream())).containsExactly("a", "c");
+        assertThat(node.hints.stored().reread()).isFalse();
+        node.storage.entries(Space.HINTS).get(new ByteKey(HintKeys.hint(A, REPLICA, bytes("b"))))[9] ^= 4;
+
+        node.hints.stored().remove(A, REPLICA, versions(node.hintsFor(A)));
+
+        assertThat(node.budget.targets()).containsExactly(new HintBudget.TargetHints(A, 0, node.budget.bytes(), 1));
+        assertThat(node.hints.stored().reread()).isTrue();
+        assertThat(node.budget.targets()).containsExactly(new HintBudget.TargetHints(A, 1, node.budget.bytes(), 0));
+        assertThat(node.held("b")).containsExactly("two");
+    }
 }
