@@ -14,6 +14,7 @@ import io.whorl.core.ring.Layout;
 import io.whorl.core.ring.Move;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.ring.ReplicaSlots;
 import io.whorl.core.ring.Retiring;
 import io.whorl.core.spi.StorageException;
 import java.util.ArrayList;
@@ -95,7 +96,8 @@ public final class Transfers {
             }
         }
         adoptDepartures(layout);
-        proofreading.keep(id -> layout.move(id.partition()).isPresent());
+        proofreading.keep(id -> layout.move(id.partition()).isPresent()
+                || layout.retiring().stream().anyMatch(each -> each.partition() == id.partition()));
         tick();
     }
 
@@ -262,11 +264,20 @@ public final class Transfers {
             if (replica != null
                     && replica.standing() == Standing.SOUND
                     && state.slots(bucket, ask.partition()).isReader(lane.self())
-                    && (!givesUp || proofreading.isRead(replica, ask.changed()))) {
+                    && (!(givesUp || leavesOneCopy(to, bucket, ask.partition()))
+                            || proofreading.isRead(replica, ask.changed()))) {
                 replicas.add(new MoveMessage.Held(bucket.number(), replica.seen(), replica.durable()));
             }
         }
         lane.answer(to, run, new MoveMessage.Told(ask.partition(), ask.changed(), stopped, replicas));
+    }
+
+    /** Whether a node is about to drop its copy, after which a single holder has the only one. */
+    private boolean leavesOneCopy(NodeId node, BucketDefinition bucket, int partition) {
+        ReplicaSlots slots = lane.state().slots(bucket, partition);
+        return slots.readers().size() == 1
+                && !slots.isWriter(node)
+                && lane.state().replicaNodes(bucket, partition).contains(node);
     }
 
     /** What this node drives, by partition. */

@@ -17,6 +17,7 @@ import io.whorl.core.ring.KeyHash;
 import io.whorl.core.ring.Move;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.spi.Space;
 import io.whorl.core.testing.Answer;
 import io.whorl.core.testing.TestNode;
 import io.whorl.core.testing.World;
@@ -25,6 +26,7 @@ import io.whorl.core.version.Record;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -259,6 +261,32 @@ class AbsenceTest {
 
         world.until(() -> state(first).member(lostId).isEmpty()
                 && state(first).layout().retiring().isEmpty());
+        assertThat(keys)
+                .allSatisfy(key -> assertThat(first.values(bucket, key, 1)).containsExactly("kept"));
+    }
+
+    @Test
+    void a_former_holder_keeps_its_copy_until_the_only_holder_has_read_its_own() {
+        found(3, BucketOptions.builder().replicas(1).build());
+        TestNode first = nodes.get(0);
+        List<String> keys = IntStream.range(0, state(first).ring().partitions())
+                .mapToObj(this::keyOf)
+                .toList();
+        keys.forEach(key -> first.put(bucket, key, "kept"));
+        TestNode heir = world.node(3);
+        world.loses = message -> message.to() == heir && message.is(MoveMessage.Ask.class);
+        heir.contacts(first, heir).start();
+        world.until(() -> !state(first).layout().retiring().isEmpty());
+        world.run(5_000);
+        assertThat(heir.storage.entries(Space.RECORDS)).isNotEmpty();
+        heir.storage.entries(Space.RECORDS).values().forEach(stored -> stored[9] ^= 4);
+
+        world.loses = message -> false;
+        world.run(10_000);
+        // Nobody can tell it what was written after the move.
+        heir.node.acceptLoss(bucket, OptionalInt.empty(), found -> {});
+
+        world.until(() -> state(first).layout().retiring().isEmpty());
         assertThat(keys)
                 .allSatisfy(key -> assertThat(first.values(bucket, key, 1)).containsExactly("kept"));
     }
