@@ -93,7 +93,9 @@ final class Proofreading {
         if (!proof.areRecordsRead) {
             proof.upTo = proof.replica.section(proof.upTo, MOST_BYTES).upTo();
             proof.areRecordsRead = proof.upTo == null;
-        } else {
+        }
+        // In the same step: an empty replica rests between two questions, and would be begun anew at each.
+        if (proof.areRecordsRead) {
             proof.upTo = proof.replica.proofreadLog(proof.upTo, MOST_BYTES);
             proof.isRead = proof.upTo == null;
         }
