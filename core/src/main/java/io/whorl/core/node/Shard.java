@@ -320,7 +320,12 @@ final class Shard {
     /** Something stored could not be read: the replica that it belongs to is in doubt. */
     void noticeDoubt() {
         rounds.happened();
-        recovery.notice();
+        try {
+            recovery.notice();
+        } catch (InDoubtException e) {
+            // More damage is no reason to stop the node: the next round takes it up.
+            return;
+        }
     }
 
     /** Gives up what this lane's replicas in doubt of a bucket, or of one partition of it, have lost; how many there were. */

@@ -7,6 +7,7 @@ import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.replica.Arrival;
 import io.whorl.core.replica.Beyond;
+import io.whorl.core.replica.InDoubtException;
 import io.whorl.core.replica.PlantedBug;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaLane;
@@ -302,7 +303,13 @@ final class Exchange {
 
     /** Tells the peer of remnants that name what nobody may ever ask for. */
     private boolean push(ReplicaLane lane, long number) {
-        Beyond beyond = replica.beyond(pushedUpTo, local.ripe(), settings.batchBytes());
+        Beyond beyond;
+        try {
+            beyond = replica.beyond(pushedUpTo, local.ripe(), settings.batchBytes());
+        } catch (InDoubtException e) {
+            // The next round begins its recovery. The step that led here may be about another replica, and must go on.
+            return false;
+        }
         if (beyond.entries().isEmpty() || lane.has(PlantedBug.REMNANT_KEPT)) {
             pushedUpTo = beyond.upTo();
             return false;
