@@ -293,6 +293,9 @@ public final class AntiEntropy {
             line(from).answered(exchange, pulled);
         } else if (answer instanceof ReplicaMessage.StreamAnswer streamed) {
             line(from).answered(exchange, streamed);
+            if (streamed.upTo() == null) {
+                sweeping.streamed(exchange.local());
+            }
         } else if (answer instanceof ReplicaMessage.Refuse refuse) {
             line(from).refused(exchange, refuse);
         }

@@ -49,6 +49,16 @@ final class Sweeping {
         }
     }
 
+    /**
+     * A stream has ended, perhaps from a node that was away and has not swept for long. Records that expire as a whole wait for their
+     * turn: looked at before the peers are heard, they would be postponed for longer.
+     */
+    void streamed(LocalReplica local) {
+        if (!local.replica().bucket().expiresWhole()) {
+            sweep(local, 0);
+        }
+    }
+
     private void sweep(LocalReplica local, int waits) {
         boolean byItself = lane.has(PlantedBug.SWEPT_BY_OWN_CLOCK);
         if (!local.isSound() || !lane.hasSpace() || !(byItself || lane.clock().isKnown())) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Conflicts;
+import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.Write;
 import io.whorl.core.replica.PlantedBug;
 import io.whorl.core.ring.BucketDefinition;
@@ -87,6 +88,29 @@ class ExpiryTest {
         nodes.get(0).clockOffset += Duration.ofDays(400).toMillis();
         world.run(SWEPT);
         assertValues(bucket, "k");
+    }
+
+    @Test
+    void a_joiner_does_not_keep_what_its_source_has_not_swept_yet() {
+        BucketDefinition bucket = bucket(Conflicts.SIBLINGS);
+        for (int i = 0; i < 30; i++) {
+            put(bucket, "k" + i, "v", null, SOON);
+        }
+        TestNode joiner = world.node(3);
+        joiner.clockOffset += Duration.ofHours(1).toMillis();
+        nodes.forEach(node -> node.clockOffset = joiner.clockOffset);
+        world.run(10_000);
+        // Until it has heard the others' clocks.
+        world.holds = message -> message.is(ReplicaMessage.StreamAnswer.class);
+        joiner.contacts(nodes.get(0), joiner).start();
+        world.run(5_000);
+        world.holds = message -> false;
+        world.release();
+        world.run(20_000);
+
+        assertThat(joiner.replicas()).anyMatch(replica -> !replica.seen().isEmpty());
+        assertThat(nodes.get(0).storage.entries(Space.RECORDS)).isNotEmpty();
+        assertThat(joiner.storage.entries(Space.RECORDS)).isEmpty();
     }
 
     @Test
