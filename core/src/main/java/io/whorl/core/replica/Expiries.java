@@ -166,6 +166,6 @@ final class Expiries {
         Record next = holdings.has(PlantedBug.SWEPT_WITH_ITS_CONTEXT)
                 ? new Record(inOrder, DotSet.empty())
                 : new Record(inOrder, held.fill(holdings.seen()).history());
-        holdings.store(key, held, next, holdings.seen(), batch);
+        holdings.storeSwept(key, held, next, batch);
     }
 }

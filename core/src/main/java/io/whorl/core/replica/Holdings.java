@@ -235,6 +235,12 @@ final class Holdings {
         return stripped;
     }
 
+    /** As {@link #store}, a record without values that have expired. That is no news to peers, who remove those by themselves. */
+    void storeSwept(byte[] key, Record held, Record filled, WriteBatch batch) {
+        remnants.widen(key, held.siblingDots().intersect(seen));
+        store(key, held, filled, seen, batch);
+    }
+
     private void stage(byte[] key, Record stripped) {
         if (isStaging()) {
             records.stage(key, stripped);

@@ -80,7 +80,19 @@ final class Remnants {
     void restore(ByteKey entry, DotSet context) {
         Remnant before = remove(entry);
         boolean same = before != null && before.context.containsAll(context);
-        long number = same ? before.number : ++lastNumber;
+        index(entry, context, same ? before.number : ++lastNumber);
+    }
+
+    /** A record, if it is a remnant, is about to name these dots too, of which no peer has to be told: it keeps its number. */
+    void widen(byte[] key, DotSet dots) {
+        ByteKey entry = new ByteKey(key);
+        Remnant before = remove(entry);
+        if (before != null) {
+            index(entry, before.context.join(dots), before.number);
+        }
+    }
+
+    private void index(ByteKey entry, DotSet context, long number) {
         contexts.put(entry, new Remnant(context, number));
         byNumber.put(number, entry);
         if (context.closed() > 0) {

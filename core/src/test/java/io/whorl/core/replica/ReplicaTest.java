@@ -61,6 +61,20 @@ class ReplicaTest {
     }
 
     @Test
+    void a_remnant_whose_value_expires_is_no_news_to_peers() {
+        Actor other = new Actor(2, 0, Role.REPLICA);
+        Dot dot = new Dot(other, 5);
+        Record record = Record.empty().put(DotSet.range(other, 1, 2), dot, bytes("v"), 1, 1);
+        replica.receive(List.of(new Arrival(bytes("k"), record, DotSet.of(dot))));
+        long told = replica.lastRemnant();
+
+        replica.sweep(600_000, 10, true);
+
+        assertThat(replica.excerpt(bytes("k")).filled()).isEqualTo(new Record(List.of(), record.history()));
+        assertThat(replica.lastRemnant()).isPositive().isEqualTo(told);
+    }
+
+    @Test
     void a_received_write_changes_two_entries_and_what_it_makes_due() {
         TestStorage theirs = new TestStorage();
         Replica source = open(theirs, 2);
