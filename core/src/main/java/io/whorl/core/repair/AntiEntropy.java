@@ -169,6 +169,7 @@ public final class AntiEntropy {
             upkeep.prune(each.getValue(), exchanges.get(each.getKey()).values());
         }
         for (LocalReplica local : replicas.values()) {
+            sweeping.ifOverdue(local);
             busy |= upkeep.round(local);
         }
         for (PeerRepair line : lines.values()) {
@@ -293,9 +294,6 @@ public final class AntiEntropy {
             line(from).answered(exchange, pulled);
         } else if (answer instanceof ReplicaMessage.StreamAnswer streamed) {
             line(from).answered(exchange, streamed);
-            if (streamed.upTo() == null) {
-                sweeping.streamed(exchange.local());
-            }
         } else if (answer instanceof ReplicaMessage.Refuse refuse) {
             line(from).refused(exchange, refuse);
         }

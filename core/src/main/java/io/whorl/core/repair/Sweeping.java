@@ -14,6 +14,9 @@ final class Sweeping {
     private static final long INTERVAL_NANOS = 60_000_000_000L;
     private static final int KEYS_AT_ONCE = 1_000;
 
+    /** So long after its expiry a value that was here all the time has been removed. */
+    private static final long OVERDUE_MILLIS = 180_000;
+
     /** So often, and so long each time, a replica waits for what it lacks: perhaps just the deletes of a peer that has swept before it. */
     private static final int WAITS = 3;
 
@@ -50,11 +53,14 @@ final class Sweeping {
     }
 
     /**
-     * A stream has ended, perhaps from a node that was away and has not swept for long. Records that expire as a whole wait for their
-     * turn: looked at before the peers are heard, they would be postponed for longer.
+     * Sweeps out of turn what a hint, a pull or a stream has brought long after its expiry. Records that expire as a whole wait for their
+     * turn: looked at while they are in the dot log, they would be postponed for longer.
      */
-    void streamed(LocalReplica local) {
-        if (!local.replica().bucket().expiresWhole()) {
+    void ifOverdue(LocalReplica local) {
+        long expiry = local.replica().unsweptExpiry();
+        if (expiry != Long.MAX_VALUE
+                && expiry <= lane.clock().lower() - OVERDUE_MILLIS
+                && !local.replica().bucket().expiresWhole()) {
             sweep(local, 0);
         }
     }

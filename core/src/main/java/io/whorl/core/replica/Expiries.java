@@ -46,14 +46,17 @@ final class Expiries {
         this.writes = writes;
     }
 
-    /** Puts into the batch when to look at a key again, for those of its values that were not held before. */
-    static void note(ReplicaId id, byte[] key, Record held, Record stored, WriteBatch batch) {
+    /** Puts into the batch when to look at a key again, for those of its values that were not held before; their earliest expiry. */
+    static long note(ReplicaId id, byte[] key, Record held, Record stored, WriteBatch batch) {
+        long earliest = Long.MAX_VALUE;
         for (int i = 0; i < stored.siblings().size(); i++) {
             Sibling sibling = stored.siblings().get(i);
             if (sibling.expiry() != 0 && !held.has(sibling.dot())) {
                 batch.put(Space.META, ReplicaKeys.expiry(id, minuteAfter(sibling.expiry()), key), NOTHING);
+                earliest = Math.min(earliest, sibling.expiry());
             }
         }
+        return earliest;
     }
 
     /** The first minute that begins a minute after an expiry, or later. */
@@ -73,6 +76,7 @@ final class Expiries {
      * @return whether there may be more
      */
     boolean sweep(long now, int most, boolean complete) {
+        holdings.sweeping();
         List<byte[]> due = due(now, most);
         if (due.isEmpty()) {
             return false;

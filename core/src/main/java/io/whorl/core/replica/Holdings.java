@@ -35,6 +35,7 @@ final class Holdings {
     private DotSet seen = DotSet.empty();
     private ClosingMark closing = ClosingMark.NONE;
     private boolean marked;
+    private long unsweptExpiry = Long.MAX_VALUE;
     /** Under which the counters' subtotals of this replica stand; 0 while it is not looked up. */
     private long origin;
 
@@ -228,11 +229,20 @@ final class Holdings {
             stage(key, Record.empty());
         } else {
             batch.put(Space.RECORDS, records.storageKey(key), StoredForms.sealRecord(stripped));
-            Expiries.note(id, key, held, stripped, batch);
+            unsweptExpiry = Math.min(unsweptExpiry, Expiries.note(id, key, held, stripped, batch));
             remnants.note(key, stripped.context(), batch);
             stage(key, stripped);
         }
         return stripped;
+    }
+
+    long unsweptExpiry() {
+        return unsweptExpiry;
+    }
+
+    /** A sweep begins, which covers all values so far. */
+    void sweeping() {
+        unsweptExpiry = Long.MAX_VALUE;
     }
 
     /** As {@link #store}, a record without values that have expired. That is no news to peers, who remove those by themselves. */

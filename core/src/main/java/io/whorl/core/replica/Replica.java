@@ -448,14 +448,18 @@ public final class Replica {
     }
 
     /**
-     * Removes values that have expired more than a minute ago, of so many keys at the most.
+     * Removes values that have expired more than a minute ago, of so many keys at the most; true if there may be more.
      *
      * @param now in wall milliseconds
      * @param complete whether this replica has seen all that others are known to have seen
-     * @return whether there may be more
      */
     public boolean sweep(long now, int most, boolean complete) {
         return standing() == Standing.SOUND && guarded(() -> expiries.sweep(now, most, complete));
+    }
+
+    /** The earliest expiry of the values stored since the last sweep, in wall milliseconds; the largest long if none expires. */
+    public long unsweptExpiry() {
+        return holdings.unsweptExpiry();
     }
 
     /** Strips up to {@code most} remnants again; true if some are left. */
@@ -584,16 +588,13 @@ public final class Replica {
         }
         try {
             return step.get();
-        } catch (MalformedBytesException e) {
-            throw inDoubt(e);
-        } catch (StorageException e) {
-            throw e.kind() == StorageException.Kind.CORRUPTION ? inDoubt(e) : e;
+        } catch (MalformedBytesException | StorageException cause) {
+            if (cause instanceof StorageException failure && failure.kind() != StorageException.Kind.CORRUPTION) {
+                throw failure;
+            }
+            holdings.forgetSeen();
+            durable = DotSet.empty();
+            throw soundness.unreadable(cause);
         }
-    }
-
-    private InDoubtException inDoubt(RuntimeException cause) {
-        holdings.forgetSeen();
-        durable = DotSet.empty();
-        return soundness.unreadable(cause);
     }
 }

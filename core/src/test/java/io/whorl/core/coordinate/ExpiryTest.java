@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Conflicts;
-import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.Write;
 import io.whorl.core.replica.PlantedBug;
 import io.whorl.core.ring.BucketDefinition;
@@ -97,15 +96,11 @@ class ExpiryTest {
             put(bucket, "k" + i, "v", null, SOON);
         }
         TestNode joiner = world.node(3);
+        world.run(65_000); // past a sweep that finds nothing due
         joiner.clockOffset += Duration.ofHours(1).toMillis();
         nodes.forEach(node -> node.clockOffset = joiner.clockOffset);
         world.run(10_000);
-        // Until it has heard the others' clocks.
-        world.holds = message -> message.is(ReplicaMessage.StreamAnswer.class);
         joiner.contacts(nodes.get(0), joiner).start();
-        world.run(5_000);
-        world.holds = message -> false;
-        world.release();
         world.run(20_000);
 
         assertThat(joiner.replicas()).anyMatch(replica -> !replica.seen().isEmpty());
