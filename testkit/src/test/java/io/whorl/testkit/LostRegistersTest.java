@@ -9,18 +9,20 @@ import io.whorl.api.Held;
 import io.whorl.api.Registers;
 import io.whorl.api.WhorlException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Registers of which two of three copies are lost at once. */
 class LostRegistersTest {
     private static final int KEYS = 40;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    @Test
-    void whoever_accepts_the_loss_keeps_what_the_last_copy_has() {
+    @ParameterizedTest(name = "last copies move first: {0}")
+    @ValueSource(booleans = {false, true})
+    void whoever_accepts_the_loss_keeps_what_the_last_copy_has(boolean moved) {
         try (TestCluster cluster = TestCluster.start(5)) {
             Registers<Long, String> owners = owners(cluster.node(0), PATIENCE);
             for (long key = 0; key < KEYS; key++) {
@@ -33,7 +35,13 @@ class LostRegistersTest {
             cluster.awaitBalance();
             assertThat(found(cluster.node(1), Duration.ofMillis(500))).isLessThan(KEYS);
 
-            List<Whorl> left = IntStream.range(0, 3).mapToObj(cluster::node).toList();
+            List<Whorl> left = new ArrayList<>(List.of(cluster.node(0), cluster.node(1), cluster.node(2)));
+            if (moved) {
+                left.set(2, cluster.node(cluster.join()));
+                cluster.awaitBalance();
+                cluster.leave(2);
+                cluster.awaitBalance();
+            }
             assertThat(left.stream().mapToInt(node -> node.acceptLoss("owners", OptionalInt.empty())))
                     .anyMatch(lacking -> lacking > 0);
 

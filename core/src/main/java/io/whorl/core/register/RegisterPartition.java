@@ -47,6 +47,11 @@ final class RegisterPartition {
     private boolean settled;
     private Tour tour;
     private Remains remains;
+
+    /** Takes what the old holder of this node's slot has; null unless that is under way. */
+    private Remains inheritance;
+
+    private Runnable inherited;
     private boolean closed;
     private boolean beginning;
     private boolean resting;
@@ -74,6 +79,7 @@ final class RegisterPartition {
         slots = newer;
         heard = 0;
         endTerm();
+        endInheritance();
         if (replica == null || replica.since() < anew) {
             replica = null;
             try {
@@ -115,6 +121,7 @@ final class RegisterPartition {
     void close() {
         closed = true;
         endTerm();
+        endInheritance();
         endRemains();
         replica = null;
         refuseEarly("the slots have changed");
@@ -180,6 +187,43 @@ final class RegisterPartition {
             remains = null;
         }
         return was;
+    }
+
+    /**
+     * No writer can give this node everything, since a majority is lost. If it takes a slot over, it copies what the old holder has, which
+     * may be the last copy, and counts if that one did: the slot stays what it was to every majority.
+     *
+     * @param then run once that is durable, or when the slots have changed
+     */
+    void inherit(Runnable then) {
+        List<RegisterSlots.Place> taken = slots.places().stream()
+                .filter(place -> place.standing() == RegisterSlots.Standing.WHOLE
+                        && place.holders().contains(lane.self()))
+                .toList();
+        if (replica == null
+                || replica.isWhole()
+                || taken.isEmpty()
+                || !slots.incoming().contains(lane.self())) {
+            whenDurable(then);
+            return;
+        }
+        inherited = then;
+        inheritance = new Remains(lane, id, new RegisterSlots(slots.changed(), taken), replica, () -> {
+            if (inheritance.isFromAll()) {
+                replica.completed();
+            }
+            inheritance = null;
+            whenDurable(then);
+        });
+        inheritance.begin();
+    }
+
+    private void endInheritance() {
+        if (inheritance != null) {
+            inheritance.end();
+            inheritance = null;
+            inherited.run();
+        }
     }
 
     /** This node was given everything; the task is run once that is durable. */

@@ -224,8 +224,8 @@ public final class Registers {
                     } else if (result.applied()) {
                         partition.completed(then);
                     } else {
-                        // Nobody can settle them: the slots may change, and the new holder does not count.
-                        partition.whenDurable(then);
+                        // Nobody can settle them: the slots may change, with what is left.
+                        partition.inherit(then);
                     }
                 }
 

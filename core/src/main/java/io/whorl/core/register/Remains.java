@@ -23,6 +23,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Every other holder is waited for that is not in the same position: one that is away for a while may be the last that has something. One that
  * never comes back has to be removed from the cluster.
+ *
+ * <p>The new holder of a slot that moves meanwhile takes what the old one has in the same way, asking that slot alone.
  */
 final class Remains {
     private static final Logger LOG = LoggerFactory.getLogger(Remains.class);
@@ -41,6 +43,7 @@ final class Remains {
     private boolean full;
     private boolean complained;
     private boolean ended;
+    private boolean fromAll = true;
 
     /** @param done called when this holder has all that the others have */
     Remains(RegisterLane lane, ReplicaId id, RegisterSlots slots, RegisterReplica own, Runnable done) {
@@ -58,6 +61,11 @@ final class Remains {
     /** The slots are others, or this node is no holder any more. */
     void end() {
         ended = true;
+    }
+
+    /** Whether no holder has said that it is in the same position. */
+    boolean isFromAll() {
+        return fromAll;
     }
 
     private void page(byte[] after) {
@@ -126,6 +134,7 @@ final class Remains {
                         poll -> {
                             Set<NodeId> silent = poll.silent();
                             if (!ended && silent.isEmpty()) {
+                                fromAll &= poll.hasAll();
                                 then.accept(poll);
                             } else if (!ended && poll.repeats() >= SILENT && !complained) {
                                 complained = true;

@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 /** Waits until everything has settled, and then checks what there is. */
 final class Settling {
@@ -115,6 +116,7 @@ final class Settling {
     private void acceptLossesOfLast(ClusterState state, BucketDefinition bucket) {
         for (int partition = 0; partition < state.ring().partitions(); partition++) {
             List<NodeId> readers = state.slots(bucket, partition).readers();
+            acceptLossOfOneOfTwo(bucket, partition, readers);
             SimulatedHost last = readers.size() == 1 ? fleet.of(readers.get(0)) : null;
             if (last != null && last.isReady()) {
                 ReplicaId replica = new ReplicaId(bucket.number(), partition);
@@ -127,14 +129,34 @@ final class Settling {
         }
     }
 
+    /**
+     * A joiner that dies as its move ends can take one of two copies of registers with it, and so their majority. The other copy has
+     * everything: the registers are judged as strictly as ever.
+     */
+    private void acceptLossOfOneOfTwo(BucketDefinition bucket, int partition, List<NodeId> holders) {
+        if (bucket.options().linearizable()
+                && readersEver(new ReplicaId(bucket.number(), partition))
+                        .anyMatch(readers -> readers.size() == 2
+                                && bucket.options().replicas() == 2
+                                && readers.stream().anyMatch(this::isDestroyed))) {
+            holders.stream()
+                    .map(fleet::of)
+                    .filter(host -> host != null && host.isReady())
+                    .forEach(host -> host.node().acceptLoss(bucket, OptionalInt.of(partition), found -> {}));
+        }
+    }
+
+    /** The complete holders, epoch by epoch. */
+    private Stream<List<NodeId>> readersEver(ReplicaId replica) {
+        return history.epochs().from(0).stream()
+                .flatMap(state -> state.bucket(replica.bucket()).stream()
+                        .map(bucket -> state.slots(bucket, replica.partition()).readers()));
+    }
+
     /** Whether a partition's only holder was destroyed, and the operator has accepted the loss. */
     boolean isGivenUp(ReplicaId replica) {
         return givenUp.contains(replica)
-                && history.epochs().from(0).stream()
-                        .flatMap(state -> state.bucket(replica.bucket()).stream()
-                                .map(bucket ->
-                                        state.slots(bucket, replica.partition()).readers()))
-                        .anyMatch(readers -> readers.size() == 1 && isDestroyed(readers.get(0)));
+                && readersEver(replica).anyMatch(readers -> readers.size() == 1 && isDestroyed(readers.get(0)));
     }
 
     private boolean isDestroyed(NodeId node) {
