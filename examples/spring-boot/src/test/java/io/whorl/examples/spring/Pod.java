@@ -2,12 +2,18 @@ package io.whorl.examples.spring;
 
 import java.util.Map;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /** One instance of the shop in the environment that it has on Kubernetes. */
 final class Pod {
+    static {
+        // Pods start at once in this JVM, and would each set up its one Logback. That reads its file by itself.
+        System.setProperty(LoggingSystem.SYSTEM_PROPERTY, LoggingSystem.NONE);
+    }
+
     private final Map<String, Object> environment;
     private ConfigurableApplicationContext context;
 
