@@ -15,7 +15,10 @@ import java.util.TreeMap;
  */
 final class OwnDots {
     private final ReplicaId replica;
-    private final Map<Actor, Long> former = new TreeMap<>();
+
+    /** How many dots the actors of earlier stints have made; null in the first stint, as nearly always. */
+    private Map<Actor, Long> former;
+
     private Actor actor;
     private long counter;
 
@@ -61,7 +64,7 @@ final class OwnDots {
 
     /** Whether none was ever made, in any stint. */
     boolean isUntouched() {
-        return counter == 0 && former.isEmpty();
+        return counter == 0 && former == null;
     }
 
     /** The stint whose dots are made. */
@@ -71,6 +74,7 @@ final class OwnDots {
 
     /** A new stint begins. */
     void beginStint() {
+        former = former == null ? new TreeMap<>() : former;
         former.put(actor, counter);
         actor = new Actor(actor.run(), actor.stint() + 1, actor.role());
         counter = 0;
@@ -99,14 +103,14 @@ final class OwnDots {
     private void requirePossible(Dot dot) {
         if (dot.actor().equals(actor)) {
             requireMade(dot.counter(), actor, counter);
-        } else if (!former.isEmpty() && former.containsKey(dot.actor())) {
+        } else if (former != null && former.containsKey(dot.actor())) {
             requireMade(dot.counter(), dot.actor(), former.get(dot.actor()));
         }
     }
 
     void requirePossible(DotSet dots) {
         requireMade(dots.highest(actor), actor, counter);
-        if (!former.isEmpty()) {
+        if (former != null) {
             former.forEach((before, made) -> requireMade(dots.highest(before), before, made));
         }
     }

@@ -39,6 +39,17 @@ public record NodeId(long value) implements Comparable<NodeId> {
         return Long.compareUnsigned(value, other.value);
     }
 
+    // By hand, since every message asks: what a record has by itself is slow until it is compiled, and slow to compile.
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof NodeId that && value == that.value;
+    }
+
+    @Override
+    public int hashCode() {
+        return Long.hashCode(value);
+    }
+
     /** The text form: sixteen lower-case hexadecimal digits. */
     @Override
     public String toString() {

@@ -28,6 +28,17 @@ public record Dot(Actor actor, long counter) implements Comparable<Dot> {
         return byActor != 0 ? byActor : Long.compare(counter, other.counter);
     }
 
+    // By hand, since every write asks: what a record has by itself is slow until it is compiled, and slow to compile.
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Dot that && counter == that.counter && actor.equals(that.actor);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * actor.hashCode() + Long.hashCode(counter);
+    }
+
     @Override
     public String toString() {
         return actor + ":" + counter;

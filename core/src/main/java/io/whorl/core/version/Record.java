@@ -18,25 +18,19 @@ import java.util.Objects;
  * @param context what was seen
  */
 public record Record(List<Sibling> siblings, DotSet context) {
-    private static final Record EMPTY = new Record(List.of(), DotSet.empty());
+    private static final Record EMPTY = new Record(Siblings.NONE, DotSet.empty());
     private static final Comparator<Sibling> NEWEST_FIRST = Comparator.comparingLong(Sibling::timestamp)
             .thenComparing(Sibling::dot)
             .reversed();
 
     /**
-     * Checks the parts, and copies the list unless it is unmodifiable already.
+     * Checks the parts, and copies the list unless it is that of another record.
      *
      * @throws IllegalArgumentException if the siblings are not strictly ascending by dot
      */
     public Record {
-        siblings = List.copyOf(siblings);
+        siblings = siblings instanceof Siblings ? siblings : Siblings.copyOf(siblings);
         Objects.requireNonNull(context, "context");
-        for (int i = 1; i < siblings.size(); i++) {
-            if (siblings.get(i - 1).dot().compareTo(siblings.get(i).dot()) >= 0) {
-                throw new IllegalArgumentException("sibling " + siblings.get(i - 1) + " stands before "
-                        + siblings.get(i) + "; expected ascending dots, each once");
-            }
-        }
     }
 
     /** The record of a key of which nothing is known: no siblings, no context. */
@@ -135,7 +129,9 @@ public record Record(List<Sibling> siblings, DotSet context) {
         if (mine) {
             return withContext(contexts);
         }
-        return theirs ? other.withContext(contexts) : new Record(List.of(Arrays.copyOf(joined, size)), contexts);
+        return theirs
+                ? other.withContext(contexts)
+                : new Record(Siblings.copyOf(Arrays.asList(joined).subList(0, size)), contexts);
     }
 
     /** Rule 2: the context joined with the bases of a seen-set, as before leaving the replica or being joined. */
@@ -199,7 +195,7 @@ public record Record(List<Sibling> siblings, DotSet context) {
             none = seen.contains(siblings.get(i).dot());
         }
         if (none) {
-            return added == null ? List.of() : List.of(added);
+            return added == null ? Siblings.NONE : Siblings.of(added);
         }
         List<Sibling> kept = new ArrayList<>(siblings.size() + 1);
         boolean pending = added != null;
@@ -215,7 +211,7 @@ public record Record(List<Sibling> siblings, DotSet context) {
         if (pending) {
             kept.add(added);
         }
-        return kept;
+        return Siblings.copyOf(kept);
     }
 
     /** This record with every value withheld: dots identify values exactly, so an answer of dots needs no digest. */
@@ -225,13 +221,13 @@ public record Record(List<Sibling> siblings, DotSet context) {
         }
         if (siblings.size() == 1) {
             Sibling bare = siblings.get(0).withheld();
-            return bare == siblings.get(0) ? this : new Record(List.of(bare), context);
+            return bare == siblings.get(0) ? this : new Record(Siblings.of(bare), context);
         }
         List<Sibling> bare = new ArrayList<>(siblings.size());
         for (Sibling sibling : siblings) {
             bare.add(sibling.withheld());
         }
-        return new Record(bare, context);
+        return new Record(Siblings.copyOf(bare), context);
     }
 
     /** Whether one of the siblings has this dot. */

@@ -118,7 +118,7 @@ public final class RecordCodec {
         DotSet context = DotSetCodec.read(in);
         int count = in.count(MIN_SIBLING_BYTES, "siblings");
         if (count <= 1) {
-            return new Record(count == 0 ? List.of() : List.of(readSibling(in, true)), context);
+            return new Record(count == 0 ? Siblings.NONE : Siblings.of(readSibling(in, true)), context);
         }
         List<Sibling> siblings = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
@@ -133,7 +133,7 @@ public final class RecordCodec {
             }
             siblings.add(sibling);
         }
-        return new Record(siblings, context);
+        return new Record(Siblings.copyOf(siblings), context);
     }
 
     /**
@@ -146,12 +146,12 @@ public final class RecordCodec {
         DotSet context = DotSetCodec.read(in);
         long count = in.varint(Integer.MAX_VALUE, "siblings");
         if (count == 0) {
-            return new Record(List.of(), context);
+            return new Record(Siblings.NONE, context);
         }
         if (count > 1) {
             return null;
         }
-        return new Record(List.of(readSibling(in, false)), context);
+        return new Record(Siblings.of(readSibling(in, false)), context);
     }
 
     private static Sibling readSibling(ByteReader in, boolean withValue) {
