@@ -54,6 +54,9 @@ final class CacheSegment {
     private static final int UNKNOWN = -1;
 
     private static final int BYTES_PER_BUCKET = 128;
+    /** Sizes are multiples of it, so that a record mostly stays in its place when its dot or its value gets a byte longer. */
+    private static final int GRAIN = 16;
+
     private static final int FIRST_BYTES = 4 << 10;
     private static final int VERSIONS = 64;
     private static final int MOST_SPARED = 8;
@@ -284,10 +287,10 @@ final class CacheSegment {
      * @param entry the key's; {@code NONE} if it has none
      */
     private void put(int entry, byte[] key, int hash, byte[] value, int wanted, int origin) {
-        boolean large = HEADER + key.length + wanted > most / LARGEST_PART;
+        boolean large = HEADER + key.length + wanted + GRAIN > most / LARGEST_PART;
         int length = large ? Math.min(wanted, lengths.beginning()) : wanted;
         int flags = length < value.length ? origin | PARTIAL : origin;
-        int size = HEADER + key.length + length;
+        int size = (HEADER + key.length + length + GRAIN - 1) / GRAIN * GRAIN;
         if (entry != NONE) {
             int room = number(entry, SIZE);
             if (size <= room && room / 2 <= size) {
