@@ -42,9 +42,18 @@ final class RecentDots {
 
     /** Entries in the order of their keys. */
     private static final class Series {
+        private static final int LOOKED_AT = 1_024;
+
         private JournalPage[] pages = new JournalPage[2];
         private int[] places = new int[2];
         private int size;
+
+        // So that pages, which are in no processor's cache any more, are seldom looked at.
+        /** No entry has a higher counter, as unsigned numbers. */
+        private long highest;
+
+        /** No entry is in a page before this position. */
+        private long oldest = Long.MAX_VALUE;
 
         /** How many entries come before a key; all of them before null. */
         int before(byte[] key) {
@@ -66,12 +75,41 @@ final class RecentDots {
 
         void put(JournalPage page, int place) {
             int end = place + JournalPage.KEY_BYTES;
-            int at = before(page.bytes(), place, end);
+            long counter = (long) Name.LONGS.get(page.bytes(), place + SERIES_BYTES);
+            boolean last = Long.compareUnsigned(counter, highest) > 0;
+            int at = last ? size : before(page.bytes(), place, end);
+            highest = last ? counter : highest;
+            oldest = Math.min(oldest, page.position());
             if (at == size || pages[at].compare(places[at], page.bytes(), place, end) != 0) {
                 move(at, at + 1);
             }
             pages[at] = page;
             places[at] = place;
+        }
+
+        void remove(byte[] from, byte[] to) {
+            move(before(to), before(from));
+            // With many left, a bound that is too low costs less than to look at all of them after every removal.
+            if (size <= LOOKED_AT) {
+                oldest = Long.MAX_VALUE;
+                for (int i = 0; i < size; i++) {
+                    oldest = Math.min(oldest, pages[i].position());
+                }
+            }
+        }
+
+        void removeOlder(long position) {
+            if (oldest < position) {
+                int kept = 0;
+                for (int i = 0; i < size; i++) {
+                    if (pages[i].position() >= position) {
+                        pages[kept] = pages[i];
+                        places[kept++] = places[i];
+                    }
+                }
+                move(size, kept);
+                oldest = position;
+            }
         }
 
         /** Moves the entries from one index on to another index, over those between, or leaving room. */
@@ -118,13 +156,13 @@ final class RecentDots {
 
     /** Removes the entries from one key on and before another. */
     void remove(byte[] from, byte[] to) {
-        change(touching(from, to), series -> series.move(series.before(to), series.before(from)));
+        change(touching(from, to), series -> series.remove(from, to));
     }
 
     /** Puts the entries of the pages before a position into a batch. */
     void copyOlder(long position, WriteBatch batch) {
         for (Series series : inOrder.values()) {
-            for (int i = 0; i < series.size; i++) {
+            for (int i = 0; i < series.size && series.oldest < position; i++) {
                 JournalPage page = series.pages[i];
                 if (page.position() < position) {
                     batch.put(Space.DOTS, page.key(series.places[i]), page.value(series.places[i]));
@@ -135,16 +173,7 @@ final class RecentDots {
 
     /** Removes the entries of the pages before a position. */
     void removeOlder(long position) {
-        change(inOrder, series -> {
-            int kept = 0;
-            for (int i = 0; i < series.size; i++) {
-                if (series.pages[i].position() >= position) {
-                    series.pages[kept] = series.pages[i];
-                    series.places[kept++] = series.places[i];
-                }
-            }
-            series.move(series.size, kept);
-        });
+        change(inOrder, series -> series.removeOlder(position));
     }
 
     private void change(Map<byte[], Series> some, Consumer<Series> removal) {
