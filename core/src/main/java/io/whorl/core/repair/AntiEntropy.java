@@ -27,6 +27,7 @@ public final class AntiEntropy {
     private final LongSupplier numbers;
     private final RepairSettings settings;
     private final Upkeep upkeep;
+    private final PruningPace pruning;
     private final Serving serving;
     private final Sweeping sweeping;
     private final Streams streams = new Streams();
@@ -47,6 +48,7 @@ public final class AntiEntropy {
         this.taking = new Budget(settings.bytesPerSecond(), settings.batchBytes());
         this.share = new LaneShare(lane.lane(), () -> lane.commits().served(), lane::underWay, settings.batchBytes());
         this.upkeep = new Upkeep(lane, share, settings.dotLogLimit());
+        this.pruning = new PruningPace(() -> lane.commits().served());
         this.sweeping =
                 new Sweeping(lane, share, replicas, id -> exchanges.get(id).values());
         this.serving = new Serving(lane, new Budget(settings.bytesPerSecond(), settings.batchBytes()), share);
@@ -165,9 +167,10 @@ public final class AntiEntropy {
     public boolean round() {
         boolean busy = false;
         // All of them first: whoever looks at a replica has what was gathered until then applied.
-        for (Map.Entry<ReplicaId, LocalReplica> each : replicas.entrySet()) {
-            upkeep.prune(each.getValue(), exchanges.get(each.getKey()).values());
-        }
+        pruning.round(
+                replicas.size(),
+                () -> replicas.forEach(
+                        (id, local) -> upkeep.prune(local, exchanges.get(id).values())));
         for (LocalReplica local : replicas.values()) {
             sweeping.ifOverdue(local);
             busy |= upkeep.round(local);

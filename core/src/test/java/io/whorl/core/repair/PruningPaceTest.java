@@ -1,0 +1,48 @@
+package io.whorl.core.repair;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class PruningPaceTest {
+    private long served;
+    private final PruningPace pace = new PruningPace(() -> served);
+
+    @Test
+    void a_lane_that_is_not_busy_prunes_in_every_round_however_many_replicas_it_has() {
+        assertThat(pruned(10_000, PruningPace.BUSY - 1, 3)).containsExactly(1, 2, 3);
+    }
+
+    @Test
+    void a_busy_lane_prunes_once_there_is_enough() {
+        assertThat(pruned(256, 256 * PruningPace.ENOUGH / 2, 6)).containsExactly(2, 4, 6);
+        assertThat(pruned(256, 256 * PruningPace.ENOUGH, 3)).containsExactly(1, 2, 3);
+    }
+
+    @Test
+    void a_busy_lane_prunes_after_some_rounds_though_there_is_never_enough() {
+        assertThat(pruned(10_000, PruningPace.BUSY, 12)).containsExactly(6, 12);
+    }
+
+    @Test
+    void prunes_in_the_first_round_after_the_load() {
+        assertThat(pruned(10_000, PruningPace.BUSY, 2)).isEmpty();
+        assertThat(pruned(10_000, 0, 1)).containsExactly(1);
+    }
+
+    /** In which of so many rounds it prunes, from 1. */
+    private List<Integer> pruned(int replicas, long requestsEachRound, int rounds) {
+        List<Integer> pruned = new ArrayList<>();
+        for (int round = 1; round <= rounds; round++) {
+            int number = round;
+            served += requestsEachRound;
+            pace.round(replicas, () -> {
+                served += replicas;
+                pruned.add(number);
+            });
+        }
+        return pruned;
+    }
+}
