@@ -38,9 +38,12 @@ final class GeneratedCodec {
 
     private GeneratedCodec() {}
 
-    /** Has the JVM load the generated code, which takes it a tenth of a second: meanwhile the rest of the node can be opened. */
+    /**
+     * Has the JVM load the generated code, which takes it a tenth of a second: meanwhile the rest of the node can be opened. Nothing here or
+     * elsewhere asks for descriptors, as {@code toString} of a generated message would: building them takes as long again.
+     */
     static void load() {
-        Wire.getDescriptor();
+        Wire.Envelope.newBuilder().build().toByteArray();
     }
 
     static byte[] encode(Envelope envelope, int headroom) {

@@ -35,8 +35,13 @@ final class ClientCalls {
     private final ThreadFactory threads;
     private final Gate gate;
     private final Audit audit = new Audit();
-    private final CallFormat format = new CallFormat();
+
     private final AtomicInteger nodeCalls = new AtomicInteger();
+
+    /** Loads the classes of all calls, which a node without clients never needs. */
+    private static final class Loaded {
+        static final CallFormat FORMAT = new CallFormat();
+    }
 
     /** @param threads makes threads for calls that wait */
     ClientCalls(Whorl whorl, Node node, Requests requests, Lane timer, ThreadFactory threads, Gate gate) {
@@ -53,7 +58,7 @@ final class ClientCalls {
         long deadline = System.nanoTime() + message.timeoutNanos();
         Optional<Call<?>> call;
         try {
-            call = format.call(message.body());
+            call = Loaded.FORMAT.call(message.body());
         } catch (MalformedBytesException e) {
             call = Optional.empty();
         }
@@ -62,7 +67,7 @@ final class ClientCalls {
                     Failure.Kind.CHANGE_REFUSED,
                     "node " + whorl.nodeId() + " at " + whorl.address()
                             + " does not know this call of a client, which is of a newer version: upgrade the node");
-            answer(client, message.request(), format.encodeFailure(unknown), deadline);
+            answer(client, message.request(), Loaded.FORMAT.encodeFailure(unknown), deadline);
         } else {
             begin(new Caller<>(client, message.request(), call.get(), deadline));
         }
@@ -175,7 +180,7 @@ final class ClientCalls {
             Optional<String> refusal = gate.refusal(client.names(), call, bucket);
             refusal.ifPresent(why -> {
                 audit.refused(client, call, bucket, why);
-                answer(format.encodeFailure(refused(Failure.Kind.ACCESS_DENIED, why)));
+                answer(Loaded.FORMAT.encodeFailure(refused(Failure.Kind.ACCESS_DENIED, why)));
             });
             return refusal.isEmpty();
         }
@@ -183,13 +188,13 @@ final class ClientCalls {
         @Override
         public void succeeded(R result) {
             audit.ended(client, call, "done");
-            answer(format.encodeResult(call, result));
+            answer(Loaded.FORMAT.encodeResult(call, result));
         }
 
         @Override
         public void failed(Failure failure) {
             audit.ended(client, call, failure.outcome() + ", " + failure.detail());
-            answer(format.encodeFailure(failure));
+            answer(Loaded.FORMAT.encodeFailure(failure));
         }
 
         private void answer(byte[] body) {

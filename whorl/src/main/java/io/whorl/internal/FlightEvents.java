@@ -7,6 +7,7 @@ import io.whorl.api.RequestResult;
 import io.whorl.api.WhorlException;
 import io.whorl.core.ring.NodeId;
 import java.util.concurrent.TimeUnit;
+import jdk.jfr.FlightRecorder;
 
 /**
  * Tells the JDK's Flight Recorder of slow requests and of what happens to a node. A runtime may lack it: then the classes of the events, which need
@@ -21,21 +22,26 @@ final class FlightEvents {
 
     private FlightEvents() {}
 
+    /** Loading the first class of an event sets the recorder up, which takes a tenth of a second; a JVM that never records is spared that. */
+    private static boolean mayRecord() {
+        return PRESENT && FlightRecorder.isInitialized();
+    }
+
     static void succeeded(NodeId node, RequestKind kind, long nanos) {
-        if (nanos >= SLOW_NANOS && PRESENT) {
+        if (nanos >= SLOW_NANOS && mayRecord()) {
             RequestFlightEvent.record(node, kind, RequestResult.OK, nanos);
         }
     }
 
     /** What was refused at once is none: there may be very many of these. */
     static void failed(NodeId node, RequestKind kind, Throwable thrown) {
-        if (PRESENT && thrown instanceof WhorlException failure && failure.outcome() == Outcome.UNKNOWN) {
+        if (mayRecord() && thrown instanceof WhorlException failure && failure.outcome() == Outcome.UNKNOWN) {
             RequestFlightEvent.record(node, kind, RequestResult.of(thrown), RequestFlightEvent.NOT_MEASURED);
         }
     }
 
     static void happened(NodeId node, NodeEvent event) {
-        if (PRESENT) {
+        if (mayRecord()) {
             NodeFlightEvent.record(node, event);
         }
     }
