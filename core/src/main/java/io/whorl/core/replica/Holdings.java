@@ -205,6 +205,11 @@ final class Holdings {
                 && remnants.lastNumber() == 0;
     }
 
+    /** Whether the record of a key is stored with a context of its own. */
+    boolean isRemnant(byte[] key) {
+        return remnants.has(key);
+    }
+
     Overtaken overtaken() {
         return overtaken;
     }

@@ -56,11 +56,24 @@ final class Joins {
                 : receiveAll(arrivals, later, streamed);
     }
 
-    /** One record, as most come: what is done with several, without their lists. Most replace all that is held, so that its values are not read. */
+    /** One record, as most come: what is done with several, without their lists. Most replace all that is held, which is then not read. */
     Reception receive(Arrival arrival) {
         own.requirePossible(arrival);
+        if (replacesUnread(arrival) && tookOver(arrival, Record.empty())) {
+            return Reception.JOINED;
+        }
         Record held = held(arrival);
         return tookOver(arrival, held) ? Reception.JOINED : receive(arrival, held);
+    }
+
+    /**
+     * Whether a record has seen all that can be held of its key, whatever that is: all that this replica has seen. The seen-set names every value
+     * here unless a stream or a salvage has brought some, and only a remnant has a context of its own.
+     */
+    private boolean replacesUnread(Arrival arrival) {
+        return (arrival.record().context().containsAll(holdings.seen()) || holdings.has(PlantedBug.UNSEEN_OVERWRITTEN))
+                && unsettled.isSettled()
+                && !holdings.isRemnant(arrival.key());
     }
 
     /**

@@ -151,4 +151,6 @@ public enum PlantedBug {
     REQUEST_EXECUTED_TWICE,
     /** A removed register is forgotten when a majority, not everybody, has the removal. */
     REMOVAL_FORGOTTEN_EARLY,
+    /** A holder stores a write over what it has of the key, unread, although the writer had not seen all that the holder has. */
+    UNSEEN_OVERWRITTEN,
 }

@@ -46,6 +46,10 @@ final class Remnants {
         return contexts.size();
     }
 
+    boolean has(byte[] key) {
+        return !contexts.isEmpty() && contexts.containsKey(new ByteKey(key));
+    }
+
     /** Forgets everything in memory, so that it can be recovered from what is on disk. */
     void clear() {
         contexts.clear();

@@ -86,6 +86,50 @@ class ReplicaTest {
     }
 
     @Test
+    void a_received_write_that_has_seen_all_that_is_seen_here_reads_nothing() {
+        Replica source = open(new TestStorage(), 2);
+        int reads = storage.reads;
+        for (String value : List.of("first", "second")) {
+            replica.receive(arrival(source, "k", put(source, "k", value).dot()));
+        }
+        assertThat(storage.reads).isEqualTo(reads);
+        assertThat(values(replica, "k")).containsExactly("second");
+    }
+
+    @Test
+    void a_received_write_stands_beside_a_value_that_it_has_not_seen() {
+        Replica source = open(new TestStorage(), 2);
+        put(replica, "k", "mine");
+        replica.receive(arrival(source, "k", put(source, "k", "theirs").dot()));
+        assertThat(values(replica, "k")).containsExactlyInAnyOrder("mine", "theirs");
+    }
+
+    @Test
+    void a_received_write_stands_beside_a_streamed_value_that_the_seen_set_does_not_name() {
+        Replica streaming = open(new TestStorage(), 2);
+        Replica source = open(new TestStorage(), 3);
+        Dot streamed = put(streaming, "k", "streamed").dot();
+        replica.receiveStreamed(PEER, streaming.seen(), List.of(arrival(streaming, "k", streamed)));
+        replica = open(storage, 4);
+        assertThat(replica.seen().isEmpty()).isTrue();
+
+        replica.receive(arrival(source, "k", put(source, "k", "sent").dot()));
+
+        assertThat(values(replica, "k")).containsExactlyInAnyOrder("streamed", "sent");
+    }
+
+    @Test
+    void a_received_write_stays_deleted_where_only_a_remnant_knows_of_its_delete() {
+        Replica source = open(new TestStorage(), 2);
+        Dot dot = put(source, "k", "v").dot();
+        replica.receive(new Arrival(bytes("k"), new Record(List.of(), DotSet.of(dot)), DotSet.empty()));
+
+        replica.receive(arrival(source, "k", dot));
+
+        assertThat(values(replica, "k")).isEmpty();
+    }
+
+    @Test
     void a_write_that_replaces_everything_reads_no_value_whose_head_is_at_hand() {
         Replica source = open(new TestStorage(), 2);
         storage.beginnings = 64;
