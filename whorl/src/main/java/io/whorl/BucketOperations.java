@@ -79,6 +79,11 @@ public interface BucketOperations {
         throw new UnsupportedOperationException(getClass().getName() + " has no list of buckets");
     }
 
+    /** How many bytes an encoded value may have that is written here: what {@link WhorlBuilder#maxValueSize} was told. */
+    default int maxValueSize() {
+        return WhorlBuilder.LARGEST_VALUE;
+    }
+
     /**
      * Creates a bucket with these options, in the whole cluster. Does nothing if it exists with equal ones. Waits, at most for the
      * node's request timeout. Throws what {@link #bucket} throws, and:

@@ -29,7 +29,7 @@ import java.util.concurrent.ThreadFactory;
  * of its bounds with an {@link IllegalArgumentException}.
  */
 public final class WhorlBuilder {
-    private static final int LARGEST_VALUE = 8 << 20;
+    static final int LARGEST_VALUE = 8 << 20;
     private static final int MOST_PARTITIONS = 1 << 16;
     private static final int MOST_NODES = 1_000;
     private static final int MOST_LANES = 16;

@@ -66,7 +66,7 @@ public final class Import {
      * Reads the whole file, and then writes it into a bucket. After a failure of the cluster it can simply be repeated.
      *
      * @return how many keys were written
-     * @throws BackupException if there is no such bucket, or if anything in the file cannot be read: then nothing is written, and the message names the line
+     * @throws BackupException if there is no such bucket, or if anything in the file cannot be read or is too long: then nothing is written, and the message names the line
      * @throws UncheckedIOException if the file cannot be opened
      * @throws io.whorl.api.WhorlException if the cluster refuses an entry, or does not answer for two minutes
      */
@@ -74,7 +74,7 @@ public final class Import {
         TextFormat chosen = format.orElseGet(() -> TextFormat.of(file.path()));
         BucketOptions options = options(cluster, bucket);
         try {
-            int portions = check(chosen, options);
+            int portions = check(chosen, options, ValueLimit.of(cluster, options));
             Target target = Target.of(cluster, bucket, options, keepsExisting);
             AtomicLong written = new AtomicLong();
             AtomicInteger done = new AtomicInteger();
@@ -101,9 +101,12 @@ public final class Import {
     }
 
     /** Reads all, so that a mistake on the last line is found before anything is written; how many portions there are. */
-    private int check(TextFormat chosen, BucketOptions options) throws IOException {
+    private int check(TextFormat chosen, BucketOptions options, ValueLimit limit) throws IOException {
         SeenKeys seen = new SeenKeys();
-        Consumer<EntryReader.Found> once = found -> {
+        Consumer<EntryReader.Found> check = found -> {
+            limit.refusal(found.entry()).ifPresent(why -> {
+                throw file.wrong(found.line(), why);
+            });
             if (!seen.add(KeyHash.of(found.entry().key()))) {
                 throw file.wrong(
                         found.line(),
@@ -111,7 +114,7 @@ public final class Import {
             }
         };
         AtomicInteger portions = new AtomicInteger();
-        read(chosen, options, once, new Portions(entries -> portions.incrementAndGet()));
+        read(chosen, options, check, new Portions(entries -> portions.incrementAndGet()));
         return portions.get();
     }
 

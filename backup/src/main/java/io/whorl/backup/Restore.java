@@ -89,7 +89,7 @@ public final class Restore {
      * Restores, and waits for it. Buckets that do not exist are created as they were. After a failure it can be repeated, or {@linkplain #resume resumed}.
      *
      * @return how many keys were written to each bucket
-     * @throws BackupException if the backup is damaged or unfinished, or has no such bucket. Nothing is written then
+     * @throws BackupException if the backup is damaged or unfinished, has no such bucket, or has a value above the node's {@code maxValueSize}. Nothing is written then
      * @throws BucketMismatchException if a bucket exists with other options; restore it by another name
      * @throws UncheckedIOException if a file cannot be read
      * @throws io.whorl.api.WhorlException if the cluster does not answer for two minutes
@@ -119,7 +119,7 @@ public final class Restore {
                         .filter(i -> bucket.isEmpty() || bucket.get().equals(names.get(i)))
                         .boxed()
                         .toList();
-                verify(manifest, chosen, workers);
+                verify(manifest, chosen, full, cluster, workers);
                 create(cluster, chosen.stream().map(manifest.buckets()::get).toList());
                 for (int i : chosen) {
                     Manifest.SavedBucket saved = manifest.buckets().get(i);
@@ -136,14 +136,26 @@ public final class Restore {
         }
     }
 
-    private void verify(Manifest manifest, List<Integer> chosen, Workers workers) throws IOException {
+    private void verify(
+            Manifest manifest,
+            List<Integer> chosen,
+            Optional<FullBackup> full,
+            BucketOperations cluster,
+            Workers workers)
+            throws IOException {
         List<Callable<Void>> tasks = new ArrayList<>();
         for (int number : chosen) {
-            manifest.buckets()
-                    .get(number)
-                    .files()
+            Manifest.SavedBucket saved = manifest.buckets().get(number);
+            ValueLimit limit = ValueLimit.of(cluster, saved.options());
+            Consumer<Entry> fits = entry -> limit.refusal(entry).ifPresent(why -> {
+                throw new BackupException("bucket '" + saved.name() + "' of " + directory + ": " + why);
+            });
+            saved.files()
                     .forEach((part, summary) -> tasks.add(() -> {
-                        Backup.verify(Manifest.file(directory, number, part), summary, entry -> {});
+                        Path file = Manifest.file(directory, number, part);
+                        Backup.verify(file, summary, fits);
+                        full.ifPresent(known -> known.whole(saved.name(), part, PartFile.source(file))
+                                .writeTo(fits));
                         return null;
                     }));
         }

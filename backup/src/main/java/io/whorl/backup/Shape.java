@@ -30,6 +30,7 @@ record Shape(boolean composite, boolean counters, boolean base64, boolean expiri
     private static final String NEVER = "never";
     private static final int LONGEST_KEY = 64 << 10;
     private static final int LONGEST_VALUE = 8 << 20;
+    private static final int LONGEST_SIBLINGS = 16 << 20;
 
     private static final Codec<CompositeKey<byte[], byte[]>> PARTS = Codec.composite(Codec.bytes(), Codec.bytes());
 
@@ -110,6 +111,11 @@ record Shape(boolean composite, boolean counters, boolean base64, boolean expiri
         byte[] key = composite ? PARTS.encode(CompositeKey.of(bytes(text.part()), last)) : last;
         requireAtMost(LONGEST_KEY, key, "key");
         values.forEach(value -> requireAtMost(LONGEST_VALUE, value, "value"));
+        long together = values.stream().mapToLong(value -> value.length).sum();
+        if (together > LONGEST_SIBLINGS) {
+            throw new IllegalArgumentException("the " + values.size() + " values of one key have " + together
+                    + " bytes together; expected at most " + LONGEST_SIBLINGS + ". Keep fewer of them");
+        }
         return new Entry(key, expiry(text.expires().strip().toLowerCase(Locale.ROOT)), values);
     }
 

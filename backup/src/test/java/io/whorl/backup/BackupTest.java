@@ -84,6 +84,25 @@ class BackupTest {
     }
 
     @Test
+    void a_value_that_the_node_would_refuse_is_found_before_anything_is_restored() {
+        Path tuesday = directory.resolve("tuesday");
+        try (Whorl node = Whorl.builder().partitions(4).start()) {
+            fill(node);
+            Backup.of(node).to(monday);
+            Backup.of(node).since(monday).to(tuesday);
+        }
+        try (Whorl small = Whorl.builder().partitions(4).maxValueSize(99_999).start()) {
+            for (Path backup : List.of(monday, tuesday)) {
+                assertThatThrownBy(() -> Restore.from(backup).into(small))
+                        .isInstanceOf(BackupException.class)
+                        .hasMessageContainingAll("bucket 'orders'", "100000 bytes", "maxValueSize is 99999");
+            }
+            assertThat(small.buckets()).isEmpty();
+            assertThat(Restore.from(tuesday).bucket("carts").into(small)).containsEntry("carts", CARTS + 2L);
+        }
+    }
+
+    @Test
     void everything_comes_back_in_a_new_cluster_of_another_size() {
         BackupReport report;
         try (TestCluster cluster = TestCluster.start(3)) {

@@ -237,6 +237,20 @@ class ExportImportTest {
     }
 
     @Test
+    void values_that_the_node_would_refuse_are_found_before_anything_is_written() throws IOException {
+        StringBuilder before = new StringBuilder("key,value\n");
+        for (int i = 0; i < 2_000; i++) {
+            before.append("user-").append(i).append(",book\n");
+        }
+        String longest = "x".repeat(node.maxValueSize());
+        refused(
+                "x.csv",
+                before + "long," + longest + "x\n",
+                "line 2002: a value has 1048577 bytes, and this node's maxValueSize is 1048576");
+        refused("x.csv", before + ("many," + longest + "\n").repeat(17), "line 2002: the 17 values of one key have");
+    }
+
+    @Test
     void what_json_has_wrong_is_named_with_its_line_and_nothing_is_written() throws IOException {
         String good = "{\"key\":\"a\",\"values\":[\"1\"]}\n";
         refused("x.json", good + "{\"key\":\"b\",\"values\":[\"1\"]\n", "line 3: this is no JSON");

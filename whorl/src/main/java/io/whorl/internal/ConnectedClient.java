@@ -190,6 +190,11 @@ public final class ConnectedClient implements WhorlClient {
     }
 
     @Override
+    public int maxValueSize() {
+        return settings.maxValueSize();
+    }
+
+    @Override
     public void createBucket(String name, BucketOptions options) {
         buckets.create(name, options);
     }

@@ -247,6 +247,11 @@ public final class EmbeddedNode extends OperatedNode {
     }
 
     @Override
+    public int maxValueSize() {
+        return settings.maxValueSize();
+    }
+
+    @Override
     public <K, E> Sets<K, E> sets(String name, Codec<K> keys, Codec<E> elements) {
         return new SetsHandle<>(bucket(name, Codec.composite(keys, elements), Codec.bytes()));
     }
