@@ -127,7 +127,7 @@ final class CsvReader implements EntryReader {
             throw file.wrong(
                     header.line(),
                     "the columns are " + columns.keySet() + ", expected are " + expected + " and perhaps '"
-                            + Shape.EXPIRES + "'");
+                            + Shape.EXPIRES + "'. Rename them, or delete those that are not to be imported");
         }
     }
 

@@ -9,7 +9,10 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * How the entries of a bucket are written as text. Keys of two parts have a {@code part} and a {@code key}; counters have a {@code count} instead of a
@@ -28,6 +31,7 @@ record Shape(boolean composite, boolean counters, boolean base64, boolean expiri
     static final String COUNT = "count";
     static final String EXPIRES = "expires";
     private static final String NEVER = "never";
+    private static final Pattern SHORT_OFFSET = Pattern.compile("(.*t[0-9:.]+[+-][0-9]{2})([0-9]{2})?");
     private static final int LONGEST_KEY = 64 << 10;
     private static final int LONGEST_VALUE = 8 << 20;
     private static final int LONGEST_SIBLINGS = 16 << 20;
@@ -139,12 +143,19 @@ record Shape(boolean composite, boolean counters, boolean base64, boolean expiri
             return expires.isEmpty() ? Entry.AS_THE_BUCKET_SAYS : 0;
         }
         try {
-            Instant time = Instant.parse(expires.replace(' ', 't').toUpperCase(Locale.ROOT));
+            Instant time =
+                    Instant.parse(withWholeOffset(expires.replace(' ', 't')).toUpperCase(Locale.ROOT));
             return Math.max(1, time.toEpochMilli()); // 0 and less mean something else
         } catch (DateTimeParseException | ArithmeticException e) {
             throw new IllegalArgumentException(
                     "'" + expires + "' is no time such as 2030-01-31T12:00:00Z, nor 'never'", e);
         }
+    }
+
+    /** Databases and {@code strftime} write an offset as {@code +02} or {@code +0200}. */
+    private static String withWholeOffset(String time) {
+        Matcher offset = SHORT_OFFSET.matcher(time);
+        return offset.matches() ? offset.group(1) + ":" + Objects.requireNonNullElse(offset.group(2), "00") : time;
     }
 
     private byte[] bytes(String text) {

@@ -236,6 +236,16 @@ class ExportImportTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"2099-03-04T12:30:00+02:00", "2099-03-04T12:30:00.000+0200", "2099-03-04 05:30:00-05"})
+    void an_expiry_has_its_offset_in_any_usual_form(String expires) throws IOException {
+        Import.from(file("x.csv", ("key,value,expires\nalice,book," + expires).getBytes(UTF_8)))
+                .into(node, name);
+
+        assertThat(bucket.fetch("alice").expiry().orElseThrow())
+                .isBetween(Instant.parse("2099-03-04T10:29:00Z"), Instant.parse("2099-03-04T10:35:00Z"));
+    }
+
     @Test
     void values_that_the_node_would_refuse_are_found_before_anything_is_written() throws IOException {
         StringBuilder before = new StringBuilder("key,value\n");
