@@ -105,6 +105,22 @@ class RecordCacheTest {
     }
 
     @Test
+    void values_that_grow_by_a_byte_drive_nothing_out() {
+        RecordCache cache = new RecordCache(1 << 20, 1, LENGTHS);
+        int entries = 4_500;
+        int length = 130 - key(0).length;
+        for (int i = 0; i < entries; i++) {
+            put(cache, key(i), new byte[length]);
+        }
+        for (int i = entries / 4; i < entries; i++) {
+            put(cache, key(i), new byte[length + 1]);
+        }
+        for (int i = 0; i < entries; i++) {
+            assertThat(cache.get(key(i), cache.hash(key(i)))).as("entry %d", i).isNotNull();
+        }
+    }
+
+    @Test
     void a_large_value_does_not_drive_all_others_out() {
         RecordCache cache = new RecordCache(64 << 10, 1, LENGTHS);
         put(cache, key(1), new byte[100]);
