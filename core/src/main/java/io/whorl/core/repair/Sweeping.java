@@ -53,7 +53,7 @@ final class Sweeping {
     }
 
     /**
-     * Sweeps out of turn what a hint, a pull or a stream has brought long after its expiry. Records that expire as a whole wait for their
+     * Sweeps out of turn what a hint, a pull, a stream or a start has brought long after its expiry. Records that expire as a whole wait for their
      * turn: looked at while they are in the dot log, they would be postponed for longer.
      */
     void ifOverdue(LocalReplica local) {

@@ -59,6 +59,14 @@ final class Expiries {
         return earliest;
     }
 
+    /** No value that is stored expires before this, in wall milliseconds; the largest long if none expires. */
+    static long earliest(ReplicaId id, StorageEngine storage) {
+        byte[] prefix = ReplicaKeys.expiries(id);
+        try (StorageEngine.Cursor cursor = storage.scan(Space.META, prefix, ReplicaKeys.end(prefix))) {
+            return cursor.next() ? (ReplicaKeys.minuteOfExpiry(cursor.key()) - 2) * MINUTE : Long.MAX_VALUE;
+        }
+    }
+
     /** The first minute that begins a minute after an expiry, or later. */
     private static int minuteAfter(long expiry) {
         return (int) ((expiry + 2 * MINUTE - 1) / MINUTE);

@@ -162,6 +162,7 @@ final class Holdings {
                     "it has been used on this node before, and its seen-set is gone from the disk");
         }
         recoverRemnants();
+        unsweptExpiry = Expiries.earliest(id, storage);
         seen = recovered;
     }
 

@@ -457,7 +457,7 @@ public final class Replica {
         return standing() == Standing.SOUND && guarded(() -> expiries.sweep(now, most, complete));
     }
 
-    /** The earliest expiry of the values stored since the last sweep, in wall milliseconds; the largest long if none expires. */
+    /** The earliest expiry of the values stored or recovered since the last sweep, in wall milliseconds; the largest long if none expires. */
     public long unsweptExpiry() {
         return holdings.unsweptExpiry();
     }

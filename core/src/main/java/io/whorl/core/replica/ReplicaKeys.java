@@ -180,6 +180,10 @@ final class ReplicaKeys {
         return bytes;
     }
 
+    static int minuteOfExpiry(byte[] stored) {
+        return (int) INTS.get(stored, 1 + REPLICA_BYTES);
+    }
+
     static byte[] keyOfExpiry(byte[] stored) {
         return Arrays.copyOfRange(stored, 1 + REPLICA_BYTES + Integer.BYTES, stored.length);
     }

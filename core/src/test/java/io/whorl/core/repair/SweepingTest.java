@@ -15,6 +15,26 @@ import org.junit.jupiter.api.Test;
 class SweepingTest {
 
     @Test
+    void what_has_expired_while_a_node_was_down_goes_in_its_first_rounds() {
+        World world = new World(4);
+        TestNode node = world.cluster(1).get(0);
+        BucketDefinition bucket = node.bucket("b", BucketOptions.defaults());
+        long now = node.node.clock().lower();
+        node.write(bucket, "expires", new Write(TestNode.bytes("v"), null, now + 10_000), 0);
+        node.write(bucket, "lasts", new Write(TestNode.bytes("v"), null, now + 3_600_000), 0);
+        world.run(1_000);
+        node.kill();
+        world.run(300_000);
+        assertThat(node.storage.entries(Space.RECORDS)).hasSize(2);
+
+        node.start();
+        world.run(5_000);
+
+        assertThat(node.storage.entries(Space.RECORDS)).hasSize(1);
+        assertThat(node.values(bucket, "lasts", 0)).containsExactly("v");
+    }
+
+    @Test
     void a_replica_that_lacks_a_write_for_a_moment_does_not_keep_what_has_expired_for_another_minute() {
         World world = new World(4);
         for (int i = 0; i < 3; i++) {
