@@ -114,10 +114,22 @@ class SloppyWriteTest {
         assertThat(holders.get(0).put(bucket, "k", "v").failure).isNull();
         world.run(3_000);
         ForwardingTest.flip(holders.get(1));
-        Answer<WriteResult> put = write(holders.get(0), 3, Quorums.SLOPPY);
+        Answer<WriteResult> delete = holders.get(0).write(bucket, "k", new Write(null, null, 0), 3);
+        world.run(20);
+        assertThat(delete.result).isNotNull();
+        assertThat(keeps().stream().map(Sent::to)).containsExactly(fallbacks.get(0));
+    }
+
+    @Test
+    void a_put_that_has_seen_all_that_a_holder_has_seen_replaces_its_damaged_record() {
+        assertThat(holders.get(0).put(bucket, "k", "old").failure).isNull();
+        world.run(3_000);
+        ForwardingTest.flip(holders.get(1));
+        Answer<WriteResult> put = holders.get(0).write(bucket, "k", new Write(TestNode.bytes("new"), null, 0), 3);
         world.run(20);
         assertThat(put.result).isNotNull();
-        assertThat(keeps().stream().map(Sent::to)).containsExactly(fallbacks.get(0));
+        assertThat(keeps()).isEmpty();
+        assertThat(holders.get(1).values(bucket, "k", 1)).containsExactly("new");
     }
 
     @Test

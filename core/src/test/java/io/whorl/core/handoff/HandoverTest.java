@@ -238,6 +238,10 @@ class HandoverTest {
     @Test
     void a_replica_in_doubt_does_not_hold_up_the_others() {
         cluster.start(builder -> builder);
+        // The hint has not seen this, so that the target has to read it.
+        assertThat(cluster.target.put(cluster.bucket, cluster.key("k1"), "v0").failure)
+                .isNull();
+        world.run(3_000);
         world.isolate(cluster.target);
         Kept doubted = cluster.keep("k1", 1);
         String other = cluster.keyOfAnotherPartition("k1");
