@@ -13,7 +13,7 @@ import io.whorl.internal.NodeMemory;
  *   <li>9/16 are {@linkplain #storageBytes for RocksDB}, outside the heap: blocks that were read, with their indexes and filters, and
  *       what is not in files yet, of which there are at most {@linkplain #writeBufferBytes 4/16}. The more there is of that, the less
  *       is kept of what was read;
- *   <li>2/16 are {@linkplain #recordBytes for records} on the heap that were read or written lately: a write reads its record first. An
+ *   <li>2/16 are {@linkplain #recordBytes for records} on the heap that were read or written lately: a coordinator reads a record before it writes. An
  *       equal part for each node that has a data directory;
  *   <li>4/16 are {@linkplain #messageBytes for messages} on the heap: an equal part for each node, half of it for what it sends and half
  *       for what waits for its lanes. What would exceed it is refused at once. One message of any size is let in where nothing else waits;

@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * A {@link StorageEngine} that keeps records which were read or written lately on the heap, in a cache of bounded size: a write reads its
+ * A {@link StorageEngine} that keeps records which were read or written lately on the heap, in a cache of bounded size: a write's coordinator reads its
  * record first, and what is read often is read from here. What the engine says is what the engine behind it would say, at every instant
  * and on every thread; only that damage on disk to a record that is held here is found later.
  *

@@ -29,7 +29,7 @@ record FamilySettings(RocksOptions options, Cache cache, BloomFilter bloom, long
     /** How many write buffers a family may have before writers wait: one is filled while the others become files. */
     private static final int BUFFERS = 4;
 
-    /** The part of a write buffer that is its Bloom filter. Each write reads its key first, and would search the buffers for a new one. */
+    /** The part of a write buffer that is its Bloom filter. A write's coordinator reads its key first, and would search the buffers for a new one. */
     private static final double BUFFER_FILTER = 0.01;
 
     // A replica's records begin with its id, and its dots with its id and an actor, of whom the next dot is the largest
