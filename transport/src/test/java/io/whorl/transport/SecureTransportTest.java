@@ -8,6 +8,7 @@ import io.whorl.core.ring.Address;
 import io.whorl.core.spi.Transport;
 import io.whorl.core.spi.TransportCounters;
 import io.whorl.transport.tls.TestAuthority;
+import io.whorl.transport.tls.TestAuthority.Request;
 import io.whorl.transport.tls.TlsSettings;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -92,9 +93,9 @@ class SecureTransportTest extends TransportContract {
 
     @Test
     void who_bears_no_name_of_a_member_is_refused() {
-        Path one = shop.write("one.pem", shop.sign("CN=x", "-ext", "san=dns:one.shop.internal"));
-        Path two = shop.write("two.pem", shop.sign("CN=x", "-ext", "san=uri:spiffe://shop/node/2"));
-        Path report = shop.write("report.pem", shop.sign("CN=x", "-ext", "san=uri:spiffe://shop/report/1"));
+        Path one = shop.write("one.pem", shop.sign(new Request("CN=x").names("one.shop.internal")));
+        Path two = shop.write("two.pem", shop.sign(new Request("CN=x").names("spiffe://shop/node/2")));
+        Path report = shop.write("report.pem", shop.sign(new Request("CN=x").names("spiffe://shop/report/1")));
         String[] members = {"*.shop.internal", "spiffe://shop/node/*"};
         RecordingNode a = with(Optional.of(settings(one, members)), 1);
         RecordingNode b = with(Optional.of(settings(two, members)), 2);

@@ -1,59 +1,157 @@
 package io.whorl.transport.tls;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
+import java.util.Date;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import javax.security.auth.x500.X500Principal;
+import org.bouncycastle.asn1.ASN1Encodable;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.cert.X509v3CertificateBuilder;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/** An authority that signs certificates for tests, by the JDK's {@code keytool}. */
+/** An authority that signs certificates for tests. */
 public final class TestAuthority {
-    private static final String PASSWORD = "for-tests";
-    private static final String ITSELF = "authority";
+    private static final AtomicLong SERIALS = new AtomicLong();
 
     private final Path directory;
-    private final Path store;
-    private int signed;
+    private final X500Principal name;
+    private final KeyPair keys = generate("EC");
+    private final Signed own;
 
     /** A key and its certificate, as text of PEM files. */
     public record Signed(String key, String certificate) {}
 
-    /** Makes an authority of this name, whose files are kept in the directory. */
+    /** What is to be signed: unless said otherwise an EC key, for any use, for 90 days from today. */
+    public static final class Request {
+        private final X500Principal subject;
+        private final List<Extension> extensions = new ArrayList<>();
+        private String algorithm = "EC";
+        private int firstDay;
+        private int lastDay = 90;
+
+        /** For a subject such as {@code CN=node}. */
+        public Request(String subject) {
+            this.subject = new X500Principal(subject);
+        }
+
+        Request algorithm(String algorithm) {
+            this.algorithm = algorithm;
+            return this;
+        }
+
+        /** Valid between these days, counted from today. */
+        public Request days(int first, int last) {
+            firstDay = first;
+            lastDay = last;
+            return this;
+        }
+
+        /** With alternative names: hosts, or URIs. */
+        public Request names(String... names) {
+            GeneralName[] all = Arrays.stream(names)
+                    .map(each -> new GeneralName(
+                            each.contains("://") ? GeneralName.uniformResourceIdentifier : GeneralName.dNSName, each))
+                    .toArray(GeneralName[]::new);
+            return with(Extension.subjectAlternativeName, false, new GeneralNames(all));
+        }
+
+        Request onlyFor(KeyPurposeId... purposes) {
+            return with(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purposes));
+        }
+
+        private Request with(ASN1ObjectIdentifier kind, boolean critical, ASN1Encodable value) {
+            try {
+                extensions.add(Extension.create(kind, critical, value));
+                return this;
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+
+    /** Makes an authority of this name, which writes files into the directory. */
     public TestAuthority(Path directory, String name) {
+        Request itself = new Request("CN=" + name).with(Extension.basicConstraints, true, new BasicConstraints(true));
         this.directory = directory;
-        this.store = directory.resolve(name + ".p12");
-        generate(ITSELF, "CN=" + name, "-ext", "bc:c");
+        this.name = itself.subject;
+        this.own = sign(itself, keys);
     }
 
     /** The authority's own certificate. */
     public String certificate() {
-        return read(ITSELF).certificate();
+        return own.certificate();
     }
 
     /** The authority's own key and certificate, as a node may use them that has no other authority. */
     public String selfSigned() {
-        return read(ITSELF).key() + certificate();
+        return own.key() + own.certificate();
     }
 
-    /**
-     * Signs a new key.
-     *
-     * @param options more for keytool, such as {@code -ext}, {@code san=dns:one.shop.internal}
-     */
-    public Signed sign(String subject, String... options) {
-        String alias = "key-" + signed++;
-        List<String> all = new ArrayList<>(List.of("-signer", ITSELF));
-        all.addAll(List.of(options));
-        generate(alias, subject, all.toArray(String[]::new));
-        return read(alias);
+    /** Signs a new key for a subject. */
+    public Signed sign(String subject) {
+        return sign(new Request(subject));
+    }
+
+    /** Signs a new key. */
+    public Signed sign(Request request) {
+        return sign(request, generate(request.algorithm));
+    }
+
+    private Signed sign(Request request, KeyPair pair) {
+        X509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
+                name,
+                BigInteger.valueOf(SERIALS.incrementAndGet()),
+                day(request.firstDay),
+                day(request.lastDay),
+                request.subject,
+                pair.getPublic());
+        try {
+            for (Extension extension : request.extensions) {
+                builder.addExtension(extension);
+            }
+            byte[] certificate = builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(keys.getPrivate()))
+                    .getEncoded();
+            return new Signed(pem("PRIVATE KEY", pair.getPrivate().getEncoded()), pem("CERTIFICATE", certificate));
+        } catch (IOException | OperatorCreationException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static Date day(int fromToday) {
+        return Date.from(Instant.now().plus(Duration.ofDays(fromToday)));
+    }
+
+    private static KeyPair generate(String algorithm) {
+        try {
+            KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
+            if (!algorithm.equals("Ed25519")) {
+                generator.initialize(algorithm.equals("RSA") ? 2048 : 256); // the defaults differ between JDKs
+            }
+            return generator.generateKeyPair();
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     /** Writes a file with all that {@code Tls.pem(file)} wants. */
@@ -67,55 +165,6 @@ public final class TestAuthority {
             return Files.writeString(directory.resolve(file), text);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        }
-    }
-
-    private void generate(String alias, String subject, String... options) {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
-                "-J-XX:TieredStopAtLevel=1", // quicker to start
-                "-J-XX:+UseSerialGC",
-                "-genkeypair",
-                "-keystore",
-                store.toString(),
-                "-storepass",
-                PASSWORD,
-                "-alias",
-                alias,
-                "-dname",
-                subject));
-        if (!List.of(options).contains("-keyalg")) {
-            command.addAll(List.of("-keyalg", "EC", "-groupname", "secp256r1"));
-        }
-        command.addAll(List.of(options));
-        try {
-            Process tool = new ProcessBuilder(command).redirectErrorStream(true).start();
-            String said = new String(tool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            if (!tool.waitFor(1, TimeUnit.MINUTES) || tool.exitValue() != 0) {
-                throw new IllegalStateException(command + " failed: " + said);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
-        }
-    }
-
-    private Signed read(String alias) {
-        try (InputStream in = Files.newInputStream(store)) {
-            KeyStore keys = KeyStore.getInstance("PKCS12");
-            keys.load(in, PASSWORD.toCharArray());
-            Certificate certificate = keys.getCertificate(alias);
-            return new Signed(
-                    pem(
-                            "PRIVATE KEY",
-                            keys.getKey(alias, PASSWORD.toCharArray()).getEncoded()),
-                    pem("CERTIFICATE", certificate.getEncoded()));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e);
         }
     }
 

@@ -3,13 +3,18 @@ package io.whorl.transport.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whorl.transport.tls.TestAuthority.Request;
 import io.whorl.transport.tls.TestAuthority.Signed;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -85,7 +90,7 @@ class TlsFilesTest {
 
     @Test
     void keys_are_read_in_the_older_forms_too() {
-        Signed rsa = shop.sign("CN=rsa", "-keyalg", "RSA");
+        Signed rsa = shop.sign(new Request("CN=rsa").algorithm("RSA"));
         String authority = shop.certificate();
         works(rsa.key() + rsa.certificate() + authority);
         works(TestAuthority.pem("RSA PRIVATE KEY", inside(rsa.key())) + rsa.certificate() + authority);
@@ -94,7 +99,7 @@ class TlsFilesTest {
         String key = TestAuthority.pem("EC PRIVATE KEY", inside(node.key()));
         works(named + key + node.certificate() + authority);
         fails(key + node.certificate() + authority, "line 1", "openssl pkey");
-        Signed edwards = shop.sign("CN=edwards", "-keyalg", "Ed25519");
+        Signed edwards = shop.sign(new Request("CN=edwards").algorithm("Ed25519"));
         works(edwards.key() + edwards.certificate() + authority);
     }
 
@@ -130,29 +135,40 @@ class TlsFilesTest {
     void the_key_of_another_certificate_is_refused() {
         String others = shop.sign("CN=other").key();
         fails(others + node.certificate() + shop.certificate(), "line 1", "belongs to none of the 2 certificates");
-        String rsa = shop.sign("CN=other", "-keyalg", "RSA").key();
+        String rsa = shop.sign(new Request("CN=other").algorithm("RSA")).key();
         fails(rsa + node.certificate() + shop.certificate(), "belongs to none");
     }
 
     @Test
     void a_certificate_out_of_its_time_is_refused() {
-        Signed old = shop.sign("CN=old", "-startdate", "-30d", "-validity", "10");
+        Signed old = shop.sign(new Request("CN=old").days(-30, -20));
         fails(old.key() + old.certificate() + shop.certificate(), "expired on", "renew it");
-        Signed early = shop.sign("CN=early", "-startdate", "+30d");
+        Signed early = shop.sign(new Request("CN=early").days(30, 120));
         fails(early.key() + early.certificate() + shop.certificate(), "is valid from", "clock");
     }
 
     @Test
     void a_certificate_for_servers_alone_is_refused() {
-        Signed server = shop.sign("CN=server", "-ext", "eku=serverAuth");
+        Signed server = shop.sign(new Request("CN=server").onlyFor(KeyPurposeId.id_kp_serverAuth));
         fails(server.key() + server.certificate() + shop.certificate(), "lacks clientAuth", "public authorities");
-        Signed both = shop.sign("CN=both", "-ext", "eku=serverAuth,clientAuth");
+        Signed both =
+                shop.sign(new Request("CN=both").onlyFor(KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth));
         works(both.key() + both.certificate() + shop.certificate());
     }
 
     @Test
-    void a_binary_store_and_a_directory_are_refused() throws IOException {
-        Path store = Files.copy(directory.resolve("shop.p12"), directory.resolve("copy.p12"));
+    void a_binary_store_and_a_directory_are_refused() throws IOException, GeneralSecurityException {
+        Path store = directory.resolve("copy.p12");
+        KeyStore keys = KeyStore.getInstance("PKCS12");
+        keys.load(null, null);
+        keys.setCertificateEntry(
+                "node",
+                Identity.certificates(PemBlock.parse(store, node.certificate()))
+                        .get(0)
+                        .certificate());
+        try (OutputStream out = Files.newOutputStream(store)) {
+            keys.store(out, "for-tests".toCharArray());
+        }
         assertThatThrownBy(() -> open(store, store, Optional.empty()))
                 .hasMessageContainingAll("copy.p12", "openssl pkcs12");
         assertThatThrownBy(() -> open(directory, directory, Optional.empty()))
@@ -161,7 +177,7 @@ class TlsFilesTest {
 
     @Test
     void names_are_compared_part_by_part() {
-        Signed one = shop.sign("CN=ignored", "-ext", "san=dns:one.Shop.internal,uri:spiffe://shop/node/1");
+        Signed one = shop.sign(new Request("CN=ignored").names("one.Shop.internal", "spiffe://shop/node/1"));
         Path file = shop.write("named.pem", one);
         Tls tls = open(file, file, Optional.empty());
         assertThat(tls.daysLeft()).isPresent();
