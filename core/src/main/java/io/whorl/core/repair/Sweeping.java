@@ -27,6 +27,7 @@ final class Sweeping {
     private final Map<ReplicaId, LocalReplica> replicas;
     private final Function<ReplicaId, Collection<Exchange>> exchanges;
     private boolean begun;
+    private boolean hadTurn;
 
     /** @param exchanges with whom a replica compares what it has seen */
     Sweeping(
@@ -46,6 +47,7 @@ final class Sweeping {
             begun = true;
             lane.lane().schedule(INTERVAL_NANOS, () -> {
                 begun = false;
+                hadTurn = true;
                 begin();
                 new ArrayList<>(replicas.values()).forEach(local -> sweep(local, WAITS));
             });
@@ -53,14 +55,18 @@ final class Sweeping {
     }
 
     /**
-     * Sweeps out of turn what a hint, a pull, a stream or a start has brought long after its expiry. Records that expire as a whole wait for their
-     * turn: looked at while they are in the dot log, they would be postponed for longer.
+     * Sweeps out of turn what a hint, a pull, a stream or a start has brought long after its expiry. Records that expire as a whole are
+     * looked at only when they can go, or they would be postponed for longer; and not before the first turn, by which peers have said what
+     * they have seen.
      */
     void ifOverdue(LocalReplica local) {
-        long expiry = local.replica().unsweptExpiry();
-        if (expiry != Long.MAX_VALUE
-                && expiry <= lane.clock().lower() - OVERDUE_MILLIS
-                && !local.replica().bucket().expiresWhole()) {
+        Replica replica = local.replica();
+        long expiry = replica.unsweptExpiry();
+        if (expiry == Long.MAX_VALUE || expiry > lane.clock().lower() - OVERDUE_MILLIS) {
+            return;
+        }
+        if (!replica.bucket().expiresWhole()
+                || (hadTurn && local.isSound() && !replica.isLogging() && isComplete(replica))) {
             sweep(local, 0);
         }
     }

@@ -10,6 +10,7 @@ import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.spi.Space;
 import io.whorl.core.testing.TestNode;
 import io.whorl.core.testing.World;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SweepingTest {
@@ -32,6 +33,29 @@ class SweepingTest {
 
         assertThat(node.storage.entries(Space.RECORDS)).hasSize(1);
         assertThat(node.values(bucket, "lasts", 0)).containsExactly("v");
+    }
+
+    @Test
+    void where_the_last_write_wins_what_comes_long_after_its_expiry_goes_before_the_next_turn() {
+        World world = new World(4);
+        List<TestNode> nodes = world.cluster(3);
+        TestNode writer = nodes.get(0);
+        BucketDefinition bucket = writer.bucket(
+                "b",
+                BucketOptions.builder().conflicts(Conflicts.LAST_WRITE_WINS).build());
+        writer.put(bucket, "k", "older");
+        world.run(65_000);
+
+        writer.write(
+                bucket,
+                "k",
+                new Write(TestNode.bytes("v"), null, writer.node.clock().lower() - 300_000),
+                0);
+        world.run(20_000);
+
+        assertThat(nodes)
+                .allSatisfy(
+                        node -> assertThat(node.storage.entries(Space.RECORDS)).isEmpty());
     }
 
     @Test
