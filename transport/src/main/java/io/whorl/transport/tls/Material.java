@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -15,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 
@@ -109,13 +107,9 @@ record Material(SSLContext context, Trust trust, Instant expiry) {
     }
 
     private static SSLContext context(Identity identity, Trust trust) throws GeneralSecurityException {
-        char[] password = {}; // the store is never written
-        KeyStore store = Stores.empty();
-        store.setKeyEntry("node", identity.key(), password, identity.chain().toArray(X509Certificate[]::new));
-        KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        keys.init(store, password);
+
         SSLContext context = SSLContext.getInstance("TLSv1.3");
-        context.init(keys.getKeyManagers(), new TrustManager[] {trust}, null);
+        context.init(Stores.keyManagers(identity), new TrustManager[] {trust}, null);
         return context;
     }
 }

@@ -3,6 +3,11 @@ package io.whorl.transport.tls;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import javax.crypto.spec.IvParameterSpec;
+import javax.crypto.spec.PBEParameterSpec;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.KeyManagerFactory;
 
 /** Key stores that exist in memory only, since the JDK takes keys and certificates in no other form. */
 final class Stores {
@@ -16,5 +21,22 @@ final class Stores {
             throw new GeneralSecurityException(e);
         }
         return store;
+    }
+
+    /** What shows this identity to peers. */
+    static KeyManager[] keyManagers(Identity identity) throws GeneralSecurityException {
+        // A store encrypts its keys. This one is never written and has no password, so deriving a key from that in the
+        // usual 10,000
+        // rounds would protect nothing, and delay every start.
+        char[] password = {};
+        PBEParameterSpec oneRound = new PBEParameterSpec(new byte[16], 1, new IvParameterSpec(new byte[16]));
+        KeyStore store = empty();
+        store.setEntry(
+                "node",
+                new KeyStore.PrivateKeyEntry(identity.key(), identity.chain().toArray(X509Certificate[]::new)),
+                new KeyStore.PasswordProtection(password, "PBEWithHmacSHA256AndAES_256", oneRound));
+        KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        factory.init(store, password);
+        return factory.getKeyManagers();
     }
 }
