@@ -11,4 +11,17 @@ import java.util.List;
  */
 record Entry(byte[] key, long expiry, List<byte[]> values) {
     static final long AS_THE_BUCKET_SAYS = -1;
+    /** How many bytes of values puts take for one key. It can have more, from puts on both sides of a split. */
+    static final int MOST_BYTES = 16 << 20;
+
+    /** As many of the latest values as puts take. */
+    List<byte[]> fitting() {
+        long bytes = 0;
+        int count = 0;
+        for (byte[] value : values) {
+            bytes += value.length;
+            count += bytes <= MOST_BYTES ? 1 : 0;
+        }
+        return values.subList(0, count);
+    }
 }

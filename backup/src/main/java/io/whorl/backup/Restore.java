@@ -5,9 +5,11 @@ import io.whorl.Whorl;
 import io.whorl.api.BucketMismatchException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -89,7 +91,8 @@ public final class Restore {
      * Restores, and waits for it. Buckets that do not exist are created as they were. After a failure it can be repeated, or {@linkplain #resume resumed}.
      *
      * @return how many keys were written to each bucket
-     * @throws BackupException if the backup is damaged or unfinished, has no such bucket, or has a value above the node's {@code maxValueSize}. Nothing is written then
+     * @throws BackupException if the backup is damaged or unfinished, has no such bucket, or has a value above the node's {@code maxValueSize}. Nothing is written then.
+     *     Also at the end, with all else restored, if the siblings of a key exceed 16 MiB together: it has the latest that fit
      * @throws BucketMismatchException if a bucket exists with other options; restore it by another name
      * @throws UncheckedIOException if a file cannot be read
      * @throws io.whorl.api.WhorlException if the cluster does not answer for two minutes
@@ -114,6 +117,7 @@ public final class Restore {
             PartLog log = PartLog.open(directory, resumes);
             SortedMap<String, Long> restored = new TreeMap<>();
             AtomicLong all = new AtomicLong();
+            List<String> shortened = new ArrayList<>();
             try (Workers workers = Workers.eager("whorl-restore")) {
                 List<Integer> chosen = IntStream.range(0, names.size())
                         .filter(i -> bucket.isEmpty() || bucket.get().equals(names.get(i)))
@@ -125,15 +129,31 @@ public final class Restore {
                     Manifest.SavedBucket saved = manifest.buckets().get(i);
                     String name = other.orElse(saved.name());
                     long before = all.get();
-                    restore(cluster, name, i, saved, full, log, workers, all);
+                    Target target = Target.of(cluster, name, saved.options(), keepsExisting);
+                    restore(target, name, i, saved, full, log, workers, all);
+                    target.shortened().forEach(key -> shortened.add(named(key) + " of bucket '" + name + "'"));
                     restored.put(name, all.get() - before);
                 }
             }
             log.end();
+            if (!shortened.isEmpty()) {
+                throw new BackupException(
+                        "the oldest siblings of these keys are left out, since puts take at most 16 MiB for one key: "
+                                + String.join(", ", shortened) + ". All else is restored. Check their values, and keep "
+                                + directory + ", which has all");
+            }
             return restored;
         } catch (IOException e) {
             throw new UncheckedIOException("the restore from " + directory + " failed: " + e, e);
         }
+    }
+
+    /** A key as text if it is one, else in hexadecimal. */
+    private static String named(byte[] key) {
+        String text = new String(key, StandardCharsets.UTF_8);
+        return text.chars().anyMatch(each -> each == '\uFFFD' || Character.isISOControl(each))
+                ? "0x" + HexFormat.of().formatHex(key)
+                : "'" + text + "'";
     }
 
     private void verify(
@@ -174,7 +194,7 @@ public final class Restore {
     }
 
     private void restore(
-            BucketOperations cluster,
+            Target target,
             String name,
             int number,
             Manifest.SavedBucket saved,
@@ -183,7 +203,6 @@ public final class Restore {
             Workers workers,
             AtomicLong all)
             throws IOException {
-        Target target = Target.of(cluster, name, saved.options(), keepsExisting);
         AtomicInteger done = new AtomicInteger();
         List<Callable<Void>> tasks = new ArrayList<>();
         saved.files()

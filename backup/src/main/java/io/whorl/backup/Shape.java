@@ -34,7 +34,6 @@ record Shape(boolean composite, boolean counters, boolean base64, boolean expiri
     private static final Pattern SHORT_OFFSET = Pattern.compile("(.*t[0-9:.]+[+-][0-9]{2})([0-9]{2})?");
     private static final int LONGEST_KEY = 64 << 10;
     private static final int LONGEST_VALUE = 8 << 20;
-    private static final int LONGEST_SIBLINGS = 16 << 20;
 
     private static final Codec<CompositeKey<byte[], byte[]>> PARTS = Codec.composite(Codec.bytes(), Codec.bytes());
 
@@ -116,9 +115,9 @@ record Shape(boolean composite, boolean counters, boolean base64, boolean expiri
         requireAtMost(LONGEST_KEY, key, "key");
         values.forEach(value -> requireAtMost(LONGEST_VALUE, value, "value"));
         long together = values.stream().mapToLong(value -> value.length).sum();
-        if (together > LONGEST_SIBLINGS) {
+        if (together > Entry.MOST_BYTES) {
             throw new IllegalArgumentException("the " + values.size() + " values of one key have " + together
-                    + " bytes together; expected at most " + LONGEST_SIBLINGS + ". Keep fewer of them");
+                    + " bytes together; expected at most " + Entry.MOST_BYTES + ". Keep fewer of them");
         }
         return new Entry(key, expiry(text.expires().strip().toLowerCase(Locale.ROOT)), values);
     }

@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -100,6 +101,41 @@ class BackupTest {
             assertThat(small.buckets()).isEmpty();
             assertThat(Restore.from(tuesday).bucket("carts").into(small)).containsEntry("carts", CARTS + 2L);
         }
+    }
+
+    @Test
+    void a_key_with_more_siblings_than_puts_take_keeps_no_other_from_being_restored() {
+        int length = 6 << 20;
+        try (TestCluster cluster = TestCluster.builder(2)
+                .partitions(4)
+                .maxValueSize(length)
+                .requestTimeout(Duration.ofMinutes(1))
+                .start()) {
+            fill(cluster.node(0));
+            cluster.node(0)
+                    .createBucket(
+                            "albums", BucketOptions.builder().writeQuorum(1).build());
+            CausalContext nothing = albums(cluster.node(1)).fetch("holiday").context();
+            cluster.split(Set.of(0), Set.of(1));
+            for (int i = 0; i < 3; i++) {
+                albums(cluster.node(i / 2)).put("holiday", new byte[length - i], nothing);
+            }
+            cluster.heal();
+            cluster.awaitConvergence();
+            Backup.of(cluster.node(0)).to(monday);
+        }
+        try (Whorl node = Whorl.builder().partitions(4).maxValueSize(length).start()) {
+            assertThatThrownBy(() -> Restore.from(monday).into(node))
+                    .isInstanceOf(BackupException.class)
+                    .hasMessageContainingAll("All else is restored", "'holiday' of bucket 'albums'");
+            has(node);
+            assertThat(albums(node).fetch("holiday").values().stream().map(value -> value.length))
+                    .containsExactly(length - 2, length - 1);
+        }
+    }
+
+    private static Bucket<String, byte[]> albums(Whorl node) {
+        return node.bucket("albums", Codec.utf8(), Codec.bytes());
     }
 
     @Test
