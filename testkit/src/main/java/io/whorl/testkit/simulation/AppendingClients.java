@@ -16,7 +16,7 @@ import io.whorl.core.version.Sibling;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -191,12 +191,10 @@ final class AppendingClients {
         }
 
         private void append(ReadResult seen) {
-            List<String> all = new ArrayList<>();
+            Set<String> all = new LinkedHashSet<>();
             DotSet.Builder read = DotSet.builder();
             for (Sibling sibling : seen.siblings()) {
-                idsIn(sibling.value()).stream()
-                        .filter(each -> !all.contains(each))
-                        .forEach(all::add);
+                all.addAll(idsIn(sibling.value()));
                 read.add(sibling.dot());
             }
             all.add(id);
@@ -239,7 +237,7 @@ final class AppendingClients {
         }
 
         /** Not in a last-write-wins bucket, where one side of a split wins; nor where a value was lost that had others' ids. */
-        private void requireWhatItReplaced(ClientRequest request, List<String> all) {
+        private void requireWhatItReplaced(ClientRequest request, Set<String> given) {
             if (bucket.options().conflicts() != Conflicts.SIBLINGS || request.events.isEmpty()) {
                 return;
             }
@@ -249,7 +247,7 @@ final class AppendingClients {
             if (events.events.stream().anyMatch(event -> !event.lost.isEmpty())) {
                 return;
             }
-            Set<String> given = new HashSet<>(all);
+
             for (WriteEvent event : events.events) {
                 if (request.events.get(0).seen.get(event.number) && !given.containsAll(idsIn(event.request.value))) {
                     violations.add(

@@ -2,6 +2,7 @@ package io.whorl.testkit.simulation;
 
 import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
+import java.util.BitSet;
 import java.util.Collection;
 
 /**
@@ -31,16 +32,18 @@ final class EventCheck {
      * @param present the dots of its siblings
      */
     void check(KeyHistory key, DotSet said, Collection<Dot> present) {
-        DotSet seen = key.exact(said);
+        DotSet exact = key.exact(said);
+        BitSet seen = new BitSet();
+        key.events.forEach(event -> seen.set(event.number, exact.contains(event.dot)));
         for (WriteEvent event : key.events) {
-            boolean isSeen = seen.contains(event.dot);
+            boolean isSeen = seen.get(event.number);
             boolean isPresent = present.contains(event.dot);
             WriteEvent survivor = null;
             WriteEvent any = null;
             for (WriteEvent later : key.events) {
                 if (later.seen.get(event.number)) {
                     any = later;
-                    survivor = seen.contains(later.dot) && (survivor == null || later.isDelete()) ? later : survivor;
+                    survivor = seen.get(later.number) && (survivor == null || later.isDelete()) ? later : survivor;
                 }
             }
             if (isPresent && survivor != null) {
