@@ -215,7 +215,7 @@
                 <configuration>
                   <executable>${java.home}/bin/java</executable>
                   <inheritIo>true</inheritIo>
-                  <commandlineArgs>${whorl.jvm} -Xmx1g -classpath %classpath io.whorl.benchmarks.footprint.${footprint}</commandlineArgs>
+                  <commandlineArgs>${whorl.jvm} -Xmx1g -Dorg.slf4j.simpleLogger.defaultLogLevel=warn -classpath %classpath io.whorl.benchmarks.footprint.${footprint}</commandlineArgs>
                 </configuration>
               </execution>
             </executions>
