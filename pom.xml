@@ -80,6 +80,7 @@
     <whorl.test.jit>-XX:TieredStopAtLevel=1</whorl.test.jit>
     <!-- For those that compute for long. With its usual inlining that compiler takes half of the time of 30 simulated seeds. -->
     <whorl.jit.frugal>-XX:FreqInlineSize=50 -XX:InlineSmallCode=400 -XX:MaxInlineLevel=5</whorl.jit.frugal>
+    <whorl.test.jit.computing>${whorl.jit.frugal}</whorl.test.jit.computing>
     <!-- mvn verify -Djacoco.skip=false measures coverage. -->
     <jacoco.skip>true</jacoco.skip>
     <whorl.test.heap>1g</whorl.test.heap>
@@ -483,6 +484,7 @@
         <surefire.excludesFile>${maven.multiModuleProjectDirectory}/.mvn/long-tests</surefire.excludesFile>
         <!-- Without those that compute for long, a third one fills what the others wait. -->
         <whorl.test.forks>3</whorl.test.forks>
+        <whorl.test.jit.computing>-XX:TieredStopAtLevel=1</whorl.test.jit.computing>
         <!-- javac has checked the comments; their pages take a tenth of the build. -->
         <maven.javadoc.skip>true</maven.javadoc.skip>
       </properties>

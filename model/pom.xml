@@ -20,7 +20,7 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.source.skip>true</maven.source.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
-    <whorl.test.jit>${whorl.jit.frugal}</whorl.test.jit>
+    <whorl.test.jit>${whorl.test.jit.computing}</whorl.test.jit>
   </properties>
 
   <!-- Nothing of Whorl: the model says what the code has to do. -->

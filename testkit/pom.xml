@@ -17,7 +17,7 @@
 
   <properties>
     <whorl.module.name>io.whorl.testkit</whorl.module.name>
-    <whorl.test.jit>${whorl.jit.frugal}</whorl.test.jit>
+    <whorl.test.jit>${whorl.test.jit.computing}</whorl.test.jit>
   </properties>
 
   <dependencies>

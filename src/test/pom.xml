@@ -28,7 +28,7 @@
     <simulate.minutes/>
     <simulate.bug/>
     <simulate.first/>
-    <whorl.test.jit>${whorl.jit.frugal}</whorl.test.jit>
+    <whorl.test.jit>${whorl.test.jit.computing}</whorl.test.jit>
   </properties>
 
   <dependencies>
