@@ -1,5 +1,7 @@
 package io.whorl.backup;
 
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.List;
 
 /**
@@ -13,6 +15,18 @@ record Entry(byte[] key, long expiry, List<byte[]> values) {
     static final long AS_THE_BUCKET_SAYS = -1;
     /** How many bytes of values puts take for one key. It can have more, from puts on both sides of a split. */
     static final int MOST_BYTES = 16 << 20;
+
+    boolean hasExpired() {
+        return expiry > 0 && expiry <= System.currentTimeMillis();
+    }
+
+    /** The key as text if it is one, else in hexadecimal. */
+    String keyForMessage() {
+        String text = new String(key, StandardCharsets.UTF_8);
+        return text.chars().anyMatch(each -> each == '\uFFFD' || Character.isISOControl(each))
+                ? "0x" + HexFormat.of().formatHex(key)
+                : "'" + text + "'";
+    }
 
     /** As many of the latest values as puts take. */
     List<byte[]> fitting() {

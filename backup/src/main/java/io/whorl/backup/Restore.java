@@ -5,17 +5,16 @@ import io.whorl.Whorl;
 import io.whorl.api.BucketMismatchException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -92,7 +91,7 @@ public final class Restore {
      *
      * @return how many keys were written to each bucket
      * @throws BackupException if the backup is damaged or unfinished, has no such bucket, or has a value above the node's {@code maxValueSize}. Nothing is written then.
-     *     Also at the end, with all else restored, if the siblings of a key exceed 16 MiB together: it has the latest that fit
+     *     Also at the end, with all else restored, if the siblings of a key exceed 16 MiB together: only the latest that fit are written
      * @throws BucketMismatchException if a bucket exists with other options; restore it by another name
      * @throws UncheckedIOException if a file cannot be read
      * @throws io.whorl.api.WhorlException if the cluster does not answer for two minutes
@@ -117,30 +116,28 @@ public final class Restore {
             PartLog log = PartLog.open(directory, resumes);
             SortedMap<String, Long> restored = new TreeMap<>();
             AtomicLong all = new AtomicLong();
-            List<String> shortened = new ArrayList<>();
+            Set<String> tooLarge;
             try (Workers workers = Workers.eager("whorl-restore")) {
                 List<Integer> chosen = IntStream.range(0, names.size())
                         .filter(i -> bucket.isEmpty() || bucket.get().equals(names.get(i)))
                         .boxed()
                         .toList();
-                verify(manifest, chosen, full, cluster, workers);
+                tooLarge = verify(manifest, chosen, full, cluster, workers);
                 create(cluster, chosen.stream().map(manifest.buckets()::get).toList());
                 for (int i : chosen) {
                     Manifest.SavedBucket saved = manifest.buckets().get(i);
                     String name = other.orElse(saved.name());
                     long before = all.get();
-                    Target target = Target.of(cluster, name, saved.options(), keepsExisting);
-                    restore(target, name, i, saved, full, log, workers, all);
-                    target.shortened().forEach(key -> shortened.add(named(key) + " of bucket '" + name + "'"));
+                    restore(cluster, name, i, saved, full, log, workers, all);
                     restored.put(name, all.get() - before);
                 }
             }
             log.end();
-            if (!shortened.isEmpty()) {
+            if (!tooLarge.isEmpty()) {
                 throw new BackupException(
-                        "the oldest siblings of these keys are left out, since puts take at most 16 MiB for one key: "
-                                + String.join(", ", shortened) + ". All else is restored. Check their values, and keep "
-                                + directory + ", which has all");
+                        "the oldest siblings of these keys are not restored, since puts take at most 16 MiB for one key: "
+                                + String.join(", ", tooLarge) + ". All else is restored. Check their values, and keep "
+                                + directory + ", which has all siblings");
             }
             return restored;
         } catch (IOException e) {
@@ -148,28 +145,27 @@ public final class Restore {
         }
     }
 
-    /** A key as text if it is one, else in hexadecimal. */
-    private static String named(byte[] key) {
-        String text = new String(key, StandardCharsets.UTF_8);
-        return text.chars().anyMatch(each -> each == '\uFFFD' || Character.isISOControl(each))
-                ? "0x" + HexFormat.of().formatHex(key)
-                : "'" + text + "'";
-    }
-
-    private void verify(
+    /** Reads all, also what an earlier attempt has written; names the keys that have more siblings than puts take. */
+    private Set<String> verify(
             Manifest manifest,
             List<Integer> chosen,
             Optional<FullBackup> full,
             BucketOperations cluster,
             Workers workers)
             throws IOException {
+        Set<String> tooLarge = new ConcurrentSkipListSet<>();
         List<Callable<Void>> tasks = new ArrayList<>();
         for (int number : chosen) {
             Manifest.SavedBucket saved = manifest.buckets().get(number);
             ValueLimit limit = ValueLimit.of(cluster, saved.options());
-            Consumer<Entry> fits = entry -> limit.refusal(entry).ifPresent(why -> {
-                throw new BackupException("bucket '" + saved.name() + "' of " + directory + ": " + why);
-            });
+            Consumer<Entry> fits = entry -> {
+                limit.refusal(entry).ifPresent(why -> {
+                    throw new BackupException("bucket '" + saved.name() + "' of " + directory + ": " + why);
+                });
+                if (entry.fitting().size() < entry.values().size() && !entry.hasExpired()) {
+                    tooLarge.add(entry.keyForMessage() + " of bucket '" + saved.name() + "'");
+                }
+            };
             saved.files()
                     .forEach((part, summary) -> tasks.add(() -> {
                         Path file = Manifest.file(directory, number, part);
@@ -180,6 +176,7 @@ public final class Restore {
                     }));
         }
         workers.run(tasks);
+        return tooLarge;
     }
 
     /** Those that exist come first: if one has other options, nothing has been changed. */
@@ -194,7 +191,7 @@ public final class Restore {
     }
 
     private void restore(
-            Target target,
+            BucketOperations cluster,
             String name,
             int number,
             Manifest.SavedBucket saved,
@@ -203,6 +200,7 @@ public final class Restore {
             Workers workers,
             AtomicLong all)
             throws IOException {
+        Target target = Target.of(cluster, name, saved.options(), keepsExisting);
         AtomicInteger done = new AtomicInteger();
         List<Callable<Void>> tasks = new ArrayList<>();
         saved.files()

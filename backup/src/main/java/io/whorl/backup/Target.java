@@ -11,13 +11,11 @@ import io.whorl.api.WriteOptions;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 
 /** A bucket that entries are written to. */
@@ -28,27 +26,15 @@ interface Target {
     /** Writes them; how many there were to write. */
     int write(List<Entry> entries);
 
-    /** The keys that were written without their oldest siblings, since puts would not have taken all. */
-    Collection<byte[]> shortened();
-
     /** A bucket that exists. */
     static Target of(BucketOperations cluster, String name, BucketOptions options, boolean keepsExisting) {
         StoredKeys keys = new StoredKeys(options.partitionKeys());
         return options.counters()
                 ? new Counting(cluster.counters(name, keys), keepsExisting)
-                : new Values(
-                        cluster.bucket(name, keys, Codec.bytes()),
-                        options,
-                        keepsExisting,
-                        new ConcurrentLinkedQueue<>());
+                : new Values(cluster.bucket(name, keys, Codec.bytes()), options, keepsExisting);
     }
 
-    record Values(
-            Bucket<ByteBuffer, byte[]> bucket,
-            BucketOptions options,
-            boolean keepsExisting,
-            Collection<byte[]> shortened)
-            implements Target {
+    record Values(Bucket<ByteBuffer, byte[]> bucket, BucketOptions options, boolean keepsExisting) implements Target {
         @Override
         public int write(List<Entry> entries) {
             Set<ByteBuffer> kept = keepsExisting ? existing(entries) : Set.of();
@@ -77,11 +63,7 @@ interface Target {
                     if (entry.values().size() == 1) {
                         ends.add(begin(expiring, key, entry.values().get(0)));
                     } else {
-                        List<byte[]> fitting = entry.fitting();
-                        Patience.request(() -> writeAll(expiring, key, fitting));
-                        if (fitting.size() < entry.values().size()) {
-                            shortened.add(entry.key());
-                        }
+                        Patience.request(() -> writeAll(expiring, key, entry.fitting()));
                     }
                 }
             }
@@ -150,11 +132,6 @@ interface Target {
                 written += Patience.request(() -> write(key, saved)) ? 1 : 0;
             }
             return written;
-        }
-
-        @Override
-        public Collection<byte[]> shortened() {
-            return List.of();
         }
 
         /** Looks again before each attempt, since one that failed may have counted. */

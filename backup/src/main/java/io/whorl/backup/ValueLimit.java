@@ -14,7 +14,7 @@ record ValueLimit(int bytes) {
     /** Why an entry would be refused, and what to do; empty if it would be written, or has expired. */
     Optional<String> refusal(Entry entry) {
         for (byte[] value : entry.values()) {
-            if (value.length > bytes && (entry.expiry() <= 0 || entry.expiry() > System.currentTimeMillis())) {
+            if (value.length > bytes && !entry.hasExpired()) {
                 return Optional.of("a value has " + value.length + " bytes, and this node's maxValueSize is " + bytes
                         + ". Use a node or client with a larger one, or the command line");
             }

@@ -125,7 +125,15 @@ class BackupTest {
             Backup.of(cluster.node(0)).to(monday);
         }
         try (Whorl node = Whorl.builder().partitions(4).maxValueSize(length).start()) {
-            assertThatThrownBy(() -> Restore.from(monday).into(node))
+            Restore failing = Restore.from(monday).progress(progress -> {
+                if (progress.bucket().equals("visits")) {
+                    throw new IllegalStateException("cut short after the albums");
+                }
+            });
+            assertThatThrownBy(() -> failing.into(node)).hasMessageContaining("cut short");
+            assertThat(albums(node).fetch("holiday").values()).hasSize(2);
+
+            assertThatThrownBy(() -> Restore.from(monday).resume().into(node))
                     .isInstanceOf(BackupException.class)
                     .hasMessageContainingAll("All else is restored", "'holiday' of bucket 'albums'");
             has(node);
