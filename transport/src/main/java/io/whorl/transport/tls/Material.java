@@ -107,7 +107,6 @@ record Material(SSLContext context, Trust trust, Instant expiry) {
     }
 
     private static SSLContext context(Identity identity, Trust trust) throws GeneralSecurityException {
-
         SSLContext context = SSLContext.getInstance("TLSv1.3");
         context.init(Stores.keyManagers(identity), new TrustManager[] {trust}, null);
         return context;

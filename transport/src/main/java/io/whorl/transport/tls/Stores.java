@@ -25,9 +25,8 @@ final class Stores {
 
     /** What shows this identity to peers. */
     static KeyManager[] keyManagers(Identity identity) throws GeneralSecurityException {
-        // A store encrypts its keys. This one is never written and has no password, so deriving a key from that in the
-        // usual 10,000
-        // rounds would protect nothing, and delay every start.
+        // A store encrypts its keys. This one is never written and has no password, so the usual 10,000 rounds of
+        // deriving a key would protect nothing, and delay every start.
         char[] password = {};
         PBEParameterSpec oneRound = new PBEParameterSpec(new byte[16], 1, new IvParameterSpec(new byte[16]));
         KeyStore store = empty();
