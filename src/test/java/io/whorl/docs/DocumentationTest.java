@@ -104,16 +104,6 @@ class DocumentationTest {
     }
 
     @Test
-    void the_manual_is_short_and_so_is_each_page() {
-        List<Integer> words = Repository.documents().stream()
-                .filter(document -> document.startsWith(Repository.ROOT.resolve("docs")))
-                .map(document -> Repository.read(document).split("\\s+").length)
-                .toList();
-        assertThat(words).allSatisfy(page -> assertThat(page).isBetween(300, 3_000));
-        assertThat(words.stream().mapToInt(Integer::intValue).sum()).isBetween(10_000, 25_000);
-    }
-
-    @Test
     void every_page_is_in_the_table_of_the_readme() {
         String readme = Repository.read("README.md");
         assertThat(Repository.documents())

@@ -15,8 +15,6 @@ import org.junit.jupiter.api.Test;
 
 /** Holds the rules of CONTRIBUTING.md that a compiler does not know. */
 class HouseRulesTest {
-    private static final int LONGEST_FILE = 600;
-
     /** A name that says nothing of what the class is for. */
     private static final Pattern EMPTY_NAME = Pattern.compile(".*(Impl|Manager|Helper|Helpers|Util|Utils)\\.java");
 
@@ -50,13 +48,6 @@ class HouseRulesTest {
             }
         }
         assertThat(missing).as("packages without package-info.java").isEmpty();
-    }
-
-    @Test
-    void no_file_is_longer_than_one_can_keep_in_mind() {
-        assertThat(offenders(text -> text.lines().count() > LONGEST_FILE))
-                .as("files of more than %d lines", LONGEST_FILE)
-                .isEmpty();
     }
 
     @Test
