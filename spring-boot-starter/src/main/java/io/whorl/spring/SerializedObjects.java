@@ -14,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -38,9 +39,18 @@ final class SerializedObjects implements Codec<Object> {
 
     private final Set<String> patterns;
     private final ObjectInputFilter filter;
+    private final @Nullable ClassLoader classLoader;
 
-    /** @param packages the packages that are allowed besides, with all below them */
     SerializedObjects(Collection<String> packages) {
+        this(packages, ClassUtils.getDefaultClassLoader());
+    }
+
+    /**
+     * @param packages additional allowed packages, each with its subpackages
+     * @param classLoader the application's class loader
+     */
+    SerializedObjects(Collection<String> packages, @Nullable ClassLoader classLoader) {
+        this.classLoader = classLoader;
         this.patterns = Stream.concat(
                         ALWAYS.stream(), packages.stream().map(name -> name.endsWith(".*") ? name : name + ".*"))
                 .collect(Collectors.toCollection(LinkedHashSet::new));
@@ -110,7 +120,7 @@ final class SerializedObjects implements Codec<Object> {
     }
 
     /** Finds classes where the application has them, which is not always where this library is. */
-    private static final class OfApplication extends ObjectInputStream {
+    private final class OfApplication extends ObjectInputStream {
         OfApplication(ByteArrayInputStream in) throws IOException {
             super(in);
         }
@@ -118,7 +128,7 @@ final class SerializedObjects implements Codec<Object> {
         @Override
         protected Class<?> resolveClass(ObjectStreamClass type) throws IOException, ClassNotFoundException {
             try {
-                return ClassUtils.forName(type.getName(), ClassUtils.getDefaultClassLoader());
+                return ClassUtils.forName(type.getName(), classLoader);
             } catch (ClassNotFoundException e) {
                 return super.resolveClass(type);
             }

@@ -7,8 +7,8 @@ import io.whorl.micrometer.WhorlMetrics;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -62,12 +62,12 @@ public class WhorlAutoConfiguration {
     @Bean
     @Lazy
     @ConditionalOnMissingBean(name = "whorlObjectCodec")
-    Codec<Object> whorlObjectCodec(WhorlProperties properties, BeanFactory beans) {
+    Codec<Object> whorlObjectCodec(WhorlProperties properties, ConfigurableBeanFactory beans) {
         List<String> packages = new ArrayList<>(properties.serialization().allow());
         if (AutoConfigurationPackages.has(beans)) {
             packages.addAll(AutoConfigurationPackages.get(beans));
         }
-        return new SerializedObjects(packages);
+        return new SerializedObjects(packages, beans.getBeanClassLoader());
     }
 
     /** Where there is Micrometer, which comes with the actuator. */
