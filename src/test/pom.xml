@@ -138,24 +138,39 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- What the released version's messages look like. Its own classes are compiled by ReleasedVersion. -->
+        <!-- The messages of the released versions. Their other classes are compiled by ReleasedVersion. -->
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
           <protocVersion>${protobuf.version}</protocVersion>
-          <sourceDirectories>
-            <sourceDirectory>${project.basedir}/released</sourceDirectory>
-          </sourceDirectories>
-          <outputDirectory>${project.build.directory}/released/protobuf</outputDirectory>
           <registerAsCompilationRoot>false</registerAsCompilationRoot>
         </configuration>
         <executions>
           <execution>
-            <id>released</id>
+            <id>released-c538460</id>
             <phase>pre-integration-test</phase>
             <goals>
               <goal>generate-test</goal>
             </goals>
+            <configuration>
+              <sourceDirectories>
+                <sourceDirectory>${project.basedir}/released/c538460</sourceDirectory>
+              </sourceDirectories>
+              <outputDirectory>${project.build.directory}/released/protobuf-c538460</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <id>released-7c0a7da3</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>generate-test</goal>
+            </goals>
+            <configuration>
+              <sourceDirectories>
+                <sourceDirectory>${project.basedir}/released/7c0a7da3</sourceDirectory>
+              </sourceDirectories>
+              <outputDirectory>${project.build.directory}/released/protobuf-7c0a7da3</outputDirectory>
+            </configuration>
           </execution>
         </executions>
       </plugin>

@@ -129,7 +129,7 @@ class DocumentationTest {
     void profiles_that_documents_name_exist() {
         String pom = Repository.read("pom.xml");
         List<String> profiles = Repository.documents().stream()
-                .flatMap(document -> Pattern.compile("mvn [^`\n]*-P(\\w+)")
+                .flatMap(document -> Pattern.compile("mvn [^`\n]*-P([\\w-]+)")
                         .matcher(Repository.read(document))
                         .results())
                 .map(found -> found.group(1))

@@ -81,6 +81,11 @@ final class ProcessCluster implements Serving, AutoCloseable {
         return direct ? "127.0.0.1:" + ports[node] : proxy.address(node);
     }
 
+    /** The addresses of all nodes, separated by commas. */
+    String contactPoints() {
+        return IntStream.range(0, size()).mapToObj(this::address).collect(Collectors.joining(","));
+    }
+
     /** From its next start on a node uses TLS, with this PEM file. */
     void setTls(int node, Path pem, boolean acceptingPlain) {
         options.set(node, List.of("-Dwhorl.test.tls=" + pem, "-Dwhorl.test.plain=" + acceptingPlain));
@@ -113,7 +118,7 @@ final class ProcessCluster implements Serving, AutoCloseable {
                 "127.0.0.1:" + ports[node],
                 address(node),
                 directory.resolve("node-" + node).toString(),
-                IntStream.range(0, size()).mapToObj(this::address).collect(Collectors.joining(","))));
+                contactPoints()));
         if (founders > 0) {
             arguments.add(String.valueOf(founders));
         }

@@ -8,28 +8,32 @@ import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Makes an archive for {@link StoredByReleaseTest}. Not a test: it runs only when it is asked for, by {@code mvn -q -Preleased-data}. */
+/** Makes the missing archives for {@link StoredByReleaseTest}. Not a test: it runs only when it is asked for, by {@code mvn -q -Preleased-data}. */
 class ReleasedDataMaker {
     private static final int WRITTEN_WITHIN = 600;
 
     @TempDir
     Path directory;
 
-    @Test
-    void lets_the_released_version_write_and_packs_what_it_has_stored() throws Exception {
-        String classPath = ReleasedVersion.classPath()
-                + File.pathSeparator
-                + Path.of("target", "test-classes").toAbsolutePath();
-        NodeHandle writer = NodeHandle.start(List.of(), classPath, StoredWrites.class.getName(), directory.toString());
+    @ParameterizedTest
+    @EnumSource
+    void lets_the_released_version_write_and_packs_what_it_has_stored(ReleasedVersion version) throws Exception {
+        Path archive = Path.of("resources/io/whorl/processes", version.archive());
+        if (Files.exists(archive)) {
+            return; // An archive is written once, at its release.
+        }
+        NodeHandle writer = NodeHandle.start(
+                List.of(), version.classPathWithTests(), version.dataWriter().getName(), directory.toString());
         try {
             writer.expect("written", WRITTEN_WITHIN);
         } finally {
             writer.kill();
         }
-        pack(Path.of("resources/io/whorl/processes/stored-by-" + ReleasedVersion.COMMIT.substring(0, 7) + ".zip"));
+        pack(archive);
     }
 
     private void pack(Path archive) throws IOException {

@@ -26,15 +26,21 @@ import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
 /**
- * The classes of the released version and of its {@link NodeProcess}, compiled from the repository's history against today's libraries.
- * That takes some seconds, once for each {@code target}. The classes of its messages are made by Maven from {@code released/whorl.proto}.
+ * The classes of a released version and of its {@link NodeProcess}, compiled from the repository's history against today's libraries.
+ * That takes some seconds, once for each {@code target}. Maven generates the classes of its messages from {@code released/NAME/*.proto}.
+ *
+ * <p>A release adds a constant here, a copy of its schema, and an execution of the Protobuf plugin in this module's POM.
  */
-final class ReleasedVersion {
-    /** What counts as released. At a release this becomes its commit, and {@code released/whorl.proto} its schema. */
-    static final String COMMIT = "c5384605e49a19ee09885e57c074a5879a116862";
+enum ReleasedVersion {
+    /** Buckets only: no clients, counters, registers or backups. */
+    FIRST("c5384605e49a19ee09885e57c074a5879a116862", "c538460", StoredWrites.class, List.of()),
+    SECOND(
+            "7c0a7da3c471b500d2534f619f105a1b6fc5298a",
+            "7c0a7da3",
+            StoredDataTypes.class,
+            List.of("backup/src/main/java", "src/test/java/io/whorl/processes/LockOwner.java"));
 
     private static final Path TARGET = Path.of("target", "released");
-    private static final Path MESSAGES = TARGET.resolve("protobuf");
     private static final List<String> SOURCES = List.of(
             "core/src/main/java",
             "storage/src/main/java",
@@ -44,15 +50,48 @@ final class ReleasedVersion {
             "src/test/java/io/whorl/processes/Conversation.java");
     private static final int GIT_SECONDS = 60;
 
-    private ReleasedVersion() {}
+    private final String commit;
+    private final String label;
+    private final Class<?> dataWriter;
+    private final List<String> moreSources;
+
+    ReleasedVersion(String commit, String label, Class<?> dataWriter, List<String> moreSources) {
+        this.commit = commit;
+        this.label = label;
+        this.dataWriter = dataWriter;
+        this.moreSources = moreSources;
+    }
+
+    /** The name of the resource with the data that this version stored. */
+    String archive() {
+        return "stored-by-" + label + ".zip";
+    }
+
+    /** The program that writes the contents of {@link #archive()}. */
+    Class<?> dataWriter() {
+        return dataWriter;
+    }
+
+    /** Like {@link #classPath()}, followed by today's tests. A program among them may use only the API of this version. */
+    String classPathWithTests() throws IOException, InterruptedException {
+        return classPath()
+                + File.pathSeparator
+                + Path.of("target", "test-classes").toAbsolutePath();
+    }
 
     /**
      * A class path on which {@link NodeProcess} and all that it needs are the released ones.
      *
      * <p>Where there is no git, or the clone lacks that commit, the test that asks is skipped, and says so.
      */
-    static synchronized String classPath() throws IOException, InterruptedException {
-        Path classes = TARGET.resolve(COMMIT);
+    String classPath() throws IOException, InterruptedException {
+        synchronized (ReleasedVersion.class) {
+            return compiledClassPath();
+        }
+    }
+
+    private String compiledClassPath() throws IOException, InterruptedException {
+        Path classes = TARGET.resolve(commit);
         String libraries = libraries();
         Files.createDirectories(TARGET);
         // Tests run in several processes at a time.
@@ -66,24 +105,25 @@ final class ReleasedVersion {
         return classes + File.pathSeparator + libraries;
     }
 
-    private static void make(Path classes, String libraries) throws IOException, InterruptedException {
+    private void make(Path classes, String libraries) throws IOException, InterruptedException {
         Path archive = TARGET.toAbsolutePath().resolve("sources.zip");
-        git("cat-file", "-e", COMMIT + "^{commit}");
-        List<String> command = new ArrayList<>(List.of("archive", "--output=" + archive, COMMIT, "--"));
+        git("cat-file", "-e", commit + "^{commit}");
+        List<String> command = new ArrayList<>(List.of("archive", "--output=" + archive, commit, "--"));
         command.addAll(SOURCES);
+        command.addAll(moreSources);
         git(command.toArray(String[]::new));
         Path unfinished = Files.createTempDirectory(TARGET, "classes");
         compile(archive, libraries, unfinished);
         Files.move(unfinished, classes, StandardCopyOption.ATOMIC_MOVE);
     }
 
-    private static void compile(Path archive, String libraries, Path classes) throws IOException {
+    private void compile(Path archive, String libraries, Path classes) throws IOException {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         StringWriter said = new StringWriter();
         try (FileSystem zip = FileSystems.newFileSystem(archive);
                 StandardJavaFileManager files = compiler.getStandardFileManager(null, null, StandardCharsets.UTF_8)) {
             List<Path> sources = new ArrayList<>(javaSources(zip.getPath("/")));
-            sources.addAll(javaSources(MESSAGES));
+            sources.addAll(javaSources(TARGET.resolve("protobuf-" + label)));
             List<String> options =
                     List.of("-d", classes.toString(), "-classpath", libraries, "-proc:none", "-nowarn", "-Xlint:none");
             boolean compiled = compiler.getTask(
@@ -119,7 +159,7 @@ final class ReleasedVersion {
         }
     }
 
-    private static void git(String... arguments) throws InterruptedException {
+    private void git(String... arguments) throws InterruptedException {
         List<String> command = new ArrayList<>(List.of("git", "-C", "../.."));
         command.addAll(List.of(arguments));
         String why;
@@ -138,8 +178,8 @@ final class ReleasedVersion {
         skip(why);
     }
 
-    private static void skip(String why) {
-        String message = "skipped: the released version " + COMMIT.substring(0, 7) + " cannot be taken from git (" + why
+    private void skip(String why) {
+        String message = "skipped: the released version " + label + " cannot be taken from git (" + why
                 + "). A whole clone has it: git fetch --unshallow";
         System.out.println(message);
         abort(message);

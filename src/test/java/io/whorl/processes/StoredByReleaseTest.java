@@ -1,5 +1,8 @@
 package io.whorl.processes;
 
+import static io.whorl.processes.StoredDataTypes.ORDER_KEY;
+import static io.whorl.processes.StoredDataTypes.SECRET;
+import static io.whorl.processes.StoredDataTypes.TEXT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.Whorl;
@@ -7,29 +10,36 @@ import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.CausalContext;
 import io.whorl.api.Codec;
+import io.whorl.api.CompositeKey;
+import io.whorl.api.Held;
+import io.whorl.api.Lock;
+import io.whorl.backup.Backup;
+import io.whorl.backup.Import;
+import io.whorl.backup.Restore;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.Reader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * What a released version has stored opens whole. The nodes' addresses are others than when the data was written: the ports that were
- * free then may be taken. {@link StoredWrites} made the archives; {@code mvn -q -Preleased-data} makes one with the classes of
- * {@link ReleasedVersion#COMMIT}.
+ * free then may be taken. {@code mvn -q -Preleased-data} makes the archive of a {@link ReleasedVersion}.
  */
 class StoredByReleaseTest {
     private static final int NODES = 3;
@@ -40,12 +50,10 @@ class StoredByReleaseTest {
 
     private final List<Whorl> nodes = new ArrayList<>();
 
-    @ParameterizedTest
-    @ValueSource(strings = "c538460")
+    @Test
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
-    void values_siblings_deletes_hints_and_contexts_of_a_released_version_are_all_there(String release)
-            throws Exception {
-        unpack("stored-by-" + release + ".zip");
+    void values_siblings_deletes_hints_and_contexts_of_a_released_version_are_all_there() throws Exception {
+        unpack(ReleasedVersion.FIRST.archive());
         try {
             open();
             for (Whorl node : nodes) {
@@ -69,12 +77,84 @@ class StoredByReleaseTest {
         }
     }
 
+    @Test
+    @Timeout(value = 5, unit = TimeUnit.MINUTES)
+    void expiries_counters_sets_registers_locks_and_scan_tokens_of_a_released_version_are_all_there() throws Exception {
+        unpack(ReleasedVersion.SECOND.archive());
+        Properties kept = new Properties();
+        try (Reader reader = Files.newBufferedReader(directory.resolve("kept.properties"))) {
+            kept.load(reader);
+        }
+        try {
+            open();
+            for (Whorl node : nodes) {
+                assertDataTypes(node);
+                assertThat(bucket(node, "last").scan().count()).isEqualTo(50);
+            }
+            Whorl node = nodes.get(1);
+            node.counters("visits", TEXT).add("page0", 1);
+            assertThat(node.counters("visits", TEXT).get("page0")).isEqualTo(451);
+            Held<String> seat = node.registers("seats", TEXT, TEXT).get("12A").orElseThrow();
+            assertThat(seat.value()).isEqualTo("alice and bob");
+            assertThat(seat.version()).isEqualTo(Long.parseLong(kept.getProperty("version")));
+            for (String key : List.of("released", "abandoned")) {
+                try (Lock lock = node.locks("jobs").acquire(key, Duration.ofSeconds(10), Duration.ofMinutes(1))) {
+                    assertThat(lock.token()).isGreaterThan(Long.parseLong(kept.getProperty(key)));
+                }
+            }
+            assertThat(node.bucket("secrets", TEXT, SECRET).scan().after(kept.getProperty("page")).stream())
+                    .hasSize(70);
+            bucket(node, "sessions").put("s0", "after", CausalContext.parse(kept.getProperty("context")));
+            assertThat(bucket(node, "sessions").fetch("s0").values()).containsExactly("after");
+        } finally {
+            nodes.forEach(Whorl::close);
+        }
+    }
+
+    @Test
+    @Timeout(value = 5, unit = TimeUnit.MINUTES)
+    void backups_and_exports_of_a_released_version_are_restored() throws Exception {
+        unpack(ReleasedVersion.SECOND.archive());
+        try (Whorl node = Whorl.builder().requestTimeout(Duration.ofSeconds(30)).start()) {
+            Backup.verify(directory.resolve("incremental"));
+            Restore.from(directory.resolve("incremental")).into(node);
+            assertDataTypes(node);
+            node.counters("imported", TEXT);
+            Import.from(directory.resolve("visits.csv")).into(node, "imported");
+            assertThat(node.counters("imported", TEXT).get("page3")).isEqualTo(480);
+            bucket(node, "copy");
+            Import.from(directory.resolve("sessions.jsonl")).into(node, "copy");
+            assertThat(bucket(node, "copy").scan().count()).isEqualTo(51);
+        }
+    }
+
+    /** Checks what {@link StoredDataTypes} wrote before its last backup. */
+    private static void assertDataTypes(Whorl node) {
+        for (int i = 0; i < 100; i++) {
+            assertThat(bucket(node, "sessions").fetch("s" + i).values())
+                    .isEqualTo(i % 2 == 0 ? List.of("v" + i) : List.of());
+            assertThat(node.bucket("secrets", TEXT, SECRET).get("k" + i)).contains("secret" + i);
+        }
+        assertThat(bucket(node, "sessions").get("late")).contains("after the full backup");
+        for (int i = 0; i < 10; i++) {
+            assertThat(node.counters("visits", TEXT).get("page" + i)).isEqualTo(450 + 10 * i);
+        }
+        assertThat(node.counters("visits", TEXT).get("deleted")).isZero();
+        assertThat(node.sets("tags", TEXT, TEXT).stream("alice")).hasSize(99).doesNotContain("tag7");
+        assertThat(node.bucket("orders", ORDER_KEY, TEXT).scan().prefix(CompositeKey.of("alice")).stream()
+                        .map(Map.Entry::getValue))
+                .hasSize(101)
+                .startsWith("order0")
+                .endsWith("last99");
+    }
+
     private void open() {
         for (int i = 0; i < NODES; i++) {
             nodes.add(Whorl.builder()
                     .clusterName("released")
                     .listen("127.0.0.1", 0)
                     .contactPoints(nodes.stream().map(Whorl::address).toArray(String[]::new))
+                    .requestTimeout(Duration.ofSeconds(30))
                     .dataDirectory(directory.resolve("node-" + i))
                     .startAsync());
         }

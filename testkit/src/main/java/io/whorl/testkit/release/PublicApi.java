@@ -1,4 +1,4 @@
-package io.whorl.testkit;
+package io.whorl.testkit.release;
 
 import java.io.IOException;
 import java.lang.reflect.Constructor;
@@ -66,12 +66,19 @@ final class PublicApi {
         PublicApi api = new PublicApi(withSynthetic);
         for (Class<?> one : onePerPackage) {
             for (Class<?> type : typesBeside(one)) {
-                if (isPublic(type)) {
+                if (isPublic(type) && !isAutoConfiguration(type)) {
                     api.add(type);
+                } else if (isPublic(type) && type.getEnclosingClass() == null) {
+                    api.lines.add(type.getName() + " is " + kind(type));
                 }
             }
         }
         return api.lines;
+    }
+
+    /** Applications name an auto-configuration to exclude it or to order their own. As in Spring Boot, its members are not API. */
+    private static boolean isAutoConfiguration(Class<?> type) {
+        return type.getNestHost().getSimpleName().endsWith("AutoConfiguration");
     }
 
     private static boolean isPublic(Class<?> type) {

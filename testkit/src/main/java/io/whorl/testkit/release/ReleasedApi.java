@@ -1,0 +1,95 @@
+package io.whorl.testkit.release;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Checks that programs compiled against a released version still link. Each module lists its released signatures in
+ * {@code src/test/resources/released-api.txt}. At a release, {@code mvn -q -Preleased-api} adds the new ones.
+ */
+public final class ReleasedApi {
+    private static final Path LIST = Path.of("src", "test", "resources", "released-api.txt");
+
+    private static final List<String> HEAD = List.of(
+            "# What programs link to that were compiled against a released version. ReleasedApiTest compares the build with it.",
+            "# Never take a line away or change it; at a release, 'mvn -q -Preleased-api' adds what is new.");
+
+    private static final String ADVICE = """
+            The public API has lost released signatures (lines with -), or has new abstract methods that existing \
+            implementations lack (lines with +):
+
+            %s
+
+            Keep the old method or constructor and let it call the new one, also in records. Make new methods of interfaces \
+            'default'. The list is %s.
+            """;
+
+    private ReleasedApi() {}
+
+    /**
+     * Compares packages with the list of the module in the working directory.
+     *
+     * @param onePerPackage one type of each public package
+     * @return the number of released signatures
+     * @throws AssertionError if a program compiled against a released version would no longer link
+     * @throws Exception if the list or a class cannot be read
+     */
+    public static int check(Class<?>... onePerPackage) throws Exception {
+        List<String> broken = broken(released(), PublicApi.linkable(onePerPackage));
+        if (!broken.isEmpty()) {
+            throw new AssertionError(
+                    String.format(Locale.ROOT, ADVICE, String.join("\n", broken), LIST.toAbsolutePath()));
+        }
+        if (Boolean.getBoolean("released.api.add")) {
+            record(PublicApi.promised(onePerPackage));
+        }
+        return released().size();
+    }
+
+    /** Keeps the older signatures, some of which survive only as bridge methods. An abstract method that got a body is dropped. */
+    private static void record(Set<String> promised) throws IOException {
+        Set<String> signatures = released();
+        signatures.removeIf(line -> line.contains(PublicApi.DEMANDS));
+        signatures.addAll(promised);
+        List<String> lines = new ArrayList<>(HEAD);
+        lines.addAll(signatures);
+        Files.createDirectories(LIST.getParent());
+        Files.write(LIST, lines);
+    }
+
+    /** Lines that vanished, and new demands of types that were released. */
+    static List<String> broken(Set<String> released, Set<String> present) {
+        List<String> broken = new ArrayList<>();
+        for (String line : released) {
+            if (!present.contains(line) && !line.contains(PublicApi.DEMANDS)) {
+                broken.add("- " + line);
+            }
+        }
+        for (String line : present) {
+            String type = line.substring(0, line.indexOf(' '));
+            if (line.contains(PublicApi.DEMANDS)
+                    && !released.contains(line)
+                    && (released.contains(type + " can be implemented")
+                            || released.contains(type + " can be extended"))) {
+                broken.add("+ " + line);
+            }
+        }
+        return broken;
+    }
+
+    private static Set<String> released() throws IOException {
+        Set<String> released = new TreeSet<>();
+        if (Files.exists(LIST)) {
+            Files.readAllLines(LIST).stream()
+                    .filter(line -> !line.startsWith("#"))
+                    .forEach(released::add);
+        }
+        return released;
+    }
+}

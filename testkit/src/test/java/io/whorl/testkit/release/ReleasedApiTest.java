@@ -1,0 +1,106 @@
+package io.whorl.testkit.release;
+
+import static io.whorl.testkit.release.ReleasedApi.broken;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.Whorl;
+import io.whorl.api.Bucket;
+import io.whorl.testkit.TestCluster;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Programs compiled against a released version of core, whorl or the testkit link with this build, and the check finds breaks. */
+class ReleasedApiTest {
+    @Test
+    void what_was_released_is_still_there() throws Exception {
+        assertThat(ReleasedApi.check(Whorl.class, Bucket.class, TestCluster.class))
+                .isGreaterThan(500);
+    }
+
+    @Test
+    void what_breaks_a_compiled_program_is_found() {
+        Set<String> before = PublicApi.linkable(Before.class, "Shop");
+        assertThat(broken(before, before)).isEmpty();
+        assertThat(broken(before, PublicApi.linkable(Grown.class, "Shop"))).isEmpty();
+        assertThat(broken(before, PublicApi.linkable(Broken.class, "Shop")))
+                .containsExactly(
+                        "- Shop is a java.io.Closeable",
+                        "- Shop method close() void throws java.io.IOException",
+                        "- Shop method sell(int) void",
+                        "- Shop method static open() java.lang.Object",
+                        "- Shop returns from wares() java.util.List<java.lang.String>",
+                        "+ Shop demands audit() void",
+                        "+ Shop demands sell(long) void");
+    }
+
+    @Test
+    void records_keep_their_constructors_and_components() {
+        Set<String> before = PublicApi.linkable(Price.class, "Price");
+        assertThat(broken(before, PublicApi.linkable(PriceWithCurrency.class, "Price")))
+                .isEmpty();
+        assertThat(broken(before, PublicApi.linkable(PriceAnew.class, "Price")))
+                .containsExactly("- Price component amount long", "- Price method amount() long", "- Price new (long)");
+    }
+
+    /** An interface as it was released. */
+    public interface Before extends Closeable {
+        static Object open() {
+            return "";
+        }
+
+        void sell(int ware);
+
+        List<String> wares();
+
+        @Override
+        void close() throws IOException;
+    }
+
+    /** It has grown, and nobody who implemented or called it notices. */
+    public interface Grown extends Closeable {
+        static Object open() {
+            return "";
+        }
+
+        default void sell(int ware) {}
+
+        default void sell(long ware) {}
+
+        List<String> wares();
+
+        @Override
+        void close() throws IOException;
+    }
+
+    /** Nobody who implemented or called it can go on. */
+    public interface Broken {
+        static String open() {
+            return "";
+        }
+
+        void sell(long ware);
+
+        void audit();
+
+        List<Integer> wares();
+
+        void close();
+    }
+
+    /** A record as it was released. */
+    public record Price(long amount) {}
+
+    /** It has one more component. */
+    public record PriceWithCurrency(String currency, long amount) {
+        /** As before. */
+        public PriceWithCurrency(long amount) {
+            this("EUR", amount);
+        }
+    }
+
+    /** It has another component instead. */
+    public record PriceAnew(int amount) {}
+}
