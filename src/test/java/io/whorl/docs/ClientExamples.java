@@ -18,7 +18,7 @@ final class ClientExamples {
         try (WhorlClient client = Whorl.builder()
                 .clusterName("shop")
                 .contactPoints("shop-1:7701", "shop-2:7701")
-                .tls(Tls.pem(Path.of("report.pem")).members("*.shop.internal"))
+                .tls(Tls.pem(Path.of("report.pem")).members("*.nodes.shop.internal"))
                 .connect()) {
             Bucket<String, String> carts = client.bucket("carts", Codec.utf8(), Codec.utf8());
             Optional<String> cart = carts.get("alice");

@@ -51,7 +51,7 @@ final class OperatingExamples {
 
         Tls apart = Tls.pem(Path.of("tls.crt"), Path.of("tls.key")) // as certificate managers write them
                 .authorities(Path.of("ca.crt"))
-                .members("*.shop.internal", "spiffe://shop/node/*");
+                .members("*.nodes.shop.internal", "spiffe://shop/node/*");
 
         Tls ready = Tls.context(() -> sslContext); // a context of your own, asked for each connection
 

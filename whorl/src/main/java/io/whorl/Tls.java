@@ -1,18 +1,23 @@
 package io.whorl;
 
+import io.whorl.transport.tls.Secrets;
 import io.whorl.transport.tls.TlsSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.function.Supplier;
+import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
 
 /**
  * How the nodes of a cluster encrypt their connections and know each other: TLS 1.3, by which each side shows a certificate. Immutable.
  *
- * <p>Files are PEM. They are read when the node starts, which fails if something is wrong with them, and again within ten seconds of a change:
- * new connections use the new content, and a standing one ends if its peer's certificate is no longer accepted.
+ * <p>Files are PEM. They are read when the node starts, which fails if something is wrong with them, and again within ten seconds of a change.
+ * A node uses only a certificate that its own authorities and {@link #members} accept. After a renewal, connections are replaced without
+ * failing a request. A connection is cut only if its peer's authority or name is no longer accepted.
  */
 public final class Tls {
     private final TlsSettings settings;
@@ -47,11 +52,42 @@ public final class Tls {
      * Keys and certificates that the application looks after, from a key store for instance.
      *
      * @param context asked for each connection, on any thread, and must not block. It has to know the private key, and trust the other nodes'
-     *     authority
+     *     authority. A node checks it at the start and every ten seconds, and goes back to the last good context if the check fails
      */
     public static Tls context(Supplier<SSLContext> context) {
         Objects.requireNonNull(context, "context");
         return of(new TlsSettings.Given(context));
+    }
+
+    /**
+     * Keys and certificates from the application's key and trust managers, watched like files. Unlike {@link #context}, this lets the node
+     * check new certificates before it uses them, and cut the connections of peers whose authority has been removed.
+     *
+     * @param name what messages call this source, such as {@code key store shop.p12}
+     * @param loader returns the current managers. It is called at the start and then every ten seconds on a background thread, and should
+     *     return within a second. If it throws, the start fails; later the previous managers stay in use
+     */
+    public static Tls managers(String name, Callable<Managers> loader) {
+        Objects.requireNonNull(name, "name");
+        Objects.requireNonNull(loader, "loader");
+        return of(new TlsSettings.Managed(name, () -> {
+            Managers managers = Objects.requireNonNull(loader.call(), "the loader returned null");
+            return new TlsSettings.Managers(managers.keys(), managers.trust());
+        }));
+    }
+
+    /**
+     * The result of a loader for {@link #managers}.
+     *
+     * @param keys an initialized factory with the private key and its certificates
+     * @param trust an initialized factory with the authorities
+     */
+    public record Managers(KeyManagerFactory keys, TrustManagerFactory trust) {
+        /** Checks that nothing is missing. */
+        public Managers {
+            Objects.requireNonNull(keys, "keys");
+            Objects.requireNonNull(trust, "trust");
+        }
     }
 
     private static Tls of(TlsSettings.Source source) {
@@ -61,13 +97,13 @@ public final class Tls {
     /**
      * This, with the authorities whose signature makes a certificate valid.
      *
-     * @throws IllegalStateException if the certificates come from an {@code SSLContext}, which knows its authorities itself
+     * @throws IllegalStateException if the certificates come from an {@code SSLContext} or from managers, which have their own authorities
      */
     public Tls authorities(Path file) {
         Objects.requireNonNull(file, "file");
         if (!(settings.source() instanceof TlsSettings.Files files)) {
             throw new IllegalStateException(
-                    "authorities(…) goes with pem(…); an SSLContext knows its authorities itself");
+                    "authorities(…) goes with pem(…); an SSLContext or a trust manager knows its authorities itself");
         }
         TlsSettings.Source source = new TlsSettings.Files(files.certificates(), files.key(), Optional.of(file));
         return new Tls(new TlsSettings(source, settings.members(), settings.acceptingPlain()));
@@ -77,13 +113,14 @@ public final class Tls {
      * This, with the names by which a certificate is a member's: one of its DNS names and URIs has to fit, or its common name if it has
      * neither. Without this, whoever an authority has signed is a member. Say it if the authority signs others too.
      *
-     * @param names such as {@code *.shop.internal} or {@code spiffe://shop/node/*}; {@code *} stands for any text without dots and slashes
-     * @throws IllegalArgumentException if there is none, or one is empty
+     * @param names such as {@code *.nodes.shop.internal} or {@code spiffe://shop/node/*}; {@code *} stands for any text without dots and slashes
+     * @throws IllegalArgumentException if there is none, or one is empty or looks like a private key
      */
     public Tls members(String... names) {
         List<String> all = List.of(names);
-        if (all.isEmpty() || all.stream().anyMatch(String::isBlank)) {
-            throw new IllegalArgumentException("members was " + all + "; expected names such as *.shop.internal");
+        if (all.isEmpty() || all.stream().anyMatch(String::isBlank) || Secrets.looksLikeKey(all)) {
+            throw new IllegalArgumentException(
+                    "members was " + Secrets.redact(all) + "; expected names such as *.nodes.shop.internal");
         }
         return new Tls(new TlsSettings(settings.source(), all, settings.acceptingPlain()));
     }

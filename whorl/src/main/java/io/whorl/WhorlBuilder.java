@@ -13,6 +13,7 @@ import io.whorl.internal.Libraries;
 import io.whorl.internal.MemberSettings;
 import io.whorl.internal.NodeSettings;
 import io.whorl.internal.NodeWorld;
+import io.whorl.transport.tls.Secrets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -100,7 +101,8 @@ public final class WhorlBuilder {
     /**
      * What clients may do that have no member's certificate, see {@link #connect}. Each line of the file has the name of a certificate, where {@code *}
      * stands for any text without dots and slashes; then rights, of {@code read,write,watch,operate}; then the buckets for reading and writing. What
-     * no line grants is refused. The file is read again when it has changed. Needs {@link #tls} with {@link Tls#members}. Default: such clients
+     * no line grants is refused. The file is read again when it has changed. Needs {@link #tls} with {@link Tls#members};
+     * the start fails if a name in the file can also be a member's. Default: such clients
      * cannot connect.
      */
     public WhorlBuilder access(Path file) {
@@ -417,7 +419,8 @@ public final class WhorlBuilder {
                 "access",
                 access,
                 "tls(…) with members(…) beside it: else whoever has a certificate could join as a node, and do everything");
-        Optional<AccessFile> accessFile = access.map(AccessFile::open);
+        Optional<AccessFile> accessFile = access.map(
+                file -> AccessFile.open(file, tls.orElseThrow().settings().members()));
         return new NodeSettings(
                 clusterName,
                 listen,
@@ -459,7 +462,7 @@ public final class WhorlBuilder {
     private static void require(boolean holds, String option, Object value, String expected) {
         if (!holds) {
             Object text = value instanceof Duration duration ? DurationText.of(duration) : value;
-            throw new IllegalArgumentException(option + " was " + text + "; expected " + expected);
+            throw new IllegalArgumentException(option + " was " + Secrets.redact(text) + "; expected " + expected);
         }
     }
 }

@@ -22,6 +22,7 @@ import io.whorl.transport.tls.TestAuthority;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -128,6 +129,48 @@ class AccessTest {
                         .startTimeout(Duration.ofMillis(500))
                         .start());
         assertThat(node.members()).hasSize(1);
+    }
+
+    @Test
+    void a_listed_certificate_that_also_has_a_name_of_a_member_is_only_a_client() {
+        Path both = shop.write("both.pem", shop.sign(new TestAuthority.Request("CN=x").names("node", "ops")));
+        try (WhorlClient client =
+                Whorl.builder().contactPoints(node.address()).tls(Tls.pem(both)).connect()) {
+            assertThatExceptionOfType(AccessDeniedException.class)
+                    .isThrownBy(() ->
+                            client.bucket("carts", Codec.utf8(), Codec.utf8()).get("alice"));
+        }
+        WhorlBuilder joining = Whorl.builder()
+                .listen("127.0.0.1", 0)
+                .contactPoints(node.address())
+                .tls(Tls.pem(both).members("node"))
+                .startTimeout(Duration.ofMillis(500));
+        assertThatExceptionOfType(StartFailedException.class).isThrownBy(joining::start);
+        assertThat(node.members()).hasSize(1);
+        assertThatExceptionOfType(StartFailedException.class)
+                .isThrownBy(joining.access(directory.resolve("access"))::start)
+                .withMessageContaining("the access file lists a name in the certificate of [node, ops]");
+    }
+
+    @Test
+    void a_client_learns_that_its_certificate_was_rejected() {
+        TestAuthority stranger = new TestAuthority(directory, "stranger");
+        TestAuthority.Signed foreign = stranger.sign("CN=report");
+        List<Path> rejected = List.of(
+                certificate("other"),
+                stranger.write("distrusting.pem", foreign),
+                shop.write("distrusted.pem", foreign));
+        for (Path file : rejected) {
+            WhorlBuilder builder = Whorl.builder()
+                    .contactPoints(node.address())
+                    .tls(Tls.pem(file))
+                    .startTimeout(Duration.ofMillis(300));
+            // On a loaded machine an attempt may time out before the handshake has ended.
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> assertThatExceptionOfType(StartFailedException.class)
+                            .isThrownBy(builder::connect)
+                            .withMessageContainingAll("TLS with " + node.address(), "certificate"));
+        }
     }
 
     @Test

@@ -16,6 +16,6 @@ record ClientConnection(Connection connection, Optional<List<String>> names, Str
             return SendResult.UNREACHABLE;
         }
         byte[] frame = MessageCodec.encode(envelope, FrameEncoder.HEADROOM);
-        return connection.send(frame) ? SendResult.SENT : SendResult.FULL;
+        return connection.answer(frame) ? SendResult.SENT : SendResult.FULL;
     }
 }

@@ -24,10 +24,13 @@ final class Complaints {
     /** Bytes that no node of ours sends; the connection is closed for it. */
     void violation(String remote, String why) {
         violations.incrementAndGet();
-        // Keyed by the host alone: the ports of who connects change with every attempt.
+        once("violation " + host(remote), "closed the connection with {}: {}", remote, why);
+    }
+
+    /** The port of an incoming connection changes with every attempt, so only the host identifies its origin. */
+    private static String host(String remote) {
         int colon = remote.lastIndexOf(':');
-        String host = colon < 0 ? remote : remote.substring(0, colon);
-        once("violation " + host, "closed the connection with {}: {}", remote, why);
+        return colon < 0 ? remote : remote.substring(0, colon);
     }
 
     /** A message that this version does not know, or in which something is of a newer one. */
@@ -40,6 +43,22 @@ final class Complaints {
     void refusal(String peer, String reason) {
         refusals.incrementAndGet();
         once("refusal " + peer + " " + reason, "no connection with {}: {}", peer, reason);
+    }
+
+    /** An incoming connection was rejected; {@code remote} ends with its port. */
+    void incomingRejection(String remote, String reason) {
+        refusals.incrementAndGet();
+        once("refusal " + host(remote) + " " + reason, "no connection with {}: {}", remote, reason);
+    }
+
+    /** A connection was closed because too many handshakes are in progress. */
+    void tooManyHandshakes(String remote) {
+        refusals.incrementAndGet();
+        once(
+                "handshakes",
+                "closed the connection with {}: {}",
+                remote,
+                "too many connections have not completed their handshake. Check which hosts can reach this port");
     }
 
     /** A handshake ended in refusal, which is nothing to look after: it ends by itself, or the other side says why to whom it concerns. */

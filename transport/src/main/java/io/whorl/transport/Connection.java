@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,12 +42,17 @@ final class Connection {
     private final Dialer dialer;
     private final Handshake handshake;
     private final InFlight inFlight;
+    private final Rotation rotation;
+    /** Calls of the client at the other end that this node has not answered yet. */
+    private final AtomicInteger unanswered = new AtomicInteger();
+
     private final HotDecoder decoder = new HotDecoder();
     private final List<byte[]> held = new ArrayList<>();
     // What arrived together and was not told to the node yet.
     private List<Envelope> collected = new ArrayList<>();
     private long collectedBytes;
     private volatile boolean ended;
+    private boolean renewedDuringHandshake;
     private Phase phase = Phase.HANDSHAKE;
     private Dialer.Miss miss = Dialer.Miss.UNREACHABLE;
     private String end = "the other side closed the connection";
@@ -62,6 +68,9 @@ final class Connection {
         this.peers = peers;
         this.dialer = dialer;
         this.inFlight = new InFlight(peers.options().maxInFlightBytes(), peers.inFlight());
+        // In this order: an answer is in flight before it stops counting as unanswered.
+        this.rotation =
+                new Rotation(pipe, peers.options().heartbeat(), () -> unanswered.get() <= 0 && inFlight.isEmpty());
         this.handshake = new Handshake(
                 dialer != null,
                 dialer == null ? Optional.empty() : dialer.expected(),
@@ -116,6 +125,67 @@ final class Connection {
         }
         pipe.send(frame, inFlight);
         return true;
+    }
+
+    /** Sends the answer to a client's call, like {@link #send}. */
+    boolean answer(byte[] frame) {
+        boolean sent = send(frame);
+        if (sent) {
+            unanswered.decrementAndGet();
+        }
+        return sent;
+    }
+
+    /** Returns true if a new connection should replace this one; on any thread. */
+    boolean isOutdated() {
+        return rotation.isOutdated();
+    }
+
+    /** A new connection has replaced this one, which ends when both sides have sent everything; on any thread. */
+    void drain() {
+        pipe.execute(rotation::drain);
+    }
+
+    /** This side has a newer certificate than the one that it has presented on this connection. */
+    void onCertificateRenewed() {
+        if (phase == Phase.HANDSHAKE) {
+            renewedDuringHandshake = true;
+        } else if (phase != Phase.CLOSED) {
+            rotation.request();
+        }
+    }
+
+    /** Handles a signal of {@link Rotation}; ignores one that this version does not know. */
+    void onSignal(byte signal) {
+        if (phase == Phase.HANDSHAKE || phase == Phase.CLOSED) {
+            return;
+        }
+        if (signal == Rotation.RENEWED) {
+            if (rotation.onRenewed() && client == null) {
+                peers.decide(() -> peers.onOutdated(this));
+            }
+        } else if (signal == Rotation.DRAINED) {
+            rotation.onDrained();
+            if (client != null) {
+                rotation.drain(); // a node sends a client nothing but answers, so it follows the client's switch
+            }
+        }
+    }
+
+    /**
+     * The other side has closed a dialed connection right after the TLS handshake. In TLS 1.3 the dialer finishes before the acceptor has
+     * checked its certificate, and a TCP reset can discard the alert that names the reason. But a node that is stopping closes in the
+     * same way, so this is only reported, and the next attempt is not delayed.
+     */
+    void onClosedAfterTls() {
+        if (phase == Phase.HANDSHAKE) {
+            reportTlsFailure("it closed the connection right after the TLS handshake. Unless it was stopping, it has"
+                    + " rejected this side's certificate; its log says why");
+        }
+    }
+
+    private void reportTlsFailure(String why) {
+        peers.sink().refused(new Unwelcome(Unwelcome.Kind.MISCONFIGURED, "TLS with " + dialer.address() + ": " + why));
     }
 
     /** Whether nothing can be sent any more; on any thread. */
@@ -181,8 +251,12 @@ final class Connection {
         handOver();
         if (phase != Phase.CLOSED) {
             miss = Dialer.Miss.REFUSED;
-            peers.complaints()
-                    .refusal(dialer == null ? pipe.remote() : dialer.address().toString(), why);
+            if (dialer == null) {
+                peers.complaints().incomingRejection(pipe.remote(), why);
+            } else {
+                peers.complaints().refusal(dialer.address().toString(), why);
+                reportTlsFailure(why);
+            }
             fail(why);
         }
     }
@@ -197,6 +271,7 @@ final class Connection {
         held.clear();
         ended = true;
         inFlight.end();
+        rotation.onClosed();
         if (client != null) {
             LOG.debug("the client at {} is gone: {}", pipe.remote(), end);
         } else if (node != null) {
@@ -237,6 +312,9 @@ final class Connection {
             }
             fail("it is this node itself");
         }
+        if (step instanceof Handshake.Agreed && renewedDuringHandshake) {
+            rotation.request();
+        }
     }
 
     private void unwelcome(Unwelcome why, String reason) {
@@ -245,6 +323,8 @@ final class Connection {
         String peer = handshake.peer().map(this::describe).orElseGet(pipe::remote);
         if (soon && (dialer == null || !dialer.isStuck())) {
             peers.complaints().quietRefusal(peer, reason);
+        } else if (dialer == null && handshake.peer().map(Hello::client).orElse(true)) {
+            peers.complaints().incomingRejection(peer, reason);
         } else {
             peers.complaints().refusal(peer, reason);
         }
@@ -288,6 +368,7 @@ final class Connection {
         }
         if (client != null) {
             if (envelope.get().message() instanceof ClientMessage.Call call) {
+                unanswered.incrementAndGet();
                 peers.called(client, call);
             } else {
                 violation("a client said what only members say to each other");

@@ -8,7 +8,7 @@ final class FrameKind {
     static final byte MESSAGE = 2;
     /** A part of an envelope that is too large for one frame. */
     static final byte CHUNK = 3;
-    /** Nothing, so that the other side knows the connection to be alive. */
+    /** Shows the other side that the connection is alive. Empty, or one byte: a signal of {@link Rotation}. */
     static final byte HEARTBEAT = 4;
 
     private FrameKind() {}

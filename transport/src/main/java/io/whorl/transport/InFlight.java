@@ -49,6 +49,11 @@ final class InFlight {
         return false;
     }
 
+    /** Returns true if the socket has taken everything that was sent. */
+    boolean isEmpty() {
+        return bytes.get() <= 0;
+    }
+
     /** Takes them out again. */
     void release(long size) {
         if (bytes.addAndGet(-size) >= 0) {

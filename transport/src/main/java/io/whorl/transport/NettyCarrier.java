@@ -50,6 +50,7 @@ final class NettyCarrier implements Carrier {
     private final Peers peers;
     private final Optional<SecureLinks> secure;
     private final Set<Channel> channels = ConcurrentHashMap.newKeySet();
+    private final PendingHandshakes<Channel> pendingHandshakes;
     /** Empty for a client, which nobody connects to. */
     private final Optional<Channel> server;
 
@@ -74,6 +75,7 @@ final class NettyCarrier implements Carrier {
         this.deciding = group.next();
         this.names = names;
         this.peers = new Peers(this, options);
+        this.pendingHandshakes = new PendingHandshakes<>(options.handshakeTimeout());
         this.secure = tls.apply(peers);
         this.server = bind.map(this::bind);
         this.address = server.map(channel ->
@@ -103,6 +105,10 @@ final class NettyCarrier implements Carrier {
             links.beginReload();
             keepReloading(links);
         });
+    }
+
+    List<String> connections() {
+        return channels.stream().map(channel -> channel.id().asLongText()).toList();
     }
 
     void reloadCertificates() {
@@ -305,6 +311,9 @@ final class NettyCarrier implements Carrier {
                 } else {
                     secure.ifPresent(links -> links.install(channel, dialer));
                     SocketPipe.install(channel, peers, dialer);
+                    if (dialer == null) {
+                        channel.pipeline().addFirst(new HandshakeLimit(pendingHandshakes, peers.complaints()));
+                    }
                 }
             }
         };

@@ -10,6 +10,7 @@ import io.whorl.core.spi.Transport;
 import io.whorl.core.spi.TransportCertificate;
 import io.whorl.core.spi.TransportCounters;
 import io.whorl.core.spi.TransportMemory;
+import io.whorl.transport.tls.Role;
 import io.whorl.transport.tls.Tls;
 import io.whorl.transport.tls.TlsException;
 import io.whorl.transport.tls.TlsSettings;
@@ -111,7 +112,7 @@ public final class NettyTransport implements Transport {
             NettyMemory memory,
             Optional<TlsSettings> tls,
             Sockets sockets) {
-        this.tls = tls.map(Tls::open);
+        this.tls = tls.map(settings -> Tls.open(settings, bind.isPresent() ? Role.NODE : Role.CLIENT));
         this.memory = memory;
         loops = new Threads(factory);
         lookups = new Threads(factory);
@@ -208,6 +209,11 @@ public final class NettyTransport implements Transport {
     @Override
     public Optional<TransportCertificate> certificate() {
         return tls.flatMap(open -> open.daysLeft().map(days -> new TransportCertificate(days, open.failures())));
+    }
+
+    /** Returns an id for each open connection, for tests. */
+    List<String> connections() {
+        return carrier.connections();
     }
 
     /** Reads the files of TLS again if they have changed. */

@@ -85,6 +85,11 @@ final class Outbound {
         now(FrameKind.HEARTBEAT, new byte[0]);
     }
 
+    /** Sends a heartbeat with a signal of {@link Rotation} now. */
+    void signal(byte signal) {
+        now(FrameKind.HEARTBEAT, new byte[] {signal});
+    }
+
     private void now(byte kind, byte[] body) {
         ByteBuf frame = channel.alloc().directBuffer(FrameEncoder.size(body.length));
         encoder.whole(frame, kind, body);

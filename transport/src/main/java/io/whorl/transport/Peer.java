@@ -12,8 +12,8 @@ import java.util.Optional;
  * What is known of one other node: the connections with it, and which run of it they lead to. Changed on the deciding thread
  * only; {@link #send} may be called on any.
  *
- * <p>Messages take the connection that has stood longest, so that those of one sender stay in order while it stands. When
- * another run of the node introduces itself, the connections to the one before are closed first, and only when all of them
+ * <p>Messages take the connection that has stood longest, so that those of one sender stay in order while it stands. A
+ * connection with outdated certificates is used only until it has a replacement, see {@link Rotation}. When another run of the node introduces itself, the connections to the one before are closed first, and only when all of them
  * are gone does the node hear of the new one.
  */
 final class Peer implements Dialer.Owner {
@@ -81,11 +81,30 @@ final class Peer implements Dialer.Owner {
             return;
         }
         up.add(connection);
+        selectActive();
         if (up.size() == 1) {
-            active = connection;
             sink.connected(node, connection.run());
         }
         connection.open();
+    }
+
+    /** One of the connections has become outdated. */
+    void onOutdated() {
+        selectActive();
+        if (dialer != null) {
+            dialer.dial();
+        }
+    }
+
+    private void selectActive() {
+        Optional<Connection> current =
+                up.stream().filter(each -> !each.isOutdated()).findFirst();
+        if (current.isPresent()) {
+            active = current.get();
+            up.stream().filter(each -> each != active && each.isOutdated()).forEach(Connection::drain);
+        } else if (!up.contains(active)) {
+            active = up.isEmpty() ? null : up.get(up.size() - 1); // the newest is the least likely to be draining
+        }
     }
 
     /** A connection is gone. */
@@ -94,8 +113,11 @@ final class Peer implements Dialer.Owner {
         if (!up.remove(connection)) {
             return;
         }
-        active = up.isEmpty() ? null : up.get(0);
+        selectActive();
         if (!up.isEmpty()) {
+            if (dialer != null && wanted()) {
+                dialer.lost();
+            }
             return;
         }
         sink.disconnected(node, connection.run());
@@ -134,7 +156,7 @@ final class Peer implements Dialer.Owner {
 
     @Override
     public boolean wanted() {
-        return up.isEmpty() && waiting.isEmpty();
+        return waiting.isEmpty() && up.stream().allMatch(Connection::isOutdated);
     }
 
     @Override

@@ -55,7 +55,8 @@ final class Peers {
                 : Optional.of(new Unwelcome(
                         Unwelcome.Kind.MISCONFIGURED,
                         "the certificate of " + String.join(", ", names)
-                                + " is a client's, and no node's: connect() with it, or add its name to members(…)"));
+                                + " is a client's, and no node's: connect() with it. A node's name must match members(…) and must not be"
+                                + " in the access file"));
     }
 
     /** What is under way over all connections together. */
@@ -185,6 +186,14 @@ final class Peers {
             if (line.isMadeBy(connection.dialer())) {
                 line.lost();
             }
+        }
+    }
+
+    /** Both sides have agreed to replace a connection. */
+    void onOutdated(Connection connection) {
+        Peer peer = peers.get(connection.node());
+        if (!closed && peer != null) {
+            peer.onOutdated();
         }
     }
 

@@ -19,6 +19,9 @@ interface Pipe {
      */
     void send(byte[] frame, InFlight account);
 
+    /** Sends a signal of {@link Rotation}; on the connection's thread. A pipe without certificates has none to send. */
+    default void signal(byte signal) {}
+
     /** Stops reading, and lets go on; on any thread. What was read already may still arrive. */
     void reading(boolean on);
 

@@ -9,12 +9,14 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.ReferenceCountUtil;
 import io.whorl.transport.tls.Tls;
 import java.nio.channels.ClosedChannelException;
-import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
@@ -23,22 +25,50 @@ import javax.net.ssl.SSLPeerUnverifiedException;
  * was refused.
  */
 final class SecureLink extends ChannelInboundHandlerAdapter {
+    /** What this handler reports to the ones behind it, as user events. */
+    enum Event {
+        /** This side has a newer certificate than the one that it has presented. */
+        CERTIFICATE_RENEWED,
+        /** The dialed side has closed the connection after the TLS handshake, without sending any data. */
+        CLOSED_AFTER_HANDSHAKE
+    }
+
     private final Tls tls;
     private final Set<SecureLink> standing;
     private final boolean dialed;
+    private final Executor tasks;
+    private final long generation;
     private ChannelHandlerContext context;
     private boolean refused;
+    private boolean received;
+    private volatile Instant handshakeTime;
     private volatile X509Certificate[] peer;
 
-    SecureLink(Tls tls, Set<SecureLink> standing, boolean dialed) {
+    /** Must be created before the connection's engine, so that a renewal in between is not missed. */
+    SecureLink(Tls tls, Set<SecureLink> standing, boolean dialed, Executor tasks) {
         this.tls = tls;
         this.standing = standing;
         this.dialed = dialed;
+        this.tasks = tasks;
+        this.generation = tls.generation();
     }
 
-    /** Closes the connection if by the newest files its peer is no member; on any thread. */
+    /** Closes the connection if its peer is not accepted any more, and has it replaced if the own certificate is new; may block. */
     void judge() {
-        tls.refusal(peer).ifPresent(why -> context.executor().execute(() -> refuse(why)));
+        Optional<String> rejection = tls.refusal(peer, handshakeTime);
+        if (rejection.isPresent()) {
+            execute(() -> refuse(rejection.get()));
+        } else if (generation != tls.generation()) {
+            execute(() -> context.fireUserEventTriggered(Event.CERTIFICATE_RENEWED));
+        }
+    }
+
+    private void execute(Runnable task) {
+        try {
+            context.executor().execute(task);
+        } catch (RejectedExecutionException e) {
+            standing.remove(this); // the transport is closed
+        }
     }
 
     /** The names of the peer's certificate, once it has shown one. */
@@ -68,6 +98,9 @@ final class SecureLink extends ChannelInboundHandlerAdapter {
         } else {
             shown().ifPresentOrElse(this::refuse, () -> {
                 standing.add(this);
+                // A reload during the handshake has missed this connection, and a resumed session skips the trust
+                // manager.
+                tasks.execute(this::judge);
                 if (dialed) {
                     active.fireChannelActive();
                 }
@@ -85,6 +118,7 @@ final class SecureLink extends ChannelInboundHandlerAdapter {
                             .getPeerCertificates())
                     .map(X509Certificate.class::cast)
                     .toArray(X509Certificate[]::new);
+            handshakeTime = Instant.now();
             peer = chain;
             return tls.refusal(chain[0]);
         } catch (SSLPeerUnverifiedException e) {
@@ -97,6 +131,7 @@ final class SecureLink extends ChannelInboundHandlerAdapter {
         if (refused) {
             ReferenceCountUtil.release(bytes);
         } else {
+            received = true;
             active.fireChannelRead(bytes);
         }
     }
@@ -113,6 +148,9 @@ final class SecureLink extends ChannelInboundHandlerAdapter {
     @Override
     public void channelInactive(ChannelHandlerContext active) {
         standing.remove(this);
+        if (dialed && peer != null && !received && !refused) {
+            active.fireUserEventTriggered(Event.CLOSED_AFTER_HANDSHAKE);
+        }
         active.fireChannelInactive();
     }
 
@@ -120,7 +158,8 @@ final class SecureLink extends ChannelInboundHandlerAdapter {
         if (cause instanceof ClosedChannelException) {
             // Many things try whether a port is open; but where a node was expected, it matters.
             if (dialed) {
-                refuse("it closed the connection instead of answering with TLS: start it with tls(…) too");
+                refuse(
+                        "it closed the connection instead of answering with TLS: start it with tls(…) too, or see its log");
             }
         } else if (cause instanceof NotSslRecordException) {
             refuse("it answers without TLS: start it with tls(…) too");
@@ -130,15 +169,16 @@ final class SecureLink extends ChannelInboundHandlerAdapter {
     }
 
     private static String describe(Throwable cause) {
-        for (Throwable each = cause; each != null; each = each.getCause()) {
-            if (each instanceof CertificateException) {
-                return each.getMessage();
-            }
-        }
         String why = String.valueOf(cause.getMessage());
-        return why.contains("alert")
-                ? "it refuses this node's certificate or version of TLS (" + why + "); its log says why"
-                : "TLS failed: " + why;
+        if (why.contains("Empty client certificate chain")) {
+            // The JDK does not present a certificate whose issuer the acceptor has not listed.
+            return "it has no certificate from an authority that this node trusts";
+        }
+        return Tls.certificateProblem(cause)
+                .orElseGet(() -> (why.contains("alert")
+                                ? "it rejects this side's certificate or version of TLS (" + why + "); its log says why"
+                                : "TLS failed: " + why)
+                        + Tls.missingAlgorithms());
     }
 
     private void refuse(String why) {

@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -24,13 +24,16 @@ final class SecureLinks {
     /** How long closing waits until the other side has taken its last message: a dead one never does. */
     private static final Duration FAREWELL = Duration.ofMillis(500);
 
+    /** A connection that is closed during its handshake stops counting as pending, but its task stays in the queue. */
+    private static final int MAX_QUEUED_TASKS = 2 * PendingHandshakes.MAX_PENDING;
+
     private final Tls tls;
-    private final ExecutorService tasks;
+    private final ThreadPoolExecutor tasks;
     private final Peers peers;
     private final Set<SecureLink> standing = ConcurrentHashMap.newKeySet();
 
     /** {@code tasks} does what takes long, signatures above all: lanes live on the event loops. */
-    SecureLinks(Tls tls, ExecutorService tasks, Peers peers) {
+    SecureLinks(Tls tls, ThreadPoolExecutor tasks, Peers peers) {
         this.tls = tls;
         this.tasks = tasks;
         this.peers = peers;
@@ -41,7 +44,8 @@ final class SecureLinks {
         if (dialer == null) {
             channel.pipeline().addLast(new FirstByte());
         } else if (!tls.acceptsPlain() || dialer.isEncrypted()) {
-            channel.pipeline().addLast(handler(channel, true)).addLast(new SecureLink(tls, standing, true));
+            SecureLink link = new SecureLink(tls, standing, true, tasks);
+            channel.pipeline().addLast(handler(channel, true)).addLast(link);
         }
     }
 
@@ -78,9 +82,14 @@ final class SecureLinks {
     private final class FirstByte extends ByteToMessageDecoder {
         @Override
         protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
-            if (in.getByte(in.readerIndex()) == TLS) {
+            boolean encrypted = in.getByte(in.readerIndex()) == TLS;
+            if (encrypted && tasks.getQueue().size() > MAX_QUEUED_TASKS) {
+                in.skipBytes(in.readableBytes());
+                peers.complaints().tooManyHandshakes(SocketPipe.remote(context.channel()));
+                context.close();
+            } else if (encrypted) {
                 // What has arrived goes on to the handler that takes this one's place.
-                context.pipeline().addAfter(context.name(), null, new SecureLink(tls, standing, false));
+                context.pipeline().addAfter(context.name(), null, new SecureLink(tls, standing, false, tasks));
                 context.pipeline().replace(this, null, handler(context.channel(), false));
             } else if (tls.acceptsPlain()) {
                 context.pipeline().remove(this);

@@ -85,8 +85,15 @@ final class SocketPipe extends ChannelInboundHandlerAdapter implements Pipe, Fra
             case FrameKind.HANDSHAKE -> connection.receivedHandshake(Arrays.copyOfRange(bytes, start, end));
             case FrameKind.MESSAGE -> connection.receivedMessage(bytes, start, end);
             case FrameKind.CHUNK -> receivedChunk(bytes, start, end);
-            case FrameKind.HEARTBEAT -> LOG.trace("heartbeat of {}", remote);
+            case FrameKind.HEARTBEAT -> receivedHeartbeat(bytes, start, end);
             default -> connection.violation("a frame of kind " + kind + "; expected 1 to 4");
+        }
+    }
+
+    private void receivedHeartbeat(byte[] bytes, int start, int end) {
+        LOG.trace("heartbeat of {}", remote);
+        if (start < end) {
+            connection.onSignal(bytes[start]);
         }
     }
 
@@ -117,6 +124,10 @@ final class SocketPipe extends ChannelInboundHandlerAdapter implements Pipe, Fra
                 end = "nothing arrived for " + DurationText.of(options.deadAfter());
                 channel.close();
             }
+        } else if (event == SecureLink.Event.CERTIFICATE_RENEWED) {
+            connection.onCertificateRenewed();
+        } else if (event == SecureLink.Event.CLOSED_AFTER_HANDSHAKE) {
+            connection.onClosedAfterTls();
         }
     }
 
@@ -152,6 +163,11 @@ final class SocketPipe extends ChannelInboundHandlerAdapter implements Pipe, Fra
     }
 
     @Override
+    public void signal(byte signal) {
+        outbound.signal(signal);
+    }
+
+    @Override
     public void reading(boolean on) {
         channel.config().setAutoRead(on);
     }
@@ -159,6 +175,7 @@ final class SocketPipe extends ChannelInboundHandlerAdapter implements Pipe, Fra
     @Override
     public void agreed() {
         decoder.agreed();
+        HandshakeLimit.release(channel);
     }
 
     @Override

@@ -102,7 +102,7 @@ class SecureTransportTest extends TransportContract {
         a.learn(b);
         a.awaitUp(b);
         b.awaitUp(a);
-        RecordingNode c = with(Optional.of(settings(report, members)), 3);
+        RecordingNode c = with(Optional.of(settings(report)), 3);
         c.learn(a);
         await().until(() -> counters(c.transport()).refusals() > 0
                 && counters(a.transport()).refusals() > 0);
@@ -138,7 +138,7 @@ class SecureTransportTest extends TransportContract {
     }
 
     @Test
-    void changed_files_are_for_new_connections_and_end_those_of_whom_nobody_vouches_any_more() {
+    void a_peer_whose_authority_is_removed_is_cut_off() {
         TestAuthority.Signed old = shop.sign("CN=old");
         TestAuthority.Signed renewed = stranger.sign("CN=renewed");
         Path first = shop.write("first.pem", old);
@@ -147,21 +147,11 @@ class SecureTransportTest extends TransportContract {
         RecordingNode b = with(Optional.of(settings(second)), 2);
         a.learn(b);
         a.awaitUp(b);
-        // Both authorities first, then new certificates, then the new authority alone: as one changes an authority.
-        String both = shop.certificate() + stranger.certificate();
-        List<List<String>> steps = List.of(
-                List.of(old.key() + old.certificate() + both, old.key() + old.certificate() + both),
-                List.of(renewed.key() + renewed.certificate() + both, renewed.key() + renewed.certificate() + both));
-        for (List<String> step : steps) {
-            shop.write("first.pem", step.get(0));
-            reload(a);
-            shop.write("second.pem", step.get(1));
-            reload(b);
-        }
-        assertThat(a.links()).containsExactly(b.asUp());
         shop.write("first.pem", renewed.key() + renewed.certificate() + stranger.certificate());
         reload(a);
-        // The standing connection was made with the old certificate; the next is made with the new one.
+        a.awaitLinks(b.asUp(), b.asDown());
+        shop.write("second.pem", renewed.key() + renewed.certificate() + stranger.certificate());
+        reload(b);
         a.awaitLinks(b.asUp(), b.asDown(), b.asUp());
     }
 

@@ -225,6 +225,7 @@ final class MemberLinks implements Transport.Sink {
     @Override
     public void connected(NodeId peer, long itsRun) {
         connected.put(peer, itsRun);
+        refusal = Optional.empty();
     }
 
     @Override

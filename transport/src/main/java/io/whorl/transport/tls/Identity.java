@@ -1,17 +1,15 @@
 package io.whorl.transport.tls;
 
-import java.io.ByteArrayInputStream;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAKey;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -27,16 +25,14 @@ record Identity(PrivateKey key, List<X509Certificate> chain) {
     private static final String CLIENT = "1.3.6.1.5.5.7.3.2";
     private static final byte[] PROBE = {'w', 'h', 'o', 'r', 'l'};
 
-    /** A certificate, and where it stands. */
-    record Placed(PemBlock block, X509Certificate certificate) {}
-
     /**
      * Finds what belongs together.
      *
      * @throws TlsException if the key belongs to none of the certificates, or that one cannot be used now
      */
-    static Identity of(PemBlock key, PrivateKey parsed, List<Placed> certificates, Instant now) {
-        Placed own = certificates.stream()
+    static Identity of(PemBlock key, PrivateKey parsed, List<PemCertificate> certificates, Role role, Instant now) {
+        List<PemCertificate> bestFirst = bestFirst(certificates, now);
+        PemCertificate own = bestFirst.stream()
                 .filter(each -> belong(parsed, each.certificate().getPublicKey()))
                 .findFirst()
                 .orElseThrow(() -> new TlsException(key.place() + ": this private key belongs to none of the "
@@ -44,38 +40,29 @@ record Identity(PrivateKey key, List<X509Certificate> chain) {
                         + certificates.get(0).block().file()
                         + "; expected the key for which the certificate was requested"));
         requireValid(own, now);
-        requireUses(own);
-        return new Identity(parsed, chain(own.certificate(), certificates));
+        requireUses(own, role);
+        return new Identity(parsed, chain(own.certificate(), bestFirst));
     }
 
-    /** The certificates among these objects. */
-    static List<Placed> certificates(List<PemBlock> blocks) {
-        List<Placed> certificates = new ArrayList<>();
-        for (PemBlock block : blocks) {
-            if (block.label().endsWith("CERTIFICATE")) {
-                certificates.add(new Placed(block, parse(block)));
-            }
-        }
-        return certificates;
+    /** A renewal may be appended to the certificate that it replaces: prefers those that are valid now, then the longest-lived. */
+    private static List<PemCertificate> bestFirst(List<PemCertificate> certificates, Instant now) {
+        Comparator<X509Certificate> worstFirst = Comparator.<X509Certificate, Boolean>comparing(
+                        each -> isValid(each, now))
+                .thenComparing(each -> each.getNotAfter().toInstant());
+        return certificates.stream()
+                .sorted(Comparator.comparing(PemCertificate::certificate, worstFirst.reversed()))
+                .toList();
     }
 
-    /** When the first certificate of the chain expires. */
-    Instant expiry() {
-        return chain.stream()
-                .map(each -> each.getNotAfter().toInstant())
-                .min(Instant::compareTo)
-                .orElseThrow();
+    private static boolean isValid(X509Certificate certificate, Instant now) {
+        return !now.isBefore(certificate.getNotBefore().toInstant())
+                && !now.isAfter(certificate.getNotAfter().toInstant());
     }
 
-    private static X509Certificate parse(PemBlock block) {
-        try {
-            return (X509Certificate) CertificateFactory.getInstance("X.509")
-                    .generateCertificate(new ByteArrayInputStream(block.bytes()));
-        } catch (CertificateException e) {
-            throw new TlsException(
-                    block.place() + ": this certificate cannot be read (" + e.getMessage() + "); copy the file again",
-                    e);
-        }
+    /** Leaves out the key, whose own text may contain the secret. */
+    @Override
+    public String toString() {
+        return Trust.describe(chain.get(0));
     }
 
     private static boolean belong(PrivateKey secret, PublicKey open) {
@@ -98,12 +85,12 @@ record Identity(PrivateKey key, List<X509Certificate> chain) {
             signature.initVerify(open);
             signature.update(PROBE);
             return signature.verify(signed);
-        } catch (GeneralSecurityException e) {
-            return false; // keys of different kinds
+        } catch (GeneralSecurityException | RuntimeException e) {
+            return false; // keys of different kinds, or a damaged one
         }
     }
 
-    private static void requireValid(Placed own, Instant now) {
+    private static void requireValid(PemCertificate own, Instant now) {
         Instant begin = own.certificate().getNotBefore().toInstant();
         Instant end = own.certificate().getNotAfter().toInstant();
         if (now.isAfter(end)) {
@@ -115,8 +102,8 @@ record Identity(PrivateKey key, List<X509Certificate> chain) {
         }
     }
 
-    /** A member connects and is connected to, so its certificate is that of a client and of a server. */
-    private static void requireUses(Placed own) {
+    /** A node opens and accepts connections, so it needs both usages; a client needs one. */
+    private static void requireUses(PemCertificate own, Role role) {
         List<String> uses;
         try {
             uses = own.certificate().getExtendedKeyUsage();
@@ -127,7 +114,7 @@ record Identity(PrivateKey key, List<X509Certificate> chain) {
             return;
         }
         List<String> missing = new ArrayList<>();
-        if (!uses.contains(SERVER)) {
+        if (role == Role.NODE && !uses.contains(SERVER)) {
             missing.add("serverAuth");
         }
         if (!uses.contains(CLIENT)) {
@@ -136,18 +123,20 @@ record Identity(PrivateKey key, List<X509Certificate> chain) {
         if (!missing.isEmpty()) {
             throw new TlsException(own.block().place() + ": the extended key usage of this certificate lacks "
                     + String.join(" and ", missing)
-                    + ", which a node needs, since nodes connect to each other. Many public"
-                    + " authorities do not grant it: sign with an authority of your own");
+                    + (role == Role.NODE
+                            ? ", which a node needs, since nodes connect to each other"
+                            : ", which a client needs")
+                    + ". Many public authorities do not grant it: sign with an authority of your own");
         }
     }
 
-    private static List<X509Certificate> chain(X509Certificate own, List<Placed> certificates) {
+    private static List<X509Certificate> chain(X509Certificate own, List<PemCertificate> certificates) {
         List<X509Certificate> chain = new ArrayList<>(List.of(own));
         X509Certificate last = own;
         while (last != null && !isSelfSigned(last)) {
             X509Certificate signed = last;
             last = certificates.stream()
-                    .map(Placed::certificate)
+                    .map(PemCertificate::certificate)
                     .filter(each -> !chain.contains(each) && hasSigned(each, signed))
                     .findFirst()
                     .orElse(null);

@@ -10,49 +10,67 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-/** Which names a peer's certificate may bear; without any, every name is one. */
+/**
+ * Decides by the names in a certificate whether its owner is a member, a client, or neither. A name in the access file makes it a client,
+ * even if another of its names is a member's.
+ */
 final class PeerNames {
     private static final int DNS = 2;
     private static final int URI = 6;
     /** In a subject as RFC 2253 writes it, where a backslash protects the character after it. */
     private static final Pattern COMMON_NAME = Pattern.compile("(?:^|[,+])CN=((?:\\\\.|[^,+\\\\])*)");
 
-    private final List<String> wanted;
-    private final List<Pattern> patterns;
+    private final List<NamePattern> members;
     private final Optional<Predicate<List<String>>> clients;
 
-    /** {@code *} in a name stands for any text without dots and slashes. */
-    PeerNames(List<String> names) {
-        this(names, Optional.empty());
-    }
-
-    /** As above, and which names clients may bear. */
-    PeerNames(List<String> names, Optional<Predicate<List<String>>> clients) {
+    /**
+     * Compiles the patterns.
+     *
+     * @param members patterns for the names of members; if there is none, every name is a member's
+     * @param clients tests whether the access file lists one of a certificate's names
+     */
+    PeerNames(List<String> members, Optional<Predicate<List<String>>> clients) {
+        this.members = members.stream().map(NamePattern::new).toList();
         this.clients = clients;
-        this.wanted = List.copyOf(names);
-        this.patterns = names.stream()
-                .map(name -> Pattern.compile(
-                        Stream.of(name.split("\\*", -1)).map(Pattern::quote).collect(Collectors.joining("[^./]*")),
-                        Pattern.CASE_INSENSITIVE))
-                .toList();
     }
 
-    boolean accept(X509Certificate certificate) {
-        return patterns.isEmpty() || accept(of(certificate));
+    /** Returns why this certificate is neither a member's nor a client's; empty if it is one of them. */
+    Optional<String> rejection(X509Certificate certificate) {
+        List<String> names = of(certificate);
+        return matchMembers(names) || areOfClient(names)
+                ? Optional.empty()
+                : Optional.of(noMemberName(certificate) + (clients.isPresent() ? ", or one in the access file" : ""));
     }
 
-    private boolean accept(List<String> names) {
-        return areOfMember(names) || clients.filter(named -> named.test(names)).isPresent();
+    /** Returns why this certificate is not a member's; empty if it is. */
+    Optional<String> whyNoMember(X509Certificate certificate) {
+        List<String> names = of(certificate);
+        if (!matchMembers(names)) {
+            return Optional.of(noMemberName(certificate));
+        }
+        return areOfClient(names)
+                ? Optional.of("the access file lists a name in the certificate of " + Trust.describe(certificate)
+                        + ", which makes it a client's; remove that line, or that name from the certificate")
+                : Optional.empty();
+    }
+
+    private String noMemberName(X509Certificate certificate) {
+        return "the certificate of " + Trust.describe(certificate) + " bears no name of a member; expected "
+                + members.stream().map(NamePattern::toString).collect(Collectors.joining(", "));
     }
 
     /** Whether a certificate with these names is a member's, and not only a client's. */
     boolean areOfMember(List<String> names) {
-        return patterns.isEmpty()
-                || names.stream()
-                        .anyMatch(name -> patterns.stream()
-                                .anyMatch(pattern -> pattern.matcher(name).matches()));
+        return matchMembers(names) && !areOfClient(names);
+    }
+
+    private boolean matchMembers(List<String> names) {
+        return members.isEmpty() || members.stream().anyMatch(pattern -> pattern.matchesAny(names));
+    }
+
+    private boolean areOfClient(List<String> names) {
+        return clients.filter(listed -> listed.test(names)).isPresent();
     }
 
     /** The names of a certificate: its DNS names and URIs, or its common name if it has neither. */
@@ -76,10 +94,5 @@ final class PeerNames {
     private static List<String> commonName(X509Certificate certificate) {
         Matcher name = COMMON_NAME.matcher(certificate.getSubjectX500Principal().getName());
         return name.find() ? List.of(name.group(1).replaceAll("\\\\(.)", "$1")) : List.of();
-    }
-
-    @Override
-    public String toString() {
-        return String.join(", ", wanted) + (clients.isPresent() ? ", or one in the access file" : "");
     }
 }

@@ -32,25 +32,22 @@ final class PrivateKeys {
             case "ENCRYPTED PRIVATE KEY" -> throw PemBlock.encrypted(block.file(), block.line());
             case "RSA PRIVATE KEY" -> wrapped(block.bytes(), Der.element(Der.OID, RSA), NULL);
             case "EC PRIVATE KEY" -> wrapped(block.bytes(), Der.element(Der.OID, ELLIPTIC_CURVES), curve(block, all));
-            default -> throw unreadable(block, null);
+            default -> throw unreadable(block);
         };
-        GeneralSecurityException last = null;
         for (String algorithm : List.of("RSA", "EC", "EdDSA", "RSASSA-PSS")) {
             try {
                 return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(bytes));
-            } catch (GeneralSecurityException e) {
-                last = e;
+            } catch (GeneralSecurityException | RuntimeException e) {
+                // A key of another algorithm, or a damaged one. The exception is dropped, since it may quote the key.
             }
         }
-        throw unreadable(block, last);
+        throw unreadable(block);
     }
 
-    private static TlsException unreadable(PemBlock block, Exception cause) {
-        return new TlsException(
-                block.place() + ": this " + block.label()
-                        + " cannot be read; expected one for RSA, an elliptic curve or"
-                        + " Ed25519, as written by: openssl pkey -in FILE -out FILE.key",
-                cause);
+    private static TlsException unreadable(PemBlock block) {
+        return new TlsException(block.place() + ": this " + block.label()
+                + " cannot be read; expected one for RSA, an elliptic curve or"
+                + " Ed25519, as written by: openssl pkey -in FILE -out FILE.key" + EllipticCurves.hintIfMissing());
     }
 
     private static byte[] wrapped(byte[] key, byte[] algorithm, byte[] parameters) {
@@ -70,12 +67,12 @@ final class PrivateKeys {
                 return inside;
             }
         } catch (IllegalArgumentException e) {
-            throw unreadable(block, e);
+            throw unreadable(block);
         }
         return all.stream()
                 .filter(each -> each.label().equals("EC PARAMETERS"))
                 .map(PemBlock::bytes)
                 .findFirst()
-                .orElseThrow(() -> unreadable(block, null));
+                .orElseThrow(() -> unreadable(block));
     }
 }

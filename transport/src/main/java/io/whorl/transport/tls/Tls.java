@@ -1,23 +1,23 @@
 package io.whorl.transport.tls;
 
-import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * TLS of one node: makes the engine of each new connection, and keeps up with files that change. What is wrong when it is opened is an exception;
- * later the last content that was right stays in use, and an ERROR says what is wrong with the new one.
+ * TLS of one node or client: makes the engine of each new connection, and reloads certificates that change. A node uses only certificates
+ * that it would accept from another node. A problem at the start is an exception; after a reload the last good certificates stay in use,
+ * and an ERROR says what is wrong with the new ones.
  */
 public final class Tls {
     private static final Logger LOG = LoggerFactory.getLogger(Tls.class);
@@ -26,41 +26,101 @@ public final class Tls {
     private static final Duration WARNED_AGAIN = Duration.ofDays(1);
 
     private final TlsSettings settings;
-    private final PeerNames members;
+    private final Role role;
+    private final PeerNames names;
+    private final MaterialLoader loader;
     private final Clock clock;
     private final AtomicLong failures = new AtomicLong();
-    private volatile Material material; // null for a context of the application's own
-    // Used by reload() alone, one call after the other.
-    private Map<Path, String> seen = Map.of();
+    private volatile Material material;
+    /** The application's context, if it has failed the latest check. */
+    private volatile SSLContext rejected;
+
+    private volatile long generation; // written under the lock
+    // Guarded by this.
+    private Material accepted; // as the loader has returned it
     private boolean wrong;
     private String reported = "";
     private Instant warned = Instant.EPOCH;
 
-    private Tls(TlsSettings settings, Clock clock) {
+    private Tls(TlsSettings settings, Role role, Clock clock) {
         this.settings = settings;
-        this.members = new PeerNames(settings.members(), settings.clients().map(guests -> guests::names));
+        this.role = role;
+        this.names = settings.peerNames();
         this.clock = clock;
+        if (settings.source() instanceof TlsSettings.Files files) {
+            this.loader = new PemLoader(files, names, role);
+        } else if (settings.source() instanceof TlsSettings.Managed managed) {
+            this.loader = new ManagersLoader(managed, names);
+        } else {
+            this.loader = new ContextLoader((TlsSettings.Given) settings.source());
+        }
     }
 
     /**
-     * Reads the files.
+     * Loads and checks the certificates.
      *
      * @throws TlsException if they cannot be used
      */
-    public static Tls open(TlsSettings settings) {
-        return open(settings, Clock.systemUTC());
+    public static Tls open(TlsSettings settings, Role role) {
+        return open(settings, role, Clock.systemUTC());
     }
 
-    static Tls open(TlsSettings settings, Clock clock) {
-        Tls tls = new Tls(settings, clock);
-        if (settings.source() instanceof TlsSettings.Files files) {
-            tls.seen = Material.read(files);
-            tls.material = Material.of(files, tls.members, tls.seen, clock.instant());
-            tls.warnOfExpiry(files);
-        } else {
-            tls.context();
-        }
+    static Tls open(TlsSettings settings, Role role, Clock clock) {
+        Tls tls = new Tls(settings, role, clock);
+        tls.load();
+        tls.warnOfExpiry();
         return tls;
+    }
+
+    private synchronized void load() {
+        Material loaded = loader.load(clock.instant());
+        if (loaded == accepted) {
+            return;
+        }
+        try {
+            material = role == Role.NODE ? checked(loaded) : loaded;
+            accepted = loaded;
+            rejected = null;
+        } catch (TlsException e) {
+            rejected = loaded.context();
+            throw e;
+        }
+    }
+
+    /** Checks that the other nodes would accept this one, provided that they trust what it trusts. */
+    private Material checked(Material loaded) {
+        List<X509Certificate> chain;
+        try {
+            chain = new SelfHandshake(engine(loaded.context(), true), engine(loaded.context(), false)).run();
+        } catch (SSLException | RuntimeException e) {
+            throw ownCertificateRejected(certificateProblem(e)
+                    .orElseGet(() -> "a handshake with itself failed (" + Secrets.describe(e)
+                            + "); expected a key, its certificate and the issuing authority" + missingAlgorithms()));
+        }
+        names.whyNoMember(chain.get(0)).ifPresent(why -> {
+            throw ownCertificateRejected(why);
+        });
+        return loaded.withChain(chain);
+    }
+
+    private TlsException ownCertificateRejected(String why) {
+        return new TlsException(
+                "other nodes would reject this node's certificate from " + settings.source() + ": " + why);
+    }
+
+    /** Returns what is wrong with a certificate that this side was shown, if that is the cause of a failed handshake. */
+    public static Optional<String> certificateProblem(Throwable failure) {
+        for (Throwable each = failure; each != null; each = each.getCause()) {
+            if (each instanceof CertificateException) {
+                return Optional.of(Secrets.redact(each.getMessage()) + missingAlgorithms());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns a sentence to append to the description of a failed handshake; empty unless this Java runtime lacks algorithms. */
+    public static String missingAlgorithms() {
+        return EllipticCurves.hintIfMissing();
     }
 
     /** Whether connections without TLS are accepted too. */
@@ -75,26 +135,19 @@ public final class Tls {
      * @throws TlsException if the application's context cannot be had
      */
     public SSLEngine engine(boolean dialed) {
-        SSLEngine engine = context().createSSLEngine();
+        if (loader instanceof ContextLoader application) {
+            SSLContext current = application.context();
+            return engine(current == rejected ? material.context() : current, dialed);
+        }
+        return engine(material.context(), dialed);
+    }
+
+    private static SSLEngine engine(SSLContext context, boolean dialed) {
+        SSLEngine engine = context.createSSLEngine();
         engine.setUseClientMode(dialed);
         engine.setNeedClientAuth(!dialed);
         engine.setEnabledProtocols(VERSIONS);
         return engine;
-    }
-
-    private SSLContext context() {
-        if (!(settings.source() instanceof TlsSettings.Given given)) {
-            return material.context();
-        }
-        try {
-            SSLContext context = given.context().get();
-            if (context != null) {
-                return context;
-            }
-        } catch (RuntimeException e) {
-            throw new TlsException("the SSLContext given to tls(…) could not be had: " + e, e);
-        }
-        throw new TlsException("the supplier given to tls(…) returned null; expected an SSLContext");
     }
 
     /** A certificate's DNS names and URIs, or its common name if it has neither. */
@@ -103,70 +156,52 @@ public final class Tls {
     }
 
     /** Whether a certificate with these names is a member's, and not only a client's. */
-    public boolean areOfMember(List<String> names) {
-        return members.areOfMember(names);
+    public boolean areOfMember(List<String> peer) {
+        return names.areOfMember(peer);
     }
 
-    /** Why whoever shows this certificate is no member; empty if it is one. The connection has checked the signature. */
+    /** Returns why the names of this certificate are not accepted; empty if they are. The handshake has checked the signature. */
     public Optional<String> refusal(X509Certificate peer) {
-        return members.accept(peer)
-                ? Optional.empty()
-                : Optional.of("the certificate of " + Trust.describe(peer) + " bears no name of a member; expected "
-                        + members);
+        return names.rejection(peer);
     }
 
     /**
-     * Why a peer that was let in with these certificates would not be let in with the newest files; empty if it would.
+     * Returns why an established connection must end under the current authorities and names; empty if it may stay. The expiry of the
+     * peer's certificates since the handshake is no reason: the connection cannot show that the peer has renewed them.
      *
-     * @param chain as the peer has shown them
+     * @param chain the certificates that the peer has presented
+     * @param handshake when it has presented them
      */
-    public Optional<String> refusal(X509Certificate[] chain) {
-        Material newest = material;
-        if (newest == null) {
-            return refusal(chain[0]);
-        }
-        try {
-            newest.trust().checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
-            return Optional.empty();
-        } catch (CertificateException e) {
-            return Optional.of(e.getMessage());
-        }
+    public Optional<String> refusal(X509Certificate[] chain, Instant handshake) {
+        return material.trust()
+                .flatMap(trust -> trust.rejection(chain, handshake))
+                .or(() -> refusal(chain[0]));
+    }
+
+    /** Returns the number of times that this process's own certificate has changed. */
+    public long generation() {
+        return generation;
     }
 
     /**
-     * Looks whether it is written anywhere else who may be at the other end; blocks.
+     * Reloads the access file and the certificates; blocks.
      *
-     * @return whether there is something new, by which connections that stand have to be judged again
+     * @return true if something has changed, so that established connections have to be checked again
      */
-    public boolean reload() {
-        boolean others = settings.clients().map(TlsSettings.Guests::reload).orElse(false);
-        return reloadCertificates() || others;
+    public synchronized boolean reload() {
+        List<String> own =
+                material.chain().stream().findFirst().map(PeerNames::of).orElse(List.of());
+        boolean clients = settings.clients().map(guests -> guests.reload(own)).orElse(false);
+        boolean certificates = reloadCertificates();
+        warnOfExpiry();
+        return certificates || clients;
     }
 
-    /**
-     * Looks whether the files have changed. Files that belong together may be written one after the other, so what is wrong is reported
-     * when it is found a second time.
-     */
+    /** Files that belong together may be written one after the other, so a problem is reported only when it is found a second time. */
     private boolean reloadCertificates() {
-        if (!(settings.source() instanceof TlsSettings.Files files)) {
-            return false;
-        }
-        warnOfExpiry(files);
+        Material before = material;
         try {
-            Map<Path, String> content = Material.read(files);
-            if (content.equals(seen) && !wrong) {
-                return false;
-            }
-            Material newer = Material.of(files, members, content, clock.instant());
-            boolean changed = !content.equals(seen);
-            seen = content;
-            wrong = false;
-            reported = "";
-            material = newer;
-            if (changed) {
-                LOG.info("TLS: took new certificates from {}; this node's expires on {}", files, newer.expiry());
-            }
-            return changed;
+            load();
         } catch (TlsException e) {
             if (wrong && !e.getMessage().equals(reported)) {
                 reported = e.getMessage();
@@ -176,29 +211,42 @@ public final class Tls {
             wrong = true;
             return false;
         }
+        wrong = false;
+        reported = "";
+        if (!material.chain().equals(before.chain())) {
+            generation++;
+        }
+        if (material.hasCertificatesOf(before)) {
+            return false;
+        }
+        LOG.info(
+                "TLS: loaded new certificates from {}{}",
+                settings.source(),
+                material.expiry().map(end -> "; the own one expires on " + end).orElse(""));
+        return true;
     }
 
-    private void warnOfExpiry(TlsSettings.Files files) {
+    private synchronized void warnOfExpiry() {
         Instant now = clock.instant();
-        Instant expiry = material.expiry();
-        if (now.plus(WARNING).isAfter(expiry) && now.isAfter(warned.plus(WARNED_AGAIN))) {
+        Optional<Instant> soon = material.expiry().filter(now.plus(WARNING)::isAfter);
+        if (soon.isPresent() && now.isAfter(warned.plus(WARNED_AGAIN))) {
             warned = now;
             LOG.warn(
-                    "TLS: the certificate in {} expires on {}; put a new one there. The node takes it without a restart",
-                    files.certificates(),
-                    expiry);
+                    "TLS: the certificate from {} expires on {}; put a new one there. It is loaded without a restart",
+                    settings.source(),
+                    soon.get());
         }
     }
 
-    /** How many whole days this node's certificate is still valid, negative if it is not; empty if only the application knows. */
+    /** How many whole days the own certificate is still valid, negative if it is not; empty if only the application knows. */
     public Optional<Long> daysLeft() {
-        return Optional.ofNullable(material)
-                .map(newest -> Math.floorDiv(
-                        Duration.between(clock.instant(), newest.expiry()).toSeconds(),
+        return material.expiry()
+                .map(end -> Math.floorDiv(
+                        Duration.between(clock.instant(), end).toSeconds(),
                         Duration.ofDays(1).toSeconds()));
     }
 
-    /** How often changed files could not be used. */
+    /** How often changed certificates could not be used. */
     public long failures() {
         return failures.get();
     }

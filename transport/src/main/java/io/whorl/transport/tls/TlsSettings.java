@@ -4,9 +4,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
 
 /**
  * How connections are encrypted, and who may be at their other end.
@@ -31,7 +34,11 @@ public record TlsSettings(Source source, List<String> members, boolean accepting
 
     /** Whether a certificate with these names is a member's. */
     public Predicate<List<String>> memberNames() {
-        return new PeerNames(members, Optional.empty())::areOfMember;
+        return peerNames()::areOfMember;
+    }
+
+    PeerNames peerNames() {
+        return new PeerNames(members, clients.map(guests -> guests::names));
     }
 
     /** Who may connect beside members, as it is written somewhere. Callable on any thread. */
@@ -39,8 +46,13 @@ public record TlsSettings(Source source, List<String> members, boolean accepting
         /** Whether a certificate with these names may. */
         boolean names(List<String> names);
 
-        /** Looks whether something else is written now, and tells so; blocks. */
-        boolean reload();
+        /**
+         * Reloads the list; blocks.
+         *
+         * @param nodeNames the names in this node's own certificate; a list that names one of them is not accepted
+         * @return true if the list has changed
+         */
+        boolean reload(List<String> nodeNames);
     }
 
     /** Where keys and certificates come from. */
@@ -63,9 +75,9 @@ public record TlsSettings(Source source, List<String> members, boolean accepting
 
         @Override
         public String toString() {
-            return certificates
-                    + (key.equals(certificates) ? "" : ", " + key)
-                    + authorities.map(file -> ", " + file).orElse("");
+            return Secrets.redact(certificates)
+                    + (key.equals(certificates) ? "" : ", " + Secrets.redact(key))
+                    + authorities.map(file -> ", " + Secrets.redact(file)).orElse("");
         }
     }
 
@@ -79,7 +91,39 @@ public record TlsSettings(Source source, List<String> members, boolean accepting
         public Given {
             Objects.requireNonNull(context, "context");
         }
+
+        @Override
+        public String toString() {
+            return "the application's SSLContext";
+        }
     }
+
+    /**
+     * Key and trust managers of the application, which are loaded again periodically.
+     *
+     * @param name what messages call this source
+     * @param loader returns the current managers; may block
+     */
+    public record Managed(String name, Callable<Managers> loader) implements Source {
+        /** Checks that nothing is missing. */
+        public Managed {
+            Objects.requireNonNull(name, "name");
+            Objects.requireNonNull(loader, "loader");
+        }
+
+        @Override
+        public String toString() {
+            return Secrets.redact(name);
+        }
+    }
+
+    /**
+     * Initialized factories.
+     *
+     * @param keys has the private key and its certificates
+     * @param trust has the authorities
+     */
+    public record Managers(KeyManagerFactory keys, TrustManagerFactory trust) {}
 
     /** Checks that nothing is missing, and copies the list. */
     public TlsSettings {

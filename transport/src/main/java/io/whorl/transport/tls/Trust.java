@@ -3,10 +3,22 @@ package io.whorl.transport.tls;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.cert.CertPathBuilder;
 import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertStore;
 import java.security.cert.CertificateException;
+import java.security.cert.CollectionCertStoreParameters;
+import java.security.cert.PKIXBuilderParameters;
+import java.security.cert.TrustAnchor;
+import java.security.cert.X509CertSelector;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Date;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
@@ -21,14 +33,14 @@ final class Trust extends X509ExtendedTrustManager {
     private final PeerNames members;
     private final String source;
 
-    /** Trusts these; {@code source} is where they stand, for messages. */
-    Trust(List<X509Certificate> authorities, PeerNames members, String source) throws GeneralSecurityException {
-        this.signatures = signatures(authorities);
+    private Trust(X509ExtendedTrustManager signatures, PeerNames members, String source) {
+        this.signatures = signatures;
         this.members = members;
         this.source = source;
     }
 
-    private static X509ExtendedTrustManager signatures(List<X509Certificate> authorities)
+    /** Trusts these authorities; {@code source} says where they come from, for messages. */
+    static Trust of(List<X509Certificate> authorities, PeerNames members, String source)
             throws GeneralSecurityException {
         KeyStore store = Stores.empty();
         for (int i = 0; i < authorities.size(); i++) {
@@ -36,12 +48,60 @@ final class Trust extends X509ExtendedTrustManager {
         }
         TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
         factory.init(store);
+        return of(factory, members, source);
+    }
+
+    /** Trusts what the X.509 manager of an initialized factory trusts. */
+    static Trust of(TrustManagerFactory factory, PeerNames members, String source) throws GeneralSecurityException {
         for (TrustManager each : factory.getTrustManagers()) {
             if (each instanceof X509ExtendedTrustManager manager) {
-                return manager;
+                return new Trust(manager, members, source);
             }
         }
-        throw new GeneralSecurityException("this JDK has no manager of trust for X.509 certificates");
+        throw new GeneralSecurityException("the factory has no X509ExtendedTrustManager");
+    }
+
+    Set<X509Certificate> authorities() {
+        return Set.copyOf(Arrays.asList(signatures.getAcceptedIssuers()));
+    }
+
+    /** Returns why these authorities do not vouch for a chain that a peer has presented at that time; empty if they do. */
+    Optional<String> rejection(X509Certificate[] chain, Instant presented) {
+        try {
+            signatures.checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
+            return Optional.empty();
+        } catch (CertificateException | RuntimeException e) {
+            // A trust manager validates at the current time only, so it also rejects a chain that has merely expired
+            // since.
+            return hasPath(chain, presented) ? Optional.empty() : Optional.of(notSigned(chain[0]));
+        }
+    }
+
+    private boolean hasPath(X509Certificate[] chain, Instant time) {
+        if (authorities().contains(chain[0])) {
+            return true;
+        }
+        X509CertSelector target = new X509CertSelector();
+        target.setCertificate(chain[0]);
+        // By name and key: an authority's certificate may have been reissued after that time.
+        Set<TrustAnchor> anchors = authorities().stream()
+                .map(each -> new TrustAnchor(each.getSubjectX500Principal(), each.getPublicKey(), null))
+                .collect(Collectors.toSet());
+        try {
+            PKIXBuilderParameters parameters = new PKIXBuilderParameters(anchors, target);
+            parameters.setDate(Date.from(time));
+            parameters.setRevocationEnabled(false);
+            parameters.addCertStore(
+                    CertStore.getInstance("Collection", new CollectionCertStoreParameters(List.of(chain))));
+            CertPathBuilder.getInstance("PKIX").build(parameters);
+            return true;
+        } catch (GeneralSecurityException e) {
+            return false;
+        }
+    }
+
+    private String notSigned(X509Certificate certificate) {
+        return "the certificate of " + describe(certificate) + " is not signed by an authority in " + source;
     }
 
     private interface Check {
@@ -64,18 +124,26 @@ final class Trust extends X509ExtendedTrustManager {
         } catch (CertificateException e) {
             boolean unknown = e.getCause() instanceof CertPathBuilderException;
             throw new CertificateException(
-                    "the certificate of " + who + " is not signed by an authority in " + source
-                            + (unknown ? "" : ", or not validly: " + e.getMessage()),
+                    notSigned(chain[0])
+                            + (unknown
+                                    ? ", or an intermediate certificate is missing; its issuer is "
+                                            + printable(chain[0].getIssuerX500Principal())
+                                    : ", or not validly: " + e.getMessage()),
                     e);
         }
-        if (!members.accept(chain[0])) {
-            throw new CertificateException(
-                    "the certificate of " + who + " bears no name of a member; expected " + members);
+        Optional<String> wrongName = members.rejection(chain[0]);
+        if (wrongName.isPresent()) {
+            throw new CertificateException(wrongName.get());
         }
     }
 
+    /** A peer chooses the text in its certificate, and must not forge lines of the log with it. */
+    private static String printable(Object text) {
+        return text.toString().replaceAll("\\p{Cntrl}", " ");
+    }
+
     static String describe(X509Certificate certificate) {
-        return PeerNames.of(certificate) + ", serial number "
+        return printable(PeerNames.of(certificate)) + ", serial number "
                 + certificate.getSerialNumber().toString(16);
     }
 

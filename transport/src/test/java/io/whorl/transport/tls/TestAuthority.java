@@ -15,6 +15,8 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.Date;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.ASN1Encodable;
@@ -25,6 +27,7 @@ import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.asn1.x509.KeyUsage;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
@@ -38,6 +41,7 @@ public final class TestAuthority {
     private final X500Principal name;
     private final KeyPair keys = generate("EC");
     private final Signed own;
+    private final Map<String, KeyPair> signedKeys = new ConcurrentHashMap<>();
 
     /** A key and its certificate, as text of PEM files. */
     public record Signed(String key, String certificate) {}
@@ -76,6 +80,14 @@ public final class TestAuthority {
             return with(Extension.subjectAlternativeName, false, new GeneralNames(all));
         }
 
+        Request authority() {
+            return with(Extension.basicConstraints, true, new BasicConstraints(true));
+        }
+
+        Request onlyForEncryption() {
+            return with(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyEncipherment));
+        }
+
         Request onlyFor(KeyPurposeId... purposes) {
             return with(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purposes));
         }
@@ -92,10 +104,34 @@ public final class TestAuthority {
 
     /** Makes an authority of this name, which writes files into the directory. */
     public TestAuthority(Path directory, String name) {
-        Request itself = new Request("CN=" + name).with(Extension.basicConstraints, true, new BasicConstraints(true));
+        Request itself = new Request("CN=" + name).authority();
         this.directory = directory;
         this.name = itself.subject;
         this.own = sign(itself, keys);
+    }
+
+    private TestAuthority(TestAuthority issuer, Request request) {
+        this.directory = issuer.directory;
+        this.name = request.subject;
+        this.own = issuer.sign(request.authority(), keys);
+    }
+
+    /** Creates an authority whose certificate this one signs. */
+    TestAuthority intermediate(String commonName) {
+        return intermediate(new Request("CN=" + commonName));
+    }
+
+    TestAuthority intermediate(Request request) {
+        return new TestAuthority(this, request);
+    }
+
+    Signed own() {
+        return own;
+    }
+
+    /** Signs a new certificate for a key that this authority has signed before. */
+    Signed renew(Signed old, Request request) {
+        return sign(request, signedKeys.get(old.key()));
     }
 
     /** The authority's own certificate. */
@@ -132,7 +168,9 @@ public final class TestAuthority {
             }
             byte[] certificate = builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(keys.getPrivate()))
                     .getEncoded();
-            return new Signed(pem("PRIVATE KEY", pair.getPrivate().getEncoded()), pem("CERTIFICATE", certificate));
+            String key = pem("PRIVATE KEY", pair.getPrivate().getEncoded());
+            signedKeys.put(key, pair);
+            return new Signed(key, pem("CERTIFICATE", certificate));
         } catch (IOException | OperatorCreationException e) {
             throw new IllegalStateException(e);
         }

@@ -34,7 +34,8 @@ class TlsFilesTest {
     }
 
     private static Tls open(Path certificates, Path key, Optional<Path> authorities) {
-        return Tls.open(new TlsSettings(new TlsSettings.Files(certificates, key, authorities), List.of(), false));
+        return Tls.open(
+                new TlsSettings(new TlsSettings.Files(certificates, key, authorities), List.of(), false), Role.NODE);
     }
 
     private static Tls open(String text) {
@@ -163,7 +164,7 @@ class TlsFilesTest {
         keys.load(null, null);
         keys.setCertificateEntry(
                 "node",
-                Identity.certificates(PemBlock.parse(store, node.certificate()))
+                PemCertificate.in(PemParser.parse(store, node.certificate()))
                         .get(0)
                         .certificate());
         try (OutputStream out = Files.newOutputStream(store)) {
@@ -181,20 +182,20 @@ class TlsFilesTest {
         Path file = shop.write("named.pem", one);
         Tls tls = open(file, file, Optional.empty());
         assertThat(tls.daysLeft()).isPresent();
-        var certificate = Identity.certificates(PemBlock.parse(file, one.certificate()))
+        var certificate = PemCertificate.in(PemParser.parse(file, one.certificate()))
                 .get(0)
                 .certificate();
         assertThat(PeerNames.of(certificate)).containsExactly("one.Shop.internal", "spiffe://shop/node/1");
         assertThat(List.of("one.shop.internal", "*.shop.internal", "o*e.shop.*", "spiffe://shop/node/*"))
-                .allMatch(name -> new PeerNames(List.of(name)).accept(certificate));
+                .allMatch(name -> new NamePattern(name).matchesAny(PeerNames.of(certificate)));
         assertThat(List.of("ignored", "*", "*.internal", "shop.internal", "spiffe://shop/*", "one_shop_internal"))
-                .noneMatch(name -> new PeerNames(List.of(name)).accept(certificate));
+                .noneMatch(name -> new NamePattern(name).matchesAny(PeerNames.of(certificate)));
     }
 
     @Test
     void the_common_name_counts_where_there_is_no_other() {
         Signed common = shop.sign("CN=\"ops, shop\", O=Shop");
-        var certificate = Identity.certificates(PemBlock.parse(directory, common.certificate()))
+        var certificate = PemCertificate.in(PemParser.parse(directory, common.certificate()))
                 .get(0)
                 .certificate();
         assertThat(PeerNames.of(certificate)).containsExactly("ops, shop");

@@ -1,5 +1,7 @@
 package io.whorl.internal.call;
 
+import io.whorl.transport.tls.NamePattern;
+import io.whorl.transport.tls.Secrets;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -13,15 +15,17 @@ import java.util.stream.Stream;
 /**
  * Who may do what, as an access file says it: a line for each grant, with a certificate's name, rights, and the buckets for reading and writing. All
  * lines that match add up.
+ *
+ * <p>A message about a malformed line does not quote it, since the file may be a key or a password that was given by mistake.
  */
 public final class AccessTable {
     private static final Set<Right> IN_BUCKETS = EnumSet.of(Right.READ, Right.WRITE);
 
     private final List<Grant> grants;
 
-    private record Grant(Pattern name, Set<Right> rights, List<Pattern> buckets) {
+    private record Grant(int line, NamePattern name, Set<Right> rights, List<Pattern> buckets) {
         boolean isFor(List<String> names) {
-            return names.stream().anyMatch(each -> name.matcher(each).matches());
+            return name.matchesAny(names);
         }
     }
 
@@ -48,7 +52,7 @@ public final class AccessTable {
                     .strip();
             if (!line.isEmpty()) {
                 try {
-                    grants.add(grant(line.split("\\s+")));
+                    grants.add(grant(i + 1, line.split("\\s+")));
                 } catch (IllegalArgumentException e) {
                     throw new IllegalArgumentException("line " + (i + 1) + ": " + e.getMessage(), e);
                 }
@@ -57,18 +61,17 @@ public final class AccessTable {
         return new AccessTable(grants);
     }
 
-    private static Grant grant(String[] words) {
+    private static Grant grant(int line, String[] words) {
         if (words.length < 2) {
-            throw new IllegalArgumentException(
-                    "'" + words[0] + "' stands alone; expected a certificate's name, then its"
-                            + " rights, such as read,write, then buckets");
+            throw new IllegalArgumentException("there is only one word; expected a certificate's name, then its"
+                    + " rights, such as read,write, then buckets");
         }
         Set<Right> rights = EnumSet.noneOf(Right.class);
         for (String word : words[1].split(",", -1)) {
             rights.add(Stream.of(Right.values())
                     .filter(right -> text(right).equals(word))
                     .findFirst()
-                    .orElseThrow(() -> new IllegalArgumentException("'" + word + "' is no right; expected "
+                    .orElseThrow(() -> new IllegalArgumentException("the second column has an unknown right; expected "
                             + "read, write, watch or operate, separated by commas without spaces")));
         }
         boolean inBuckets = rights.stream().anyMatch(IN_BUCKETS::contains);
@@ -77,17 +80,32 @@ public final class AccessTable {
         }
         if (!inBuckets && words.length > 2) {
             throw new IllegalArgumentException(
-                    "'" + words[2] + "' stands where buckets do, and only read and write are for certain buckets");
+                    "there is a third column, but only read and write are for certain buckets");
         }
         return new Grant(
-                pattern(words[0], "[^./]*", Pattern.CASE_INSENSITIVE),
+                line,
+                new NamePattern(words[0]),
                 rights,
-                Stream.of(words).skip(2).map(word -> pattern(word, ".*", 0)).toList());
+                Stream.of(words).skip(2).map(AccessTable::bucketPattern).toList());
     }
 
-    private static Pattern pattern(String text, String star, int flags) {
-        String quoted = Stream.of(text.split("\\*", -1)).map(Pattern::quote).collect(Collectors.joining(star));
-        return Pattern.compile(quoted, flags);
+    private static Pattern bucketPattern(String text) {
+        return Pattern.compile(
+                Stream.of(text.split("\\*", -1)).map(Pattern::quote).collect(Collectors.joining(".*")));
+    }
+
+    /** Describes the first line whose name can also be a member's; empty if there is none. */
+    public Optional<String> overlapWith(List<NamePattern> members) {
+        for (Grant grant : grants) {
+            for (NamePattern member : members) {
+                if (grant.name().overlaps(member)) {
+                    return Optional.of("line " + grant.line() + ": " + Secrets.redact(grant.name())
+                            + " overlaps with " + member + " in members(…), and members have all rights. Narrow"
+                            + " members(…) or the line, or give the client a certificate with another name");
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     /** Whether any line is about who has one of these names. */

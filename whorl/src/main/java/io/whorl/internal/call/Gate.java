@@ -9,7 +9,8 @@ import java.util.function.Supplier;
 
 /**
  * Decides what clients may do, for every way in which they can ask. Without TLS everybody may do everything, since whoever reaches the port could as
- * well join the cluster; and so may who shows a member's certificate. All others may do what the table says, and nothing else.
+ * well join the cluster; and so may a client with a member's certificate. A client that the table names gets the rights listed there and no
+ * more, even if its certificate also has a member's name.
  */
 public final class Gate {
     private final Predicate<List<String>> members;
@@ -24,11 +25,6 @@ public final class Gate {
         this.table = table;
     }
 
-    /** Whether a client may connect at all. */
-    public boolean admits(List<String> names) {
-        return members.test(names) || table.get().names(names);
-    }
-
     /**
      * Why a client may not do this; empty if it may.
      *
@@ -36,15 +32,18 @@ public final class Gate {
      * @param bucket the name of the bucket that the call concerns; empty for none
      */
     public Optional<String> refusal(Optional<List<String>> names, Call<?> call, Optional<String> bucket) {
-        if (names.isEmpty() || members.test(names.get())) {
+        if (names.isEmpty()) {
             return Optional.empty();
         }
-        if (!admits(names.get())) {
-            return Optional.of(String.join(", ", names.get()) + " is not named in the members' access file");
+        AccessTable current = table.get();
+        if (!current.names(names.get())) {
+            return members.test(names.get())
+                    ? Optional.empty()
+                    : Optional.of(String.join(", ", names.get()) + " is not named in the members' access file");
         }
         Set<Right> lacking = EnumSet.noneOf(Right.class);
         lacking.addAll(call.rights());
-        lacking.removeAll(table.get().rights(names.get(), bucket));
+        lacking.removeAll(current.rights(names.get(), bucket));
         return lacking.isEmpty()
                 ? Optional.empty()
                 : Optional.of(String.join(", ", names.get()) + " lacks the right "

@@ -105,6 +105,14 @@ class GateTest {
     }
 
     @Test
+    void a_listed_name_gets_no_more_than_its_rights_even_beside_a_name_of_a_member() {
+        Gate gate = gate("ops watch");
+        Optional<List<String>> both = Optional.of(List.of("member", "ops"));
+        assertThat(gate.refusal(both, new NodeCall.Status(), Optional.empty())).isEmpty();
+        assertThat(gate.refusal(both, new DataCall.Read(1, KEY, HOW), CARTS)).isPresent();
+    }
+
+    @Test
     void lines_add_up_and_stars_stand_for_text() {
         AccessTable table = AccessTable.parse(List.of(
                 "\uFEFF# certificate name   rights   buckets",
@@ -125,11 +133,11 @@ class GateTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "report|line 2: 'report' stands alone",
-                "report delete carts|line 2: 'delete' is no right; expected read, write, watch or operate",
-                "report read, write carts|line 2: '' is no right",
+                "report|line 2: there is only one word",
+                "report delete carts|line 2: the second column has an unknown right; expected read, write, watch or operate",
+                "report read, write carts|line 2: the second column has an unknown right",
                 "report read|line 2: read and write need the names of buckets",
-                "report watch carts|line 2: 'carts' stands where buckets do"
+                "report watch carts|line 2: there is a third column"
             })
     void a_wrong_line_is_named(String line) {
         String[] parts = line.split("\\|");

@@ -1,0 +1,29 @@
+package io.whorl.transport.tls;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+
+/** Asks the application for its {@link SSLContext}. It has no state, so any thread may call it. */
+record ContextLoader(TlsSettings.Given source) implements MaterialLoader {
+
+    /** Always a new instance: the managers inside a context may change their certificates. */
+    @Override
+    public Material load(Instant now) {
+        return new Material(context(), Optional.empty(), List.of());
+    }
+
+    SSLContext context() {
+        SSLContext context;
+        try {
+            context = source.context().get();
+        } catch (RuntimeException e) {
+            throw new TlsException("the supplier given to tls(…) failed: " + Secrets.describe(e));
+        }
+        if (context == null) {
+            throw new TlsException("the supplier given to tls(…) returned null; expected an SSLContext");
+        }
+        return context;
+    }
+}

@@ -1,0 +1,46 @@
+package io.whorl.transport.tls;
+
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.X509KeyManager;
+
+/** Loads keys and certificates from the application's key and trust managers. */
+final class ManagersLoader implements MaterialLoader {
+    private final TlsSettings.Managed source;
+    private final PeerNames names;
+
+    ManagersLoader(TlsSettings.Managed source, PeerNames names) {
+        this.source = source;
+        this.names = names;
+    }
+
+    @Override
+    public Material load(Instant now) {
+        try {
+            TlsSettings.Managers managers = source.loader().call();
+            Trust trust = Trust.of(managers.trust(), names, source.toString());
+            KeyManager[] keys = managers.keys().getKeyManagers();
+            return Material.of(keys, trust, clientChain(keys));
+        } catch (Exception e) {
+            if (e instanceof InterruptedException) {
+                Thread.currentThread().interrupt();
+            }
+            throw new TlsException(
+                    source + " cannot be loaded: " + Secrets.describe(e) + EllipticCurves.hintIfMissing());
+        }
+    }
+
+    /** Returns the certificates that the managers present when they open a connection; empty if they do not say. */
+    private static List<X509Certificate> clientChain(KeyManager[] managers) {
+        for (KeyManager each : managers) {
+            if (each instanceof X509KeyManager keys) {
+                String alias = keys.chooseClientAlias(new String[] {"EC", "EdDSA", "RSA", "RSASSA-PSS"}, null, null);
+                X509Certificate[] chain = alias == null ? null : keys.getCertificateChain(alias);
+                return chain == null ? List.of() : List.of(chain);
+            }
+        }
+        return List.of();
+    }
+}

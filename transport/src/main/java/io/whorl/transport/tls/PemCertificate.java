@@ -1,0 +1,49 @@
+package io.whorl.transport.tls;
+
+import java.io.ByteArrayInputStream;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A certificate, and the PEM object that contains it. */
+record PemCertificate(PemBlock block, X509Certificate certificate) {
+
+    /**
+     * Returns all certificates in these objects.
+     *
+     * @throws TlsException if one cannot be read
+     */
+    static List<PemCertificate> in(List<PemBlock> blocks) {
+        List<PemCertificate> certificates = new ArrayList<>();
+        for (PemBlock block : blocks) {
+            if (block.label().endsWith("CERTIFICATE") || block.label().equals("PKCS7")) {
+                parse(block).forEach(each -> certificates.add(new PemCertificate(block, each)));
+            }
+        }
+        return certificates;
+    }
+
+    private static List<X509Certificate> parse(PemBlock block) {
+        ByteArrayInputStream in = new ByteArrayInputStream(block.bytes());
+        try {
+            CertificateFactory factory = CertificateFactory.getInstance("X.509");
+            if (block.label().equals("PKCS7")) {
+                return factory.generateCertificates(in).stream()
+                        .map(X509Certificate.class::cast)
+                        .toList();
+            }
+            List<X509Certificate> all = new ArrayList<>();
+            // More than one, if the boundaries between them were lost. OpenSSL's trust settings follow a TRUSTED
+            // CERTIFICATE.
+            do {
+                all.add((X509Certificate) factory.generateCertificate(in));
+            } while (in.available() > 0 && !block.label().equals("TRUSTED CERTIFICATE"));
+            return all;
+        } catch (CertificateException | RuntimeException e) {
+            // Without the cause: the JDK quotes what it cannot parse, and that may be a key under the wrong label.
+            throw new TlsException(block.place() + ": this certificate cannot be read; copy the file again");
+        }
+    }
+}

@@ -1,0 +1,115 @@
+package io.whorl.transport.tls;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Loads keys and certificates from PEM files. */
+final class PemLoader implements MaterialLoader {
+    private static final Logger LOG = LoggerFactory.getLogger(Tls.class);
+
+    private final TlsSettings.Files files;
+    private final PeerNames names;
+    private final Role role;
+    private final Map<Path, WatchedFile> watched = new LinkedHashMap<>();
+    private Map<Path, String> loadedContent = Map.of();
+    private Material loaded;
+
+    PemLoader(TlsSettings.Files files, PeerNames names, Role role) {
+        this.files = files;
+        this.names = names;
+        this.role = role;
+        Stream.concat(Stream.of(files.certificates(), files.key()), files.authorities().stream())
+                .forEach(file -> watched.put(file, new WatchedFile(file, "a PEM file for tls(…)")));
+    }
+
+    @Override
+    public Material load(Instant now) {
+        Map<Path, String> content = new LinkedHashMap<>();
+        watched.forEach((path, file) -> content.put(path, new String(file.read(), StandardCharsets.ISO_8859_1)));
+        if (!content.equals(loadedContent)) {
+            Map<Path, List<PemBlock>> blocks = new LinkedHashMap<>();
+            content.forEach((file, text) -> blocks.put(file, PemParser.parse(file, text)));
+            loaded = material(blocks, now);
+            loadedContent = content;
+        }
+        return loaded;
+    }
+
+    private Material material(Map<Path, List<PemBlock>> blocks, Instant now) {
+        List<PemBlock> keys =
+                blocks.get(files.key()).stream().filter(PrivateKeys::isKey).toList();
+        if (keys.size() != 1) {
+            throw new TlsException(
+                    files.key() + " has " + keys.size() + " private keys; expected one, between lines such as"
+                            + " -----BEGIN PRIVATE KEY----- and -----END PRIVATE KEY-----");
+        }
+        List<PemCertificate> certificates = certificates(blocks, files.certificates());
+        PrivateKey key = PrivateKeys.read(keys.get(0), blocks.get(files.key()));
+        Identity identity = Identity.of(keys.get(0), key, certificates, role, now);
+        Path source = files.authorities().orElse(files.certificates());
+        List<X509Certificate> authorities = certificates(blocks, source).stream()
+                .map(PemCertificate::certificate)
+                .filter(each -> files.authorities().isPresent() || isAuthority(each, identity))
+                .toList();
+        if (authorities.isEmpty()) {
+            throw new TlsException(
+                    source + " has no certificate of the authority that has signed this node's: add it to"
+                            + " the file, or name its own file by authorities(…)");
+        }
+        blocks.values().forEach(objects -> warnOfUnused(objects, identity, authorities));
+        try {
+            Trust trust = Trust.of(authorities, names, source.toString());
+            return Material.of(Stores.keyManagers(identity), trust, identity.chain());
+        } catch (GeneralSecurityException | RuntimeException e) {
+            throw new TlsException(files + " cannot be used: " + Secrets.describe(e));
+        }
+    }
+
+    private static List<PemCertificate> certificates(Map<Path, List<PemBlock>> blocks, Path file) {
+        List<PemCertificate> certificates = PemCertificate.in(blocks.get(file));
+        if (certificates.isEmpty()) {
+            throw new TlsException(
+                    file + " has no certificate; expected one between lines -----BEGIN CERTIFICATE----- and"
+                            + " -----END CERTIFICATE-----");
+        }
+        return certificates;
+    }
+
+    /** Without a file of authorities, every certificate for another key is one, and so is a self-signed one for the own key. */
+    private static boolean isAuthority(X509Certificate certificate, Identity identity) {
+        return !certificate.getPublicKey().equals(identity.chain().get(0).getPublicKey())
+                || Identity.isSelfSigned(certificate);
+    }
+
+    private void warnOfUnused(List<PemBlock> blocks, Identity identity, List<X509Certificate> authorities) {
+        for (PemCertificate each : PemCertificate.in(blocks)) {
+            if (!identity.chain().contains(each.certificate()) && !authorities.contains(each.certificate())) {
+                LOG.warn(
+                        "TLS: {}: the certificate of {} is not used. Only the own certificate and its issuers in {} and"
+                                + " the authorities in {} are; move or remove it",
+                        each.block().place(),
+                        Trust.describe(each.certificate()),
+                        files.certificates(),
+                        files.authorities().orElse(files.certificates()));
+            }
+        }
+        for (PemBlock block : blocks) {
+            if (block.label().equals("X509 CRL")) {
+                LOG.warn(
+                        "TLS: {}: the revocation list is not used. To lock a certificate out, remove its name from"
+                                + " members(…) or the access file, or change the authority",
+                        block.place());
+            }
+        }
+    }
+}

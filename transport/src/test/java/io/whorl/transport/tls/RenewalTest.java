@@ -1,0 +1,165 @@
+package io.whorl.transport.tls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.whorl.transport.tls.TestAuthority.Request;
+import io.whorl.transport.tls.TestAuthority.Signed;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Which certificates a node or a client uses, at the start and after a renewal, and which established connections may stay. */
+class RenewalTest {
+    @TempDir
+    private Path directory;
+
+    private TestAuthority root;
+    private TestAuthority intermediate;
+    private TlsSettings.Files files;
+
+    @BeforeEach
+    void make_authorities() {
+        root = new TestAuthority(directory, "root");
+        intermediate = root.intermediate("intermediate");
+        files = new TlsSettings.Files(
+                directory.resolve("tls.crt"),
+                directory.resolve("tls.key"),
+                Optional.of(root.write("ca.crt", root.certificate())));
+    }
+
+    private void install(Signed signed, String issuers) {
+        root.write("tls.crt", signed.certificate() + issuers);
+        root.write("tls.key", signed.key());
+    }
+
+    private Tls open(Role role) {
+        return Tls.open(new TlsSettings(files, List.of("node"), false), role);
+    }
+
+    private X509Certificate[] chain(String pem) {
+        return PemCertificate.in(PemParser.parse(directory, pem)).stream()
+                .map(PemCertificate::certificate)
+                .toArray(X509Certificate[]::new);
+    }
+
+    @Test
+    void a_node_does_not_start_with_a_certificate_that_it_would_reject() {
+        install(intermediate.sign("CN=node"), "");
+        assertThatThrownBy(() -> open(Role.NODE))
+                .hasMessageContainingAll("tls.crt", "ca.crt", "intermediate certificate is missing", "CN=intermediate");
+        install(root.sign("CN=other"), "");
+        assertThatThrownBy(() -> open(Role.NODE)).hasMessageContainingAll("[other]", "no name of a member");
+        install(root.sign(new Request("CN=node").onlyForEncryption()), "");
+        assertThatThrownBy(() -> open(Role.NODE)).hasMessageContaining("other nodes would reject");
+    }
+
+    @Test
+    void a_renewal_that_the_node_would_reject_is_reported_and_not_used() {
+        install(intermediate.sign(new Request("CN=node").days(0, 20)), intermediate.certificate());
+        Tls tls = open(Role.NODE);
+        Signed renewed = intermediate.sign(new Request("CN=node").days(0, 60));
+        install(renewed, "");
+        assertThat(List.of(tls.reload(), tls.reload(), tls.reload())).containsOnly(false);
+        assertThat(tls.failures()).isEqualTo(1);
+        install(intermediate.sign("CN=other"), intermediate.certificate());
+        assertThat(tls.reload()).isFalse();
+        assertThat(tls.failures()).isEqualTo(2);
+        assertThat(tls.daysLeft()).contains(19L);
+
+        install(renewed, intermediate.certificate());
+        assertThat(tls.reload()).isTrue();
+        assertThat(tls.reload()).isFalse();
+        assertThat(tls.daysLeft()).contains(59L);
+        assertThat(tls.generation()).isEqualTo(1);
+    }
+
+    @Test
+    void a_renewal_that_is_appended_to_the_expired_certificate_is_used() {
+        Signed expired = root.sign(new Request("CN=node").days(-30, -20));
+        install(expired, root.renew(expired, new Request("CN=node").days(0, 60)).certificate());
+        assertThat(open(Role.NODE).daysLeft()).contains(59L);
+    }
+
+    @Test
+    void a_client_needs_client_auth_alone_and_may_have_an_authority_of_its_own() {
+        TestAuthority people = new TestAuthority(directory, "people");
+        install(people.sign(new Request("CN=report").onlyFor(KeyPurposeId.id_kp_clientAuth)), "");
+        assertThat(open(Role.CLIENT).daysLeft()).isPresent();
+        assertThatThrownBy(() -> open(Role.NODE)).hasMessageContaining("lacks serverAuth, which a node needs");
+        install(people.sign(new Request("CN=report").onlyFor(KeyPurposeId.id_kp_serverAuth)), "");
+        assertThatThrownBy(() -> open(Role.CLIENT)).hasMessageContaining("lacks clientAuth, which a client needs");
+    }
+
+    @Test
+    void a_connection_outlives_the_certificate_of_its_handshake_but_not_the_authority() {
+        install(root.sign("CN=node"), "");
+        Tls tls = open(Role.NODE);
+        Instant handshake = Instant.now().minus(Duration.ofDays(25));
+        TestAuthority former = root.intermediate(new Request("CN=former").days(-30, -20));
+        X509Certificate[] expired =
+                chain(former.sign(new Request("CN=node").days(-30, -20)).certificate() + former.certificate());
+        assertThat(tls.refusal(expired, handshake)).isEmpty();
+
+        TestAuthority next = new TestAuthority(directory, "next");
+        install(next.sign("CN=node"), "");
+        root.write("ca.crt", next.certificate());
+        assertThat(tls.reload()).isTrue();
+        assertThat(tls.refusal(expired, handshake).orElseThrow()).contains("is not signed by an authority");
+    }
+
+    @Test
+    void a_self_signed_certificate_is_renewed_in_one_step_if_it_keeps_its_key() throws SSLException {
+        Path file = root.write("whorl.pem", root.selfSigned());
+        TlsSettings settings = new TlsSettings(new TlsSettings.Files(file, file, Optional.empty()), List.of(), false);
+        Tls early = Tls.open(settings, Role.NODE);
+        Tls late = Tls.open(settings, Role.NODE);
+        Signed renewed =
+                root.renew(root.own(), new Request("CN=root").authority().days(0, 200));
+        root.write("whorl.pem", renewed.key() + renewed.certificate());
+        assertThat(early.reload()).isTrue();
+        assertThat(early.refusal(chain(root.certificate()), Instant.now())).isEmpty();
+        assertThat(new SelfHandshake(late.engine(true), early.engine(false)).run())
+                .containsExactly(chain(renewed.certificate()));
+    }
+
+    @Test
+    void a_context_of_the_application_is_checked_too() throws GeneralSecurityException, SSLException {
+        Signed first = root.sign(new Request("CN=node").days(0, 20));
+        install(first, "");
+        AtomicReference<SSLContext> context = new AtomicReference<>(contextOfFiles());
+        TlsSettings settings = new TlsSettings(new TlsSettings.Given(context::get), List.of(), false);
+        Tls tls = Tls.open(settings, Role.NODE);
+        assertThat(tls.daysLeft()).contains(19L);
+
+        install(intermediate.sign("CN=node"), "");
+        context.set(contextOfFiles());
+        tls.reload();
+        tls.reload();
+        assertThat(tls.failures()).isEqualTo(1);
+        assertThat(new SelfHandshake(tls.engine(true), tls.engine(false)).run())
+                .containsExactly(chain(first.certificate()));
+
+        SSLContext withoutKey = SSLContext.getInstance("TLS");
+        withoutKey.init(null, null, null);
+        context.set(withoutKey);
+        assertThatThrownBy(() -> Tls.open(settings, Role.NODE)).hasMessageContaining("expected a key");
+    }
+
+    private SSLContext contextOfFiles() {
+        return new PemLoader(files, new PeerNames(List.of(), Optional.empty()), Role.NODE)
+                .load(Instant.now())
+                .context();
+    }
+}
