@@ -1,5 +1,6 @@
 package io.whorl;
 
+import io.whorl.api.AccessDeniedException;
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketMismatchException;
 import io.whorl.api.BucketOptions;
@@ -91,4 +92,23 @@ public interface BucketOperations {
      * @throws BucketMismatchException if the bucket exists with other options
      */
     void createBucket(String name, BucketOptions options);
+
+    /**
+     * Makes sure that a bucket exists with these options: creates the bucket, or changes its replicas, quorums and expiry. Every instance
+     * of an application can call this method at startup, also at the same time. If callers pass different options, the last change wins.
+     *
+     * <p>If the bucket has these options already, the call changes nothing, and needs neither a majority of the voters nor an access right.
+     * After a change of the replicas, data move in the background; the call does not wait for that. Waits, at most for the request timeout.
+     * Throws what {@link #bucket} throws, and:
+     *
+     * @param options all options of the bucket; an option that was not set on the builder has its default, not its current value
+     * @throws BucketMismatchException if the bucket exists with another {@code conflicts}, {@code durability}, {@code partitionKeys},
+     *     {@code counters} or {@code linearizable}; nothing was changed
+     * @throws ChangeRefusedException if N, R or W differ while an earlier change of N is still moving data, and the moves do not finish
+     *     within the request timeout; or if a member is too old for the options
+     * @throws AccessDeniedException if the bucket has to be created or changed, and this client lacks the right {@code operate}
+     */
+    default void defineBucket(String name, BucketOptions options) {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot define buckets; use createBucket");
+    }
 }

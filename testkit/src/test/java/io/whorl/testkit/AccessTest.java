@@ -94,6 +94,21 @@ class AccessTest {
     }
 
     @Test
+    void defining_a_bucket_needs_the_right_to_operate_only_if_something_differs() {
+        BucketOptions expiring =
+                BucketOptions.builder().expireAfter(Duration.ofDays(1)).build();
+        try (WhorlClient report = connecting("report").connect();
+                WhorlClient ops = connecting("ops").connect()) {
+            report.defineBucket("orders", BucketOptions.defaults());
+            assertThatExceptionOfType(AccessDeniedException.class)
+                    .isThrownBy(() -> report.defineBucket("orders", expiring));
+            ops.defineBucket("orders", expiring);
+            report.defineBucket("orders", expiring);
+            ops.defineBucket("orders", BucketOptions.defaults());
+        }
+    }
+
+    @Test
     void a_register_is_changed_by_who_may_read_and_write() {
         try (WhorlClient client = connecting("report").connect()) {
             Registers<String, String> owners = client.registers("owners", Codec.utf8(), Codec.utf8());

@@ -124,6 +124,14 @@ final class Buckets {
         propose(name, options, deadline);
     }
 
+    void define(String name, BucketOptions options, BucketDefiner.ChangeSender changes) {
+        Objects.requireNonNull(options, "options");
+        requireName(name);
+        long deadline = System.nanoTime() + requestTimeout.toNanos();
+        awaitState(deadline);
+        new BucketDefiner(requests, changes, name, options, deadline).run();
+    }
+
     SortedMap<String, BucketOptions> all() {
         long deadline = System.nanoTime() + requestTimeout.toNanos();
         awaitState(deadline);

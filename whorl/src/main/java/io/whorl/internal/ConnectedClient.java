@@ -14,9 +14,12 @@ import io.whorl.api.Outcome;
 import io.whorl.api.Registers;
 import io.whorl.api.Sets;
 import io.whorl.api.StartFailedException;
+import io.whorl.core.message.Callback;
+import io.whorl.core.message.Failure;
 import io.whorl.core.ring.ClusterState;
 import io.whorl.core.ring.Member;
 import io.whorl.core.spi.Transport;
+import io.whorl.internal.call.NodeCall;
 import io.whorl.internal.lane.CombiningLanes;
 import io.whorl.internal.lane.LaneGroup;
 import io.whorl.transport.NettyMemory;
@@ -197,6 +200,27 @@ public final class ConnectedClient implements WhorlClient {
     @Override
     public void createBucket(String name, BucketOptions options) {
         buckets.create(name, options);
+    }
+
+    @Override
+    public void defineBucket(String name, BucketOptions options) {
+        buckets.define(name, options, (nanos, callback) -> changeBucket(name, options, nanos, callback));
+    }
+
+    /** Has any member change the bucket, and then fetches the new cluster state, so that open handles report the new options. */
+    private void changeBucket(String name, BucketOptions options, long nanos, Callback<ClusterState> callback) {
+        long deadline = System.nanoTime() + nanos;
+        links.ask(new NodeCall.ChangeBucket(name, options), List.of(), nanos, new Callback<>() {
+            @Override
+            public void succeeded(Void changed) {
+                links.refresh(Math.max(1, deadline - System.nanoTime()), callback);
+            }
+
+            @Override
+            public void failed(Failure failure) {
+                callback.failed(failure);
+            }
+        });
     }
 
     @Override

@@ -29,6 +29,7 @@ import io.whorl.core.node.NodeListener;
 import io.whorl.core.node.NodeOptions;
 import io.whorl.core.node.Ports;
 import io.whorl.core.ring.Address;
+import io.whorl.core.ring.Change;
 import io.whorl.core.ring.ClusterState;
 import io.whorl.core.ring.Member;
 import io.whorl.core.spi.Lane;
@@ -274,6 +275,14 @@ public final class EmbeddedNode extends OperatedNode {
     @Override
     public void createBucket(String name, BucketOptions options) {
         buckets.create(name, options);
+    }
+
+    @Override
+    public void defineBucket(String name, BucketOptions options) {
+        buckets.define(
+                name,
+                options,
+                (nanos, callback) -> node.change(new Change.ChangeBucket(name, options), nanos, callback));
     }
 
     @Override

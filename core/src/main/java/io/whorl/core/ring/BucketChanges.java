@@ -93,7 +93,12 @@ final class BucketChanges {
         if (tooNew.isPresent()) {
             return tooNew.get();
         }
-        if (resizing(bucket).isPresent()) {
+        // A resizing remembers one former R and W, so those and N have to wait for it. The expiry and the kind of
+        // quorums need not.
+        boolean sameCounts = now.replicas() == next.replicas()
+                && now.readQuorum() == next.readQuorum()
+                && now.writeQuorum() == next.writeQuorum();
+        if (resizing(bucket).isPresent() && !sameCounts) {
             return Draft.refused(
                     Change.Why.NOT_POSSIBLE,
                     "the number of replicas of bucket '" + bucket.name()
