@@ -8,19 +8,17 @@ import io.whorl.Whorl;
 import io.whorl.WhorlBuilder;
 import io.whorl.api.BucketOptions;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
-import javax.net.ssl.SSLContext;
-import org.springframework.boot.ssl.SslBundles;
+import org.springframework.context.ApplicationContext;
 
 /** Makes a node of the properties. */
 final class ConfiguredNode {
     private final WhorlProperties properties;
-    private final SslBundles bundles;
+    private final ApplicationContext context;
 
-    ConfiguredNode(WhorlProperties properties, SslBundles bundles) {
+    ConfiguredNode(WhorlProperties properties, ApplicationContext context) {
         this.properties = properties;
-        this.bundles = bundles;
+        this.context = context;
     }
 
     Whorl start(List<WhorlBuilderCustomizer> customizers) {
@@ -78,12 +76,8 @@ final class ConfiguredNode {
         target.apply(text.substring(0, colon).replaceAll("^\\[|]$", ""), Integer.valueOf(port));
     }
 
-    /** A bundle that is reloaded counts for new connections. */
-    private Tls tls(String name) {
-        AtomicReference<SSLContext> context =
-                new AtomicReference<>(bundles.getBundle(name).createSslContext());
-        bundles.addBundleUpdateHandler(name, changed -> context.set(changed.createSslContext()));
-        Tls tls = Tls.context(context::get);
+    private Tls tls(String bundle) {
+        Tls tls = SslBundleLoader.tls(bundle, context);
         if (!properties.tls().members().isEmpty()) {
             tls = tls.members(properties.tls().members().toArray(String[]::new));
         }

@@ -17,7 +17,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.cloud.CloudPlatform;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.boot.ssl.SslBundles;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -39,8 +39,11 @@ public class WhorlAutoConfiguration {
     @Bean(destroyMethod = "close")
     @Lazy(false)
     @ConditionalOnMissingBean
-    Whorl whorl(WhorlProperties properties, SslBundles bundles, ObjectProvider<WhorlBuilderCustomizer> customizers) {
-        return new ConfiguredNode(properties, bundles)
+    Whorl whorl(
+            WhorlProperties properties,
+            ApplicationContext context,
+            ObjectProvider<WhorlBuilderCustomizer> customizers) {
+        return new ConfiguredNode(properties, context)
                 .start(customizers.orderedStream().toList());
     }
 

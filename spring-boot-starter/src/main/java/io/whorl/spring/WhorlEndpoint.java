@@ -18,7 +18,12 @@ import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.context.ApplicationEventPublisher;
 
-/** The actuator's endpoint {@code whorl}: how the node sees its cluster, and how to take it out for good before its instance is deleted. */
+/**
+ * The actuator's endpoint {@code whorl}: how the node sees its cluster, and how to take it out for good before its instance is deleted.
+ *
+ * <p>It does not authenticate callers. Expose it only on a port that visitors cannot reach ({@code management.server.port}), or set
+ * {@code management.endpoint.whorl.access=read-only}.
+ */
 @Endpoint(id = "whorl")
 public class WhorlEndpoint {
     private static final Logger LOG = LoggerFactory.getLogger(WhorlEndpoint.class);

@@ -1,0 +1,148 @@
+package io.whorl.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.Whorl;
+import io.whorl.api.Metrics;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import javax.net.ssl.X509KeyManager;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
+import org.springframework.boot.ssl.DefaultSslBundleRegistry;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+
+/** A node follows the files of an SSL bundle without {@code reload-on-update}. */
+class SslBundleLoaderTest {
+    private static final String PASSWORD = "for-tests";
+
+    @TempDir
+    private static Path directory;
+
+    private static Credentials first;
+    private static Credentials second;
+
+    private final ApplicationContextRunner spring =
+            new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(SslAutoConfiguration.class));
+
+    private record Credentials(byte[] store, String key, String certificate) {}
+
+    @BeforeAll
+    static void make_certificates() throws Exception {
+        first = selfSigned("first");
+        second = selfSigned("second");
+    }
+
+    private static Credentials selfSigned(String name) throws Exception {
+        Path file = directory.resolve(name + ".p12");
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
+        command.addAll(List.of("-genkeypair -keyalg EC -validity 30 -alias shop -storetype PKCS12".split(" ")));
+        command.addAll(List.of("-dname", "CN=" + name, "-storepass", PASSWORD, "-keystore", file.toString()));
+        assertThat(new ProcessBuilder(command).start().waitFor()).isZero();
+        KeyStore store = KeyStore.getInstance(file.toFile(), PASSWORD.toCharArray());
+        return new Credentials(
+                Files.readAllBytes(file),
+                pem("PRIVATE KEY", store.getKey("shop", PASSWORD.toCharArray()).getEncoded()),
+                pem("CERTIFICATE", store.getCertificate("shop").getEncoded()));
+    }
+
+    private static String pem(String label, byte[] content) {
+        return "-----BEGIN " + label + "-----\n" + Base64.getMimeEncoder().encodeToString(content) + "\n-----END "
+                + label + "-----\n";
+    }
+
+    private static void install(Credentials credentials) throws IOException {
+        Files.write(directory.resolve("tls.p12"), credentials.store());
+        Files.writeString(directory.resolve("tls.key"), credentials.key());
+        Files.writeString(directory.resolve("tls.crt"), credentials.certificate());
+    }
+
+    private ApplicationContextRunner withBundles() throws IOException {
+        install(first);
+        return spring.withPropertyValues(
+                "spring.ssl.bundle.jks.store.keystore.location=" + directory.resolve("tls.p12"),
+                "spring.ssl.bundle.jks.store.keystore.password=" + PASSWORD,
+                "spring.ssl.bundle.pem.shop.keystore.certificate=file:" + directory.resolve("tls.crt"),
+                "spring.ssl.bundle.pem.shop.keystore.private-key=file:" + directory.resolve("tls.key"),
+                "spring.ssl.bundle.pem.shop.truststore.certificate=file:" + directory.resolve("tls.crt"));
+    }
+
+    private ApplicationContextRunner withNode() throws IOException {
+        return withBundles()
+                .withConfiguration(AutoConfigurations.of(WhorlAutoConfiguration.class))
+                .withPropertyValues("whorl.listen=127.0.0.1:0", "whorl.partitions=16", "whorl.tls.bundle=shop");
+    }
+
+    private static String subject(SslBundleLoader loader) {
+        X509KeyManager keys = (X509KeyManager) loader.call().keys().getKeyManagers()[0];
+        X509Certificate own = keys.getCertificateChain(keys.chooseServerAlias("EC", null, null))[0];
+        return own.getSubjectX500Principal().getName();
+    }
+
+    @Test
+    void changed_files_are_loaded() throws IOException {
+        withBundles().run(context -> {
+            List<SslBundleLoader> loaders =
+                    List.of(new SslBundleLoader("shop", context), new SslBundleLoader("store", context));
+            assertThat(loaders).map(SslBundleLoaderTest::subject).containsOnly("CN=first");
+            install(second);
+            assertThat(loaders).map(SslBundleLoaderTest::subject).containsOnly("CN=second");
+        });
+    }
+
+    @Test
+    void a_bundle_that_the_application_updates_takes_the_place_of_the_files() throws IOException {
+        withBundles()
+                .withPropertyValues("spring.ssl.bundle.jks.store.keystore.location=" + directory.resolve("second.p12"))
+                .run(context -> {
+                    SslBundleLoader loader = new SslBundleLoader("shop", context);
+                    DefaultSslBundleRegistry registry = context.getBean(DefaultSslBundleRegistry.class);
+                    registry.updateBundle("shop", registry.getBundle("store"));
+                    assertThat(subject(loader)).isEqualTo("CN=second");
+                });
+    }
+
+    @Test
+    void the_node_has_the_metrics_of_certificates() throws IOException {
+        withNode().run(context -> {
+            Metrics metrics = context.getBean(Whorl.class).metrics();
+            assertThat(metrics.gauges()).containsEntry("certificate_days_left", 29L);
+            assertThat(metrics.counters()).containsEntry("certificate_failures", 0L);
+        });
+    }
+
+    @Test
+    void the_node_checks_its_own_name() throws IOException {
+        withNode()
+                .withPropertyValues("whorl.tls.members=shop")
+                .run(context -> assertThat(context.getStartupFailure())
+                        .rootCause()
+                        .hasMessageContainingAll("SSL bundle 'shop'", "[first]", "no name of a member"));
+    }
+
+    @Test
+    void a_key_in_place_of_its_location_is_not_repeated() throws IOException {
+        String body = first.key().replaceAll("-----.*-----|\\s", "");
+        withNode()
+                .withPropertyValues("spring.ssl.bundle.pem.shop.keystore.private-key=" + body)
+                .run(context -> {
+                    StringWriter trace = new StringWriter();
+                    context.getStartupFailure().printStackTrace(new PrintWriter(trace));
+                    assertThat(trace.toString())
+                            .contains("SSL bundle 'shop' cannot be loaded")
+                            .doesNotContain(body.substring(40, 60));
+                });
+    }
+}
