@@ -41,7 +41,10 @@ metadata:
 spec:
   serviceName: shop-nodes
   replicas: 3
-  podManagementPolicy: Parallel # the first three found the cluster together
+  podManagementPolicy: Parallel # the first three bootstrap the cluster together
+  updateStrategy:
+    type: OnDelete # RollingUpdate would stop a second pod while one is down; evict the pods instead
+    rollingUpdate: null # lets kubectl apply change a StatefulSet that has the default strategy
   selector:
     matchLabels:
       app: shop
@@ -87,6 +90,12 @@ spec:
               value: /data/whorl
             - name: WHORL_SESSION_ENABLED
               value: "true"
+            - name: MANAGEMENT_SERVER_PORT # the actuator can remove the node, so it stays off the public port
+              value: "8081"
+            - name: MANAGEMENT_SERVER_ADDRESS
+              value: 127.0.0.1
+            - name: MANAGEMENT_ENDPOINT_HEALTH_PROBES_ADDADDITIONALPATHS # /livez and /readyz on the public port
+              value: "true"
           resources:
             requests:
               cpu: 500m
@@ -95,24 +104,24 @@ spec:
               memory: 1Gi
           startupProbe: # the start waits for the cluster, at most for whorl.start-timeout
             httpGet:
-              path: /actuator/health/liveness
+              path: /livez
               port: http
             periodSeconds: 5
             failureThreshold: 60
           livenessProbe:
             httpGet:
-              path: /actuator/health/liveness
+              path: /livez
               port: http
           readinessProbe:
             httpGet:
-              path: /actuator/health/readiness
+              path: /readyz
               port: http
             periodSeconds: 2
             failureThreshold: 2
           lifecycle:
-            preStop: # until nobody sends it requests any more
-              exec:
-                command: [sleep, "5"]
+            preStop: # until the service has stopped sending requests
+              sleep:
+                seconds: 5
           volumeMounts:
             - name: data
               mountPath: /data

@@ -5,5 +5,8 @@ whorl:
   session.enabled: true
 
 management:
+  server: # the endpoint whorl can remove the node, so the actuator stays off the public port
+    port: 8081
+    address: 127.0.0.1
   endpoint.health.show-components: always
   endpoints.web.exposure.include: health,prometheus,whorl

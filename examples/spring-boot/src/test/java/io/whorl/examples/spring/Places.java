@@ -46,6 +46,7 @@ record Places(List<String> nodes, Path volumes) {
     /** A pod's environment, as the manifest has it but for these places. */
     Map<String, Object> environment(Manifest manifest, int pod) {
         Map<String, Object> environment = manifest.environment("shop-" + pod);
+        environment.replace("MANAGEMENT_SERVER_PORT", "0");
         environment.replaceAll((name, value) -> {
             String text = value.toString()
                     .replace("0.0.0.0:7701", nodes.get(pod))

@@ -39,6 +39,11 @@ final class Pod {
         context.close();
     }
 
+    /** The base URL of the actuator. */
+    String managementUrl() {
+        return "http://127.0.0.1:" + context.getEnvironment().getProperty("local.management.port");
+    }
+
     /** Where browsers reach it. */
     String url() {
         return "http://127.0.0.1:" + context.getEnvironment().getProperty("local.server.port");

@@ -80,22 +80,30 @@ class ShopTest {
         for (Future<Integer> cart : carts) {
             assertThat(cart.get()).isPositive();
         }
+        Pod pod = running.get(0);
         for (String probe : List.of("startupProbe", "readinessProbe", "livenessProbe")) {
-            assertThat(get(manifest.path(probe))).contains("\"status\":\"UP\"");
+            assertThat(get(pod.url() + manifest.path(probe))).contains("\"status\":\"UP\"");
         }
-        assertThat(get("/actuator/health/whorl")).contains("\"status\":\"UP\"");
-        assertThat(get("/actuator/prometheus"))
+        assertThat(get(pod.managementUrl() + "/actuator/health/whorl")).contains("\"status\":\"UP\"");
+        assertThat(get(pod.managementUrl() + "/actuator/prometheus"))
                 .containsPattern("whorl_gauge_members\\{.*} 3.0")
                 .contains("whorl_requests_total{");
+        assertThat(send("POST", pod.url() + "/actuator/whorl/leave").statusCode())
+                .as("a visitor cannot remove the node")
+                .isEqualTo(404);
+        assertThat(get(pod.managementUrl() + "/actuator/whorl")).contains("\"lines\"");
     }
 
-    private String get(String path) throws Exception {
-        HttpResponse<String> response = HttpClient.newHttpClient()
-                .send(
-                        HttpRequest.newBuilder(URI.create(running.get(0).url() + path))
-                                .build(),
-                        HttpResponse.BodyHandlers.ofString());
-        assertThat(response.statusCode()).as(path).isEqualTo(200);
+    private static String get(String url) throws Exception {
+        HttpResponse<String> response = send("GET", url);
+        assertThat(response.statusCode()).as(url).isEqualTo(200);
         return response.body();
+    }
+
+    private static HttpResponse<String> send(String method, String url) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(url))
+                .method(method, HttpRequest.BodyPublishers.noBody())
+                .build();
+        return HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
     }
 }

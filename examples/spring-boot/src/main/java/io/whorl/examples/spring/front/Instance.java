@@ -55,6 +55,7 @@ final class Instance {
                 InstanceProcess.class.getName(),
                 "--server.address=127.0.0.1",
                 "--server.port=" + webPort,
+                "--management.server.port=0",
                 "--whorl.listen=" + nodeAddress,
                 "--whorl.advertise=" + nodeAddress,
                 "--whorl.contact-points=" + String.join(",", cluster),
