@@ -3,14 +3,64 @@ package io.whorl.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import jakarta.servlet.http.HttpSession;
+import java.io.ByteArrayOutputStream;
 import java.io.File;
+import java.io.IOException;
+import java.io.ObjectOutputStream;
 import java.io.Serializable;
 import java.math.BigDecimal;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.sql.Timestamp;
+import java.time.DayOfWeek;
 import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import java.util.ArrayList;
+import java.util.Calendar;
+import java.util.Collections;
+import java.util.Currency;
+import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.TimeZone;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import javax.management.BadAttributeValueExpException;
+import javax.naming.NamingException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.cache.interceptor.SimpleKey;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.core.OverridingClassLoader;
+import org.springframework.data.domain.PageImpl;
+import org.springframework.data.domain.PageRequest;
+import org.springframework.data.domain.SliceImpl;
+import org.springframework.data.domain.Sort;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.MediaType;
+import org.springframework.mock.web.MockHttpServletRequest;
+import org.springframework.security.authentication.InternalAuthenticationServiceException;
+import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
+import org.springframework.security.core.authority.AuthorityUtils;
+import org.springframework.security.core.context.SecurityContextImpl;
+import org.springframework.security.core.userdetails.User;
+import org.springframework.ui.ModelMap;
+import org.springframework.validation.BeanPropertyBindingResult;
+import org.springframework.validation.BindingResult;
+import org.springframework.web.context.request.DestructionCallbackBindingListener;
+import org.springframework.web.context.request.RequestContextHolder;
+import org.springframework.web.context.request.ServletRequestAttributes;
+import org.springframework.web.context.request.SessionScope;
 
 class SerializedObjectsTest {
     private final SerializedObjects objects = new SerializedObjects(List.of("io.whorl.spring"));
@@ -45,7 +95,7 @@ class SerializedObjectsTest {
     @Test
     void other_classes_are_not_even_made_when_somebody_else_has_written_them() {
         byte[] foreign = new SerializedObjects(List.of("java.io")).encode(new File("x"));
-        assertThatThrownBy(() -> objects.decode(foreign)).hasMessageContaining("REJECTED");
+        assertThatThrownBy(() -> objects.decode(foreign)).hasMessageContaining("java.io.File is not in a package");
     }
 
     @Test
@@ -53,5 +103,221 @@ class SerializedObjectsTest {
         assertThatThrownBy(() -> objects.encode(new Unserializable("x")))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("make it Serializable");
+    }
+
+    static Stream<Object> valuesOfSpringAndTheJdk() {
+        return Stream.of(
+                TimeZone.getTimeZone("Europe/Berlin"),
+                Calendar.getInstance(TimeZone.getTimeZone("Asia/Tokyo"), Locale.US),
+                Calendar.getInstance(TimeZone.getTimeZone("UTC"), Locale.forLanguageTag("th-TH")),
+                Calendar.getInstance(TimeZone.getTimeZone("UTC"), Locale.forLanguageTag("ja-JP-u-ca-japanese")),
+                new Timestamp(17),
+                new java.sql.Date(17),
+                ZonedDateTime.of(2024, 1, 2, 3, 4, 5, 6, ZoneId.of("Europe/Berlin")),
+                Currency.getInstance("EUR"),
+                EnumSet.of(DayOfWeek.MONDAY),
+                new ConcurrentHashMap<>(Map.of(1, 2)),
+                new HashSet<>(IntStream.range(0, 100_000).boxed().toList()),
+                new PageImpl<>(List.of("book"), PageRequest.of(1, 1, Sort.by("title")), 9),
+                new PageImpl<>(List.of("book")),
+                new SliceImpl<>(List.of("book")),
+                HttpStatus.NOT_FOUND,
+                MediaType.APPLICATION_JSON,
+                new ModelMap("cart", "book"),
+                new SimpleKey("a", 1),
+                new SecurityContextImpl(UsernamePasswordAuthenticationToken.authenticated(
+                        new User("ann", "", List.of()), null, AuthorityUtils.createAuthorityList("ROLE_USER"))));
+    }
+
+    @ParameterizedTest(name = "{index}")
+    @MethodSource("valuesOfSpringAndTheJdk")
+    void common_values_need_no_configuration(Object value) {
+        assertThat(roundTrip(value)).isEqualTo(value);
+    }
+
+    @SuppressWarnings("unchecked")
+    private <T> T roundTrip(T value) {
+        return (T) objects.decode(objects.encode(value));
+    }
+
+    @Test
+    void the_errors_of_a_form_can_be_stored() {
+        BindingResult errors = new BeanPropertyBindingResult(new Line("book", BigDecimal.ONE), "line");
+        errors.reject("soldOut");
+        errors.rejectValue("price", "tooLow");
+        assertThat(roundTrip(errors).getAllErrors()).isEqualTo(errors.getAllErrors());
+    }
+
+    static final class Basket implements Serializable, AutoCloseable {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        public void close() {}
+    }
+
+    @Test
+    void a_session_scoped_bean_with_a_destruction_callback_can_be_stored() {
+        MockHttpServletRequest request = new MockHttpServletRequest();
+        RequestContextHolder.setRequestAttributes(new ServletRequestAttributes(request));
+        try (AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext()) {
+            context.getBeanFactory().registerScope("session", new SessionScope());
+            context.registerBean(Basket.class, definition -> definition.setScope("session"));
+            context.refresh();
+            context.getBean(Basket.class);
+        } finally {
+            RequestContextHolder.resetRequestAttributes();
+        }
+        HttpSession session = request.getSession();
+        assertThat(Collections.list(session.getAttributeNames()))
+                .map(name -> roundTrip(session.getAttribute(name)))
+                .hasAtLeastOneElementOfType(DestructionCallbackBindingListener.class)
+                .hasAtLeastOneElementOfType(Basket.class);
+    }
+
+    @Test
+    void a_failed_login_keeps_its_cause() {
+        Exception failure = new InternalAuthenticationServiceException(
+                "no users", new IllegalStateException(new SQLException("no connection", new IOException("reset"))));
+        assertThat(roundTrip(failure).getCause().getCause())
+                .isInstanceOf(SQLException.class)
+                .hasRootCauseInstanceOf(IOException.class);
+    }
+
+    @Test
+    void a_cause_that_cannot_be_stored_is_replaced_by_its_description() {
+        Exception foreign = new NamingException("directory is down");
+        foreign.initCause(new IOException("reset"));
+        Exception failure = new InternalAuthenticationServiceException("no users", foreign);
+        failure.addSuppressed(new NamingException("cannot close"));
+
+        Exception stored = roundTrip(failure);
+
+        assertThat(stored)
+                .isInstanceOf(InternalAuthenticationServiceException.class)
+                .hasMessage("no users");
+        assertThat(stored.getCause())
+                .hasMessage(
+                        "javax.naming.NamingException: directory is down [Root exception is java.io.IOException: reset]");
+        assertThat(stored.getCause().getStackTrace()).isEqualTo(foreign.getStackTrace());
+        assertThat(stored.getSuppressed()[0]).hasMessageContaining("cannot close");
+        assertThatThrownBy(() -> objects.encode(foreign)).hasMessageContaining("add \"javax.naming\"");
+    }
+
+    static class WithoutDefaultConstructor {
+        WithoutDefaultConstructor(int ignored) {}
+    }
+
+    @SuppressWarnings("serial")
+    static final class Unreadable extends WithoutDefaultConstructor implements Serializable {
+        Unreadable() {
+            super(1);
+        }
+    }
+
+    private record ResolvesToFile() implements Serializable {
+        private Object readResolve() {
+            return new File("x");
+        }
+    }
+
+    @Test
+    void a_value_that_could_not_be_read_is_rejected_when_it_is_written() {
+        assertThatThrownBy(() -> objects.encode(new Unreadable())).hasMessageContaining("no valid constructor");
+        assertThatThrownBy(() -> objects.encode(new ResolvesToFile())).hasMessageContaining("java.io.File");
+    }
+
+    @Test
+    void classes_that_run_code_while_they_are_read_stay_forbidden() throws IOException {
+        for (Object gadget :
+                List.of(new BadAttributeValueExpException("x"), new ProxyFactory(new ArrayList<>()).getProxy())) {
+            byte[] bytes = unchecked(gadget);
+            assertThatThrownBy(() -> objects.decode(bytes)).hasMessageContaining("whorl.serialization.allow");
+        }
+    }
+
+    private static byte[] unchecked(Object value) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (ObjectOutputStream out = new ObjectOutputStream(bytes)) {
+            out.writeObject(value);
+        }
+        return bytes.toByteArray();
+    }
+
+    private static Object nested(int depth) {
+        Object value = "leaf";
+        for (int i = 0; i < depth; i++) {
+            value = new Object[] {value};
+        }
+        return value;
+    }
+
+    @Test
+    void depth_is_bounded() throws IOException {
+        assertThat(roundTrip(nested(250))).isNotNull();
+        byte[] tooDeep = unchecked(nested(300));
+        assertThatThrownBy(() -> objects.decode(tooDeep)).hasMessageContaining("more than 256 levels");
+        assertThatThrownBy(() -> objects.encode(nested(300))).hasMessageContaining("more than 256 levels");
+        assertThatThrownBy(() -> objects.encode(nested(100_000))).hasMessageContaining("nested too deep");
+    }
+
+    @Test
+    void an_array_that_is_longer_than_its_stream_is_not_allocated() throws IOException {
+        for (Object empty : List.of(new long[0], new Object[0])) {
+            byte[] bytes = unchecked(empty);
+            ByteBuffer.wrap(bytes).putInt(bytes.length - Integer.BYTES, Integer.MAX_VALUE - 8);
+            assertThatThrownBy(() -> objects.decode(bytes)).hasMessageContaining("elements is too large");
+        }
+        assertThat(roundTrip(new byte[1 << 20])).hasSize(1 << 20);
+    }
+
+    /** The JVM's filter can be set only once, so this takes a JVM of its own. */
+    @Test
+    void the_filter_of_the_jvm_holds_too() throws Exception {
+        Process child = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-Djdk.serialFilter=maxarray=1000;!java.net.URI;java.io.File",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        UnderJvmFilter.class.getName())
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        try {
+            assertThat(child.waitFor(2, TimeUnit.MINUTES)).isTrue();
+            assertThat(child.inputReader().lines())
+                    .satisfiesExactly(
+                            line -> assertThat(line).isEqualTo("stored"),
+                            line -> assertThat(line).contains("(jdk.serialFilter) rejects java.net.URI"),
+                            line -> assertThat(line).contains("(jdk.serialFilter) rejects long[]"),
+                            line -> assertThat(line).contains("whorl.serialization.allow"));
+        } finally {
+            child.destroyForcibly();
+        }
+    }
+
+    static final class UnderJvmFilter {
+        public static void main(String[] arguments) {
+            for (Object value : List.of(new long[10], URI.create("urn:shop:1"), new long[5_000], new File("x"))) {
+                try {
+                    new SerializedObjects(List.of()).encode(value);
+                    System.out.println("stored");
+                } catch (IllegalArgumentException e) {
+                    System.out.println(e.getMessage());
+                }
+            }
+        }
+    }
+
+    @Test
+    void classes_come_from_the_application_and_not_from_the_thread() {
+        OverridingClassLoader restarted = new OverridingClassLoader(getClass().getClassLoader()) {
+            @Override
+            protected boolean isEligibleForOverriding(String name) {
+                return name.equals(Basket.class.getName());
+            }
+        };
+        Object found =
+                new SerializedObjects(List.of("io.whorl.spring"), restarted).decode(objects.encode(new Basket()));
+        assertThat(found.getClass().getClassLoader()).isSameAs(restarted);
     }
 }

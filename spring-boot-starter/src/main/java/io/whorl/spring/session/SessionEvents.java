@@ -91,13 +91,13 @@ final class SessionEvents implements AutoCloseable {
     }
 
     private void look(String id) {
-        WhorlSession session = sessions.findEvenExpired(id);
-        if (session != null && !session.isExpired()) {
-            await(session, LATER); // another instance has served it since
-        } else if (session != null) {
-            sessions.expired(session);
-            publisher.publishEvent(new SessionExpiredEvent(sessions, session));
-        }
+        sessions.endIfExpired(id).ifPresent(check -> {
+            if (check.expired()) {
+                publisher.publishEvent(new SessionExpiredEvent(sessions, check.session()));
+            } else {
+                await(check.session(), LATER); // another instance has served it since
+            }
+        });
     }
 
     @Override

@@ -3,57 +3,102 @@ package io.whorl.spring.session;
 import io.whorl.Whorl;
 import io.whorl.api.Codec;
 import io.whorl.api.Sets;
-import io.whorl.api.WriteOptions;
+import io.whorl.api.WhorlException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.session.FindByIndexNameSessionRepository;
 import org.springframework.session.PrincipalNameIndexResolver;
-import org.springframework.util.function.SingletonSupplier;
+import org.springframework.session.ReactiveFindByIndexNameSessionRepository;
 
 /**
- * Which sessions a user has. An entry is added when somebody logs in, and once a day while he goes on; it expires by itself, and what is no session of his
- * any more is passed over. So a request costs nothing more, and the end of a session neither.
+ * The index from user names to session ids. An entry is written at a login, when the id or the timeout changes, and with the first request of each day,
+ * so other requests cost nothing here. Entries expire by themselves, and a lookup skips those that no longer name a session of the user.
  */
 final class SessionsOfUsers {
+    static final String BUCKET_SUFFIX = "-of-users";
+
     /** An entry outlives its session, which renews it within a day. */
-    private static final Duration LONGER = Duration.ofDays(2);
+    private static final Duration MARGIN = Duration.ofDays(2);
+
+    /** Spring Session has two names for the index, and each is also the name of an attribute that may hold the user. */
+    private static final String INDEX = FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME;
+
+    private static final String REACTIVE_INDEX = ReactiveFindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME;
+    private static final List<String> USER_ATTRIBUTES = List.of(INDEX, REACTIVE_INDEX, "SPRING_SECURITY_CONTEXT");
+
+    /** Fits into a key, with a session id. */
+    private static final int MAX_NAME_LENGTH = 20_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(SessionsOfUsers.class);
 
     private final PrincipalNameIndexResolver<WhorlSession> users = new PrincipalNameIndexResolver<>();
-    private final Supplier<Sets<String, String>> sessions;
+    private final Sets<String, String> sessions;
 
-    /** @param bucket the name of the bucket, which is created when the first user logs in */
-    SessionsOfUsers(Whorl node, String bucket) {
-        this.sessions = SingletonSupplier.of(() -> node.sets(bucket, Codec.utf8(), Codec.utf8()));
+    SessionsOfUsers(Whorl node, String sessionBucket) {
+        this.sessions = node.sets(sessionBucket + BUCKET_SUFFIX, Codec.utf8(), Codec.utf8());
     }
 
-    void saved(WhorlSession session) {
-        String user = user(session);
-        if (user != null && !user.isEmpty()) {
-            Duration idle = session.getMaxInactiveInterval();
-            WriteOptions options = WriteOptions.defaults();
-            sessions.get()
-                    .with(idle.isNegative() ? options : options.expireAfter(idle.plus(LONGER)))
-                    .add(user, session.getId());
+    /** Returns true if the entry has to be written, after a save that left the given state. */
+    static boolean isAffected(SessionChanges changes, StoredSession stored) {
+        return changes.baseline()
+                .map(base -> !base.id().equals(changes.id())
+                        || USER_ATTRIBUTES.stream().anyMatch(changes::hasChanged)
+                        || !base.state().idle().equals(stored.idle())
+                        || AccessTimes.isLaterDay(base.state().accessed(), stored.accessed()))
+                .orElse(true);
+    }
+
+    /** Returns false if no user is logged in, and nothing was written. */
+    boolean add(WhorlSession session) {
+        Optional<String> user = user(session);
+        user.ifPresent(name -> sessions.with(Timeouts.expiry(session.getMaxInactiveInterval(), MARGIN))
+                .add(name, session.getId()));
+        return user.isPresent();
+    }
+
+    /** Saves later lookups a read. A failure is harmless, and must not fail a logout. */
+    void remove(WhorlSession session) {
+        try {
+            user(session).ifPresent(name -> sessions.remove(name, session.getId()));
+        } catch (WhorlException e) {
+            LOG.debug("The index entry of an ended session is left to expire: {}", e.getMessage());
         }
     }
 
-    private @Nullable String user(WhorlSession session) {
-        return users.resolveIndexesFor(session).get(FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME);
+    private Optional<String> user(WhorlSession session) {
+        Object named = session.getAttribute(REACTIVE_INDEX);
+        return Optional.ofNullable(named instanceof String name ? name : users.resolveIndexValueFor(session))
+                .filter(SessionsOfUsers::isPossible);
+    }
+
+    private static boolean isPossible(@Nullable String user) {
+        return user != null
+                && !user.isEmpty()
+                && user.length() <= MAX_NAME_LENGTH
+                && StandardCharsets.UTF_8.newEncoder().canEncode(user);
+    }
+
+    static boolean isIndexName(@Nullable String name) {
+        return INDEX.equals(name) || REACTIVE_INDEX.equals(name);
     }
 
     /** The user's sessions by id. */
-    Map<String, WhorlSession> of(String user, Function<String, @Nullable WhorlSession> find) {
+    Map<String, WhorlSession> of(@Nullable String user, Function<String, @Nullable WhorlSession> find) {
         Map<String, WhorlSession> found = new LinkedHashMap<>();
-        if (!user.isEmpty()) {
-            try (Stream<String> ids = sessions.get().stream(user)) {
+        if (isPossible(user)) {
+            try (Stream<String> ids = sessions.stream(user)) {
                 ids.forEach(id -> {
                     WhorlSession session = find.apply(id);
-                    if (session != null && user.equals(user(session))) {
+                    if (session != null && user(session).equals(Optional.of(user))) {
                         found.put(id, session);
                     }
                 });

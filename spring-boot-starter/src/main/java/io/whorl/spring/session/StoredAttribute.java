@@ -18,4 +18,20 @@ record StoredAttribute(long stamp, Optional<byte[]> value) {
         }
         return Arrays.compare(value.orElse(null), other.value.orElse(null)) >= 0 ? this : other;
     }
+
+    boolean hasValue(byte[] bytes) {
+        return Arrays.equals(value.orElse(null), bytes);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof StoredAttribute that
+                && stamp == that.stamp
+                && Arrays.equals(value.orElse(null), that.value.orElse(null));
+    }
+
+    @Override
+    public int hashCode() {
+        return Long.hashCode(stamp);
+    }
 }

@@ -2,72 +2,131 @@ package io.whorl.spring.session;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A session as it is stored. Any two states of one session can be joined, in any order and however often, without losing what either side has
- * written; and one that has ended stays so, whatever a request still writes that began before.
+ * A session as it is stored. Any two states of one session can be joined, in any order and any number of times, without losing what either side has
+ * written. A join never returns to an earlier {@link Status}.
  *
- * @param ended whether somebody has logged out, or the session goes on under another id
- * @param created when it began
- * @param accessed when its last request came
- * @param idle after which time without a request it expires; never, if that is negative
- * @param idleStamp larger than that of the time it replaces
+ * <p>A state that is not live is an <i>end marker</i>. It has no attribute values, only the removals of attributes.
+ *
+ * @param status whether the session can still be used under this id
+ * @param created when the session was created
+ * @param accessed the time of a recent request; {@link AccessTimes} may have a later one
+ * @param idle the session's timeout; negative if it never expires
+ * @param idleStamp larger than that of the timeout it replaces
  * @param attributes by name
+ * @param links the ids that the session had before and after this one
  */
 record StoredSession(
-        boolean ended,
+        Status status,
         Instant created,
         Instant accessed,
         Duration idle,
         long idleStamp,
-        Map<String, StoredAttribute> attributes) {
+        Map<String, StoredAttribute> attributes,
+        IdLinks links) {
+
+    enum Status {
+        LIVE,
+        /** The session continues under another id. */
+        MOVED,
+        /** The session was invalidated or has expired. */
+        ENDED
+    }
 
     StoredSession {
         attributes = Map.copyOf(attributes);
     }
 
     static StoredSession begin(Instant now, Duration idle) {
-        return new StoredSession(false, now, now, idle, 0, Map.of());
+        return new StoredSession(Status.LIVE, now, now, idle, 0, Map.of(), IdLinks.NONE);
     }
 
-    /** What stands under the id from the end on. */
+    /** Joins the siblings of a key. An end marker gets the longest of their timeouts, so that it is stored for longer than any of them. */
+    static StoredSession merge(List<StoredSession> siblings) {
+        StoredSession joined = siblings.stream().reduce(StoredSession::join).orElseThrow();
+        Duration longest = siblings.stream().map(StoredSession::idle).reduce(joined.idle, Timeouts::max);
+        return joined.isLive() ? joined : joined.outlasting(longest);
+    }
+
+    boolean isLive() {
+        return status == Status.LIVE;
+    }
+
     StoredSession end() {
-        return new StoredSession(true, created, accessed, idle, idleStamp, Map.of());
+        return new StoredSession(Status.ENDED, created, accessed, idle, idleStamp, Map.of(), links);
+    }
+
+    StoredSession movedTo(String id) {
+        return new StoredSession(Status.MOVED, created, accessed, idle, idleStamp, removals(), links.withNext(id));
+    }
+
+    StoredSession movedFrom(String id) {
+        return new StoredSession(status, created, accessed, idle, idleStamp, attributes, IdLinks.after(id));
+    }
+
+    /** Returns this state with a timeout that is at least as long as the given one. */
+    StoredSession outlasting(Duration timeout) {
+        return new StoredSession(status, created, accessed, Timeouts.max(idle, timeout), idleStamp, attributes, links);
     }
 
     StoredSession accessed(Instant when) {
-        return new StoredSession(ended, created, when, idle, idleStamp, attributes);
+        return new StoredSession(status, created, when, idle, idleStamp, attributes, links);
     }
 
     StoredSession idle(Duration time, Instant now) {
-        return new StoredSession(ended, created, accessed, time, stamp(now, idleStamp), attributes);
+        return new StoredSession(status, created, accessed, time, stamp(now, idleStamp), attributes, links);
     }
 
     /** @param value empty to remove the attribute */
     StoredSession with(String name, Optional<byte[]> value, Instant now) {
-        Map<String, StoredAttribute> changed = new TreeMap<>(attributes);
         StoredAttribute old = attributes.get(name);
-        changed.put(name, new StoredAttribute(stamp(now, old == null ? 0 : old.stamp()), value));
-        return new StoredSession(ended, created, accessed, idle, idleStamp, changed);
+        return with(Map.of(name, new StoredAttribute(stamp(now, old == null ? 0 : old.stamp()), value)));
+    }
+
+    /** Returns this state with those of the given attributes that are later than its own. */
+    StoredSession with(Map<String, StoredAttribute> others) {
+        return new StoredSession(status, created, accessed, idle, idleStamp, join(attributes, others), links);
     }
 
     private static long stamp(Instant now, long replaced) {
         return Math.max(now.toEpochMilli(), replaced + 1);
     }
 
+    /** Returns the attributes that were removed. */
+    Map<String, StoredAttribute> removals() {
+        Map<String, StoredAttribute> removed = new TreeMap<>(attributes);
+        removed.values().removeIf(attribute -> attribute.value().isPresent());
+        return removed;
+    }
+
+    /** Returns true if both have the same attributes and timeout. */
+    boolean hasSameContent(StoredSession other) {
+        return idleStamp == other.idleStamp && idle.equals(other.idle) && attributes.equals(other.attributes);
+    }
+
     StoredSession join(StoredSession other) {
         boolean idleHere = idleStamp != other.idleStamp ? idleStamp > other.idleStamp : idle.compareTo(other.idle) >= 0;
-        Map<String, StoredAttribute> all = new TreeMap<>(attributes);
-        other.attributes.forEach((name, attribute) -> all.merge(name, attribute, StoredAttribute::join));
+        Status joined = Collections.max(List.of(status, other.status));
         return new StoredSession(
-                ended || other.ended,
+                joined,
                 created.isBefore(other.created) ? created : other.created,
                 accessed.isAfter(other.accessed) ? accessed : other.accessed,
                 idleHere ? idle : other.idle,
                 Math.max(idleStamp, other.idleStamp),
-                ended || other.ended ? Map.of() : all);
+                join(status == joined ? attributes : Map.of(), other.status == joined ? other.attributes : Map.of()),
+                links.join(other.links));
+    }
+
+    private static Map<String, StoredAttribute> join(
+            Map<String, StoredAttribute> one, Map<String, StoredAttribute> other) {
+        Map<String, StoredAttribute> all = new TreeMap<>(one);
+        other.forEach((name, attribute) -> all.merge(name, attribute, StoredAttribute::join));
+        return all;
     }
 }

@@ -1,6 +1,7 @@
 package io.whorl.spring.session;
 
 import io.whorl.api.Codec;
+import io.whorl.spring.session.StoredSession.Status;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -12,12 +13,17 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * The bytes of a session: a format byte (1), whether it has ended, then as 8 bytes each when it began, its last request, the idle time, all in
  * milliseconds, and its stamp; then the number of attributes, and for each its name, stamp, and value. Texts and values have their length in front,
  * which is -1 for an attribute that was removed.
+ *
+ * <p>A session whose id has changed has a trailer: whether it has only moved, then its previous ids and its next ids, each as a count and texts. Readers
+ * that do not know the trailer ignore it, and see a moved session as ended.
  */
 final class StoredSessionCodec implements Codec<StoredSession> {
     private static final int FORMAT = 1;
@@ -28,7 +34,7 @@ final class StoredSessionCodec implements Codec<StoredSession> {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {
             out.writeByte(FORMAT);
-            out.writeBoolean(session.ended());
+            out.writeBoolean(!session.isLive());
             out.writeLong(session.created().toEpochMilli());
             out.writeLong(session.accessed().toEpochMilli());
             out.writeLong(session.idle().toMillis());
@@ -44,10 +50,22 @@ final class StoredSessionCodec implements Codec<StoredSession> {
                     out.writeInt(REMOVED);
                 }
             }
+            if (!session.links().equals(IdLinks.NONE)) {
+                out.writeBoolean(session.status() == Status.MOVED);
+                writeIds(out, session.links().previous());
+                writeIds(out, session.links().next());
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         return bytes.toByteArray();
+    }
+
+    private static void writeIds(DataOutputStream out, Set<String> ids) throws IOException {
+        out.writeInt(ids.size());
+        for (String id : new TreeSet<>(ids)) {
+            write(out, id.getBytes(StandardCharsets.UTF_8));
+        }
     }
 
     private static void write(DataOutputStream out, byte[] bytes) throws IOException {
@@ -78,10 +96,22 @@ final class StoredSessionCodec implements Codec<StoredSession> {
                         new StoredAttribute(
                                 stamp, length == REMOVED ? Optional.empty() : Optional.of(read(in, length))));
             }
-            return new StoredSession(ended, created, accessed, idle, idleStamp, attributes);
+            boolean hasTrailer = in.available() > 0;
+            boolean moved = hasTrailer && in.readBoolean();
+            IdLinks links = hasTrailer ? new IdLinks(readIds(in), readIds(in)) : IdLinks.NONE;
+            Status status = !ended ? Status.LIVE : moved ? Status.MOVED : Status.ENDED;
+            return new StoredSession(status, created, accessed, idle, idleStamp, attributes, links);
         } catch (IOException e) {
             throw new UncheckedIOException("a stored session cannot be read: " + e.getMessage(), e);
         }
+    }
+
+    private static Set<String> readIds(DataInputStream in) throws IOException {
+        Set<String> ids = new TreeSet<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            ids.add(new String(read(in, in.readInt()), StandardCharsets.UTF_8));
+        }
+        return ids;
     }
 
     private static byte[] read(DataInputStream in, int length) throws IOException {

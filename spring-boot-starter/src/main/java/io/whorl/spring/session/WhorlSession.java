@@ -1,7 +1,8 @@
 package io.whorl.spring.session;
 
-import io.whorl.api.CausalContext;
 import io.whorl.api.Codec;
+import io.whorl.spring.session.AccessTimes.LastAccess;
+import io.whorl.spring.session.SessionChanges.Baseline;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -10,195 +11,160 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.session.FindByIndexNameSessionRepository;
 import org.springframework.session.Session;
 
 /**
- * A session during one request. Attributes are read when somebody asks for them, and written if they were set: who changes an object that is an
- * attribute has to set it again. For one request, and so for one thread at a time.
+ * A session during one request. An attribute is decoded when it is first read, and written only if it was set: after changing the object in an
+ * attribute, set the attribute again. Safe for use by the threads of an asynchronous request; no method waits for the cluster.
  */
 public final class WhorlSession implements Session {
     private static final Logger LOG = LoggerFactory.getLogger(WhorlSession.class);
 
-    /** Who the user is stands in one of these. */
-    private static final Set<String> OF_USER =
-            Set.of(FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME, "SPRING_SECURITY_CONTEXT");
-
     private final Codec<Object> objects;
-    private final Supplier<String> ids;
+    private final SessionIds ids;
     private final Map<String, Object> opened = new HashMap<>();
     private final Set<String> written = new TreeSet<>();
     private String id;
-    private Optional<String> savedId;
-    private Optional<CausalContext> context;
     private StoredSession state;
-    private Instant savedAccess;
-    private boolean changed;
+    private Optional<Baseline> baseline;
 
     private WhorlSession(
-            String id,
-            StoredSession state,
-            Optional<CausalContext> context,
-            Codec<Object> objects,
-            Supplier<String> ids) {
+            String id, StoredSession state, Optional<Baseline> baseline, Codec<Object> objects, SessionIds ids) {
         this.id = id;
-        this.savedId = context.map(seen -> id);
         this.state = state;
-        this.savedAccess = state.accessed();
-        this.context = context;
+        this.baseline = baseline;
         this.objects = objects;
         this.ids = ids;
-        this.changed = context.isEmpty();
     }
 
-    static WhorlSession begin(Duration idle, Codec<Object> objects, Supplier<String> ids) {
-        return new WhorlSession(ids.get(), StoredSession.begin(Instant.now(), idle), Optional.empty(), objects, ids);
+    static WhorlSession begin(Duration idle, Codec<Object> objects, SessionIds ids) {
+        StoredSession state = StoredSession.begin(Instant.now().truncatedTo(ChronoUnit.MILLIS), idle);
+        return new WhorlSession(ids.generate(), state, Optional.empty(), objects, ids);
     }
 
     static WhorlSession found(
-            String id, StoredSession state, CausalContext context, Codec<Object> objects, Supplier<String> ids) {
-        return new WhorlSession(id, state, Optional.of(context), objects, ids);
+            String id, StoredSession stored, LastAccess access, Codec<Object> objects, SessionIds ids) {
+        Baseline baseline = new Baseline(id, stored, access, Instant.now());
+        return new WhorlSession(id, stored.accessed(access.time()), Optional.of(baseline), objects, ids);
     }
 
     @Override
-    public String getId() {
+    public synchronized String getId() {
         return id;
     }
 
-    /** The session goes on under another id, so that whoever knew the old one before a login gains nothing. */
+    /** Gives the session a new id, so that knowing the id from before a login is useless. The old id is valid until the session is saved. */
     @Override
-    public String changeSessionId() {
-        id = ids.get();
-        changed = true;
+    public synchronized String changeSessionId() {
+        id = baseline.map(stored -> ids.generateSuccessor(stored.id())).orElseGet(ids::generate);
         return id;
     }
 
     /** What an attribute holds; null also if this version of the application cannot read it, as may be during an upgrade. It stays stored. */
     @Override
     @SuppressWarnings("unchecked")
-    public <T> @Nullable T getAttribute(String name) {
-        return (T) opened.computeIfAbsent(name, this::read);
+    public synchronized <T> @Nullable T getAttribute(String name) {
+        return name == null ? null : (T) opened.computeIfAbsent(name, this::read);
     }
 
     private @Nullable Object read(String name) {
-        StoredAttribute attribute = state.attributes().get(name);
-        if (attribute == null || attribute.value().isEmpty()) {
+        if (!isStored(name)) {
             return null;
         }
         try {
-            return objects.decode(attribute.value().get());
+            return objects.decode(state.attributes().get(name).value().orElseThrow());
         } catch (RuntimeException e) {
             LOG.warn("The session attribute '{}' counts as absent: {}", name, e.getMessage());
             return null;
         }
     }
 
+    private boolean isStored(String name) {
+        StoredAttribute attribute = state.attributes().get(name);
+        return attribute != null && attribute.value().isPresent();
+    }
+
     @Override
-    public Set<String> getAttributeNames() {
+    public synchronized Set<String> getAttributeNames() {
         Set<String> names = new TreeSet<>(written);
-        state.attributes().forEach((name, attribute) -> {
-            if (attribute.value().isPresent()) {
-                names.add(name);
-            }
-        });
+        state.attributes().keySet().stream().filter(this::isStored).forEach(names::add);
         return names;
     }
 
     @Override
-    public void setAttribute(String name, @Nullable Object value) {
+    public synchronized void setAttribute(String name, @Nullable Object value) {
         if (value == null) {
             removeAttribute(name);
             return;
         }
-        opened.put(name, value);
         written.add(name);
-        changed = true;
+        opened.put(name, value);
     }
 
     @Override
-    public void removeAttribute(String name) {
+    public synchronized void removeAttribute(String name) {
         opened.remove(name);
         written.remove(name);
-        if (state.attributes().containsKey(name)) {
+        if (isStored(name)) {
             state = state.with(name, Optional.empty(), Instant.now());
-            changed = true;
         }
     }
 
     @Override
-    public Instant getCreationTime() {
+    public synchronized Instant getCreationTime() {
         return state.created();
     }
 
     @Override
-    public void setLastAccessedTime(Instant time) {
+    public synchronized void setLastAccessedTime(Instant time) {
         state = state.accessed(time);
-        changed = true;
     }
 
     @Override
-    public Instant getLastAccessedTime() {
+    public synchronized Instant getLastAccessedTime() {
         return state.accessed();
     }
 
+    /** Sets the timeout. A negative one never expires; one of more than 100 years is cut to that. */
     @Override
-    public void setMaxInactiveInterval(Duration interval) {
-        state = state.idle(interval, Instant.now());
-        changed = true;
+    public synchronized void setMaxInactiveInterval(Duration interval) {
+        Duration timeout = Timeouts.bounded(interval);
+        if (!timeout.equals(state.idle())) {
+            state = state.idle(timeout, Instant.now());
+        }
     }
 
     @Override
-    public Duration getMaxInactiveInterval() {
+    public synchronized Duration getMaxInactiveInterval() {
         return state.idle();
     }
 
     @Override
-    public boolean isExpired() {
+    public synchronized boolean isExpired() {
         return !state.idle().isNegative()
                 && !Instant.now().isBefore(state.accessed().plus(state.idle()));
     }
 
-    boolean isChanged() {
-        return changed;
-    }
-
-    /** Whether somebody may have logged in since it was stored, or it is another day. */
-    boolean mayHaveNewUser() {
-        return !savedId.equals(Optional.of(id))
-                || written.stream().anyMatch(OF_USER::contains)
-                || !savedAccess
-                        .truncatedTo(ChronoUnit.DAYS)
-                        .equals(state.accessed().truncatedTo(ChronoUnit.DAYS));
-    }
-
-    /** As it is to be stored. Only here are attributes written down, since many an application fills them after it has set them. */
-    StoredSession toStore() {
+    /**
+     * Returns what has to be saved. Attributes are encoded only here, because many applications fill an object after they have set it. An attribute
+     * that encodes to its stored bytes is unchanged: Spring sets every session-scoped bean again after each request.
+     */
+    synchronized SessionChanges changes() {
         Instant now = Instant.now();
         for (String name : written) {
-            state = state.with(name, Optional.of(objects.encode(opened.get(name))), now);
+            byte[] bytes = objects.encode(opened.get(name));
+            if (!isStored(name) || !state.attributes().get(name).hasValue(bytes)) {
+                state = state.with(name, Optional.of(bytes), now);
+            }
         }
         written.clear();
-        return state;
+        return new SessionChanges(id, state.accessed(state.accessed().truncatedTo(ChronoUnit.MILLIS)), baseline);
     }
 
-    /** Under which id it is stored; empty if it is not yet. */
-    Optional<String> savedId() {
-        return savedId;
-    }
-
-    /** What was read or written last under that id. */
-    Optional<CausalContext> context() {
-        return context;
-    }
-
-    void saved(CausalContext after) {
-        savedId = Optional.of(id);
-        savedAccess = state.accessed();
-        context = Optional.of(after);
-        changed = false;
+    synchronized void saved(Baseline stored) {
+        baseline = Optional.of(stored);
     }
 }

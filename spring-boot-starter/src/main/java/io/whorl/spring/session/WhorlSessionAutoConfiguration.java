@@ -1,32 +1,20 @@
 package io.whorl.spring.session;
 
-import io.whorl.Whorl;
-import io.whorl.api.Codec;
 import io.whorl.spring.WhorlAutoConfiguration;
-import io.whorl.spring.WhorlProperties;
 import jakarta.servlet.DispatcherType;
-import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.EnumSet;
-import java.util.stream.Stream;
-import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
-import org.springframework.boot.convert.DurationStyle;
 import org.springframework.boot.web.servlet.DelegatingFilterProxyRegistrationBean;
-import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
-import org.springframework.session.SessionIdGenerator;
 import org.springframework.session.SessionRepository;
-import org.springframework.session.UuidSessionIdGenerator;
 import org.springframework.session.config.annotation.web.http.SpringHttpSessionConfiguration;
 import org.springframework.session.web.http.CookieSerializer;
 import org.springframework.session.web.http.DefaultCookieSerializer;
@@ -39,39 +27,17 @@ import org.springframework.session.web.http.SessionRepositoryFilter;
         beforeName = {WhorlSessionAutoConfiguration.OF_BOOT, WhorlSessionAutoConfiguration.OF_BOOT_3})
 @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
 @ConditionalOnClass(SessionRepositoryFilter.class)
-@ConditionalOnProperty(name = "whorl.session.enabled", havingValue = "true")
+@ConditionalOnBooleanProperty(name = "whorl.enabled", matchIfMissing = true)
+@ConditionalOnBooleanProperty("whorl.session.enabled")
 @ConditionalOnMissingBean(SessionRepository.class)
-@Import(SpringHttpSessionConfiguration.class)
+@Import({SpringHttpSessionConfiguration.class, ConfiguredSessions.class})
 public class WhorlSessionAutoConfiguration {
     static final String OF_BOOT = "org.springframework.boot.session.autoconfigure.SessionAutoConfiguration";
     static final String OF_BOOT_3 = "org.springframework.boot.autoconfigure.session.SessionAutoConfiguration";
-    private static final Duration HALF_AN_HOUR = Duration.ofMinutes(30);
 
     @Bean
-    WhorlSessionRepository sessionRepository(
-            Whorl node,
-            WhorlProperties properties,
-            @Qualifier("whorlObjectCodec") Codec<Object> objects,
-            ObjectProvider<SessionIdGenerator> ids,
-            Environment environment,
-            ApplicationEventPublisher events) {
-        return new WhorlSessionRepository(
-                node,
-                properties.session().bucket(),
-                idle(environment),
-                objects,
-                ids.getIfAvailable(UuidSessionIdGenerator::getInstance)::generate,
-                events);
-    }
-
-    /** The properties by which Spring Boot says it for every kind of session. */
-    private static Duration idle(Environment environment) {
-        return Stream.of("spring.session.timeout", "server.servlet.session.timeout")
-                .map(environment::getProperty)
-                .filter(text -> text != null && !text.isBlank())
-                .findFirst()
-                .map(text -> DurationStyle.detectAndParse(text, ChronoUnit.SECONDS))
-                .orElse(HALF_AN_HOUR);
+    WhorlSessionRepository sessionRepository(ConfiguredSessions sessions) {
+        return sessions.open("server.servlet.session.timeout");
     }
 
     /** What Spring Boot does for every store of sessions, where that part of it is missing: since version 4 it is a library of its own. */

@@ -1,43 +1,46 @@
 package io.whorl.spring.session;
 
 import io.whorl.Whorl;
-import io.whorl.api.Bucket;
-import io.whorl.api.BucketOptions;
-import io.whorl.api.CausalContext;
 import io.whorl.api.Codec;
-import io.whorl.api.Conflicts;
-import io.whorl.api.Versioned;
-import io.whorl.api.WriteOptions;
+import io.whorl.spring.session.AccessTimes.LastAccess;
+import io.whorl.spring.session.SessionBucket.Entry;
+import io.whorl.spring.session.SessionChanges.Baseline;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.session.FindByIndexNameSessionRepository;
 
 /**
- * HTTP sessions in a bucket of the cluster. A request costs one read and one write. Concurrent requests of one session do not wait for each other:
- * what they write becomes siblings, which the next read merges.
+ * HTTP sessions in the cluster. What concurrent requests of one session write is merged attribute by attribute. A request that changes nothing
+ * usually writes only its access time. A deleted session stays deleted: saving it later does nothing, even under a new id.
+ *
+ * <p>All methods but {@link #createSession} wait for the cluster, and throw what {@link io.whorl.api.Bucket} throws. Safe for use by many threads.
  */
 public final class WhorlSessionRepository implements FindByIndexNameSessionRepository<WhorlSession>, AutoCloseable {
-    private static final int LONGEST_ID = 1_000;
+    private static final int MAX_ID_LENGTH = 1_000;
 
-    /** Longer than any request that began before the end of its session and is still under way. */
-    private static final Duration LONGEST_REQUEST = Duration.ofDays(1);
-
-    private final Bucket<String, StoredSession> sessions;
+    private final SessionBucket sessions;
+    private final SessionLineage lineage;
+    private final AccessTimes accessTimes;
     private final SessionsOfUsers users;
     private final Duration idle;
     private final Codec<Object> objects;
-    private final Supplier<String> ids;
+    private final SessionIds ids;
     private final Optional<SessionEvents> events;
 
+    /** The longest timeout of any session read here. It is assumed for a session that is deleted while it cannot be found. */
+    private final AtomicReference<Duration> maxTimeout;
+
     /**
-     * Sessions of an application, whose beginning and end nobody is told of.
+     * Creates a repository that publishes no events.
      *
-     * @param bucket the name of the bucket, which is created with the default options unless it exists; the sessions that each user has are in another,
-     *     with {@code -of-users} behind the name
+     * @param bucket the name of the bucket, which is created with the default options unless it exists; two more buckets have this name with the
+     *     suffixes {@code -accessed} and {@code -of-users}
      * @param idle after which time without a request a session expires; never, if that is negative
      * @param objects writes and reads attributes
      * @param ids makes ids that nobody can guess
@@ -60,18 +63,15 @@ public final class WhorlSessionRepository implements FindByIndexNameSessionRepos
             Codec<Object> objects,
             Supplier<String> ids,
             @Nullable ApplicationEventPublisher publisher) {
-        this.sessions = node.bucket(bucket, Codec.utf8(), new StoredSessionCodec());
-        this.users = new SessionsOfUsers(node, bucket + "-of-users");
-        this.idle = idle;
+        this.sessions = new SessionBucket(node, bucket);
+        this.lineage = new SessionLineage(sessions);
+        this.accessTimes = new AccessTimes(node, bucket);
+        this.users = new SessionsOfUsers(node, bucket);
+        this.idle = Timeouts.bounded(idle);
+        this.maxTimeout = new AtomicReference<>(this.idle);
         this.objects = objects;
-        this.ids = ids;
-        BucketOptions options = sessions.options();
-        if (options.conflicts() != Conflicts.SIBLINGS) {
-            throw new IllegalArgumentException("in the bucket '" + bucket
-                    + "' the last write wins, so that concurrent requests of one session would lose attributes; expected a bucket with conflicts "
-                    + Conflicts.SIBLINGS);
-        }
-        this.events = Optional.ofNullable(publisher).map(told -> new SessionEvents(this, told));
+        this.ids = new SessionIds(ids);
+        this.events = Optional.ofNullable(publisher).map(target -> new SessionEvents(this, target));
     }
 
     @Override
@@ -81,86 +81,123 @@ public final class WhorlSessionRepository implements FindByIndexNameSessionRepos
 
     @Override
     public @Nullable WhorlSession findById(String id) {
-        WhorlSession session = findEvenExpired(id);
-        return session == null || session.isExpired() ? null : session;
-    }
-
-    /** Also one that has expired a short time ago. */
-    @Nullable
-    WhorlSession findEvenExpired(String id) {
         if (!isPossible(id)) {
             return null;
         }
-        Versioned<StoredSession> seen = sessions.fetch(id);
-        Optional<StoredSession> joined = seen.values().stream().reduce(StoredSession::join);
-        return joined.filter(state -> !state.ended())
-                .map(state -> WhorlSession.found(id, state, seen.context(), objects, ids))
+        return load(id, sessions.readAndRepair(id))
+                .filter(session -> !session.isExpired())
                 .orElse(null);
     }
 
-    /** Browsers can send anything. */
-    private static boolean isPossible(String id) {
-        return !id.isEmpty() && id.length() <= LONGEST_ID && id.chars().noneMatch(c -> Character.isSurrogate((char) c));
-    }
-
-    @Override
-    public void save(WhorlSession session) {
-        if (!session.isChanged()) {
-            return;
-        }
-        String id = session.getId();
-        boolean mayHaveNewUser = session.mayHaveNewUser();
-        StoredSession state = session.toStore();
-        Bucket<String, StoredSession> expiring =
-                expiring(state.idle(), events.isPresent() ? SessionEvents.LINGER : Duration.ZERO);
-        boolean isNew = session.savedId().isEmpty();
-        Optional<String> former = session.savedId().filter(saved -> !saved.equals(id));
-        Optional<CausalContext> seen = session.context().filter(context -> former.isEmpty());
-        CausalContext after = seen.isPresent() ? expiring.put(id, state, seen.get()) : expiring.put(id, state);
-        former.ifPresent(old -> end(old, state));
-        session.saved(after);
-        if (mayHaveNewUser) {
-            users.saved(session);
-        }
-        events.ifPresent(told -> {
-            former.ifPresent(told::forget);
-            told.saved(session, isNew);
+    private Optional<WhorlSession> load(String id, Entry entry) {
+        return entry.live().map(stored -> {
+            maxTimeout.accumulateAndGet(stored.idle(), Timeouts::max);
+            return WhorlSession.found(id, stored, accessTimes.read(id, stored), objects, ids);
         });
     }
 
-    /** The sessions of a user, by the index of names of principals; there is no other one. */
-    @Override
-    public Map<String, WhorlSession> findByIndexNameAndIndexValue(String index, String value) {
-        return index.equals(PRINCIPAL_NAME_INDEX_NAME) ? users.of(value, this::findById) : Map.of();
+    /** Wraps a state for listeners and the index, without reading its exact access time. */
+    private WhorlSession view(String id, StoredSession state) {
+        return WhorlSession.found(id, state, new LastAccess(state.accessed(), Optional.empty()), objects, ids);
     }
 
+    /** Browsers can send anything. */
+    private static boolean isPossible(@Nullable String id) {
+        return id != null
+                && !id.isEmpty()
+                && id.length() <= MAX_ID_LENGTH
+                && id.chars().noneMatch(c -> Character.isSurrogate((char) c));
+    }
+
+    /** Saves what has changed. Does nothing if the session was deleted or has expired since it was read. */
     @Override
-    public void deleteById(String id) {
-        if (isPossible(id)) {
-            Optional<WhorlSession> session = events.map(told -> findById(id));
-            end(id, createSession().toStore());
-            session.ifPresent(deleted -> events.orElseThrow().deleted(deleted));
+    public void save(WhorlSession session) {
+        SessionChanges changes = session.changes();
+        Optional<StoredSession> written = write(changes);
+        if (written.isEmpty()) {
+            return;
+        }
+        StoredSession stored = written.get();
+        LastAccess access = writeAccessTime(changes, stored);
+        if (SessionsOfUsers.isAffected(changes, stored)) {
+            index(changes.id(), stored);
+        }
+        session.saved(new Baseline(changes.id(), changes.state().accessed(stored.accessed()), access, Instant.now()));
+        changes.formerId().ifPresent(former -> {
+            ids.saved(changes.id());
+            users.remove(view(former, changes.baseline().orElseThrow().state()));
+            events.ifPresent(listeners -> listeners.forget(former));
+        });
+        events.ifPresent(
+                listeners -> listeners.saved(session, changes.baseline().isEmpty()));
+    }
+
+    /** Returns the stored state afterwards; empty if the session is not live under its id. */
+    private Optional<StoredSession> write(SessionChanges changes) {
+        if (changes.formerId().isPresent()) {
+            return lineage.move(changes.formerId().get(), changes);
+        }
+        if (!changes.needsFullWrite()) {
+            return changes.baseline().map(Baseline::state);
+        }
+        Optional<StoredSession> stored =
+                sessions.update(changes.id(), changes.state(), changes::applyTo).after();
+        stored.filter(state -> state.status() == StoredSession.Status.MOVED)
+                .ifPresent(marker -> lineage.forward(changes.id(), marker, changes.removals()));
+        return stored.filter(StoredSession::isLive);
+    }
+
+    private LastAccess writeAccessTime(SessionChanges changes, StoredSession stored) {
+        LastAccess access = new LastAccess(
+                changes.state().accessed(),
+                changes.baseline()
+                        .filter(base -> base.id().equals(changes.id()))
+                        .flatMap(base -> base.access().context()));
+        return changes.needsAccessWrite(stored) ? accessTimes.write(changes.id(), changes.state(), access) : access;
+    }
+
+    private void index(String id, StoredSession stored) {
+        if (users.add(view(id, stored))) {
+            // A concurrent request may have changed the timeout, and this write may have replaced its longer-lived
+            // entry.
+            sessions.read(id)
+                    .live()
+                    .filter(current -> !current.idle().equals(stored.idle()))
+                    .ifPresent(current -> users.add(view(id, current)));
         }
     }
 
-    /** No other instance is to tell of it again. */
-    void expired(WhorlSession session) {
-        expiring(Duration.ZERO, SessionEvents.LINGER.multipliedBy(2))
-                .put(session.getId(), session.toStore().end());
+    /** Returns the sessions of a user. The result is empty for a null name, and for any index but that of principal names. */
+    @Override
+    public Map<String, WhorlSession> findByIndexNameAndIndexValue(@Nullable String index, @Nullable String value) {
+        return SessionsOfUsers.isIndexName(index) ? users.of(value, this::findById) : Map.of();
     }
 
-    /**
-     * A request that is still under way may write the session once more: so its end is stored, for longer than anything that such a request writes.
-     */
-    private void end(String id, StoredSession last) {
-        expiring(last.idle(), LONGEST_REQUEST).put(id, last.end());
+    /** Deletes a session, also if a concurrent request has changed its id. */
+    @Override
+    public void deleteById(String id) {
+        if (!isPossible(id)) {
+            return;
+        }
+        StoredSession ifAbsent = StoredSession.begin(Instant.now(), maxTimeout.get());
+        lineage.end(ids.storedId(id), ifAbsent).forEach((endedId, state) -> {
+            WhorlSession session = view(endedId, state);
+            users.remove(session);
+            events.ifPresent(listeners -> listeners.deleted(session));
+        });
     }
 
-    private Bucket<String, StoredSession> expiring(Duration idle, Duration longer) {
-        Duration after = idle.plus(longer);
-        return idle.isNegative()
-                ? sessions
-                : sessions.with(WriteOptions.defaults().expireAfter(after.isZero() ? Duration.ofMillis(1) : after));
+    /** The result of {@link #endIfExpired}. */
+    record ExpiryCheck(WhorlSession session, boolean expired) {}
+
+    /** Ends a session that has expired, so that no other instance reports it again. Returns an empty result if the session is already gone. */
+    Optional<ExpiryCheck> endIfExpired(String id) {
+        Entry entry = sessions.readAndRepair(id);
+        Optional<ExpiryCheck> check = load(id, entry).map(session -> new ExpiryCheck(session, session.isExpired()));
+        if (check.filter(ExpiryCheck::expired).isPresent()) {
+            sessions.markExpired(id, entry);
+        }
+        return check;
     }
 
     /** Whoever looks for expired sessions. */

@@ -3,6 +3,7 @@ package io.whorl.spring.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whorl.spring.session.StoredSession.Status;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -33,20 +34,26 @@ class StoredSessionTest {
     /** Few different values, so that stamps and names meet. */
     private StoredSession any() {
         StoredSession session = new StoredSession(
-                false,
+                Status.LIVE,
                 Instant.ofEpochMilli(random.nextInt(3)),
                 Instant.ofEpochMilli(random.nextInt(3)),
                 Duration.ofMillis(random.nextInt(3)),
                 random.nextInt(3),
-                Map.of());
+                Map.of(),
+                IdLinks.NONE);
         Map<String, StoredAttribute> attributes = new TreeMap<>();
         for (int i = random.nextInt(4); i > 0; i--) {
             Optional<byte[]> value =
                     random.nextInt(3) == 0 ? Optional.empty() : Optional.of(new byte[] {(byte) random.nextInt(3)});
             attributes.put("" + random.nextInt(3), new StoredAttribute(random.nextInt(3), value));
         }
-        session = new StoredSession(
-                false, session.created(), session.accessed(), session.idle(), session.idleStamp(), attributes);
+        session = session.with(attributes);
+        if (random.nextBoolean()) {
+            session = session.movedFrom("previous" + random.nextInt(2));
+        }
+        if (random.nextInt(4) == 0) {
+            session = session.movedTo("next" + random.nextInt(3));
+        }
         return random.nextInt(5) == 0 ? session.end() : session;
     }
 
@@ -58,7 +65,7 @@ class StoredSessionTest {
     void bytes_become_the_session_again() {
         for (int i = 0; i < 500; i++) {
             StoredSession session = any();
-            assertThat(bytes(codec.decode(codec.encode(session)))).isEqualTo(bytes(session));
+            assertThat(codec.decode(codec.encode(session))).isEqualTo(session);
         }
     }
 

@@ -2,6 +2,9 @@ package io.whorl.spring.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.Whorl;
+import io.whorl.api.BucketOptions;
+import io.whorl.api.Quorums;
 import io.whorl.spring.WhorlAutoConfiguration;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.http.Cookie;
@@ -90,6 +93,27 @@ class WhorlSessionAutoConfigurationTest {
                                     ((HttpServletRequest) request).getSession().invalidate());
                     assertThat(heard).containsExactly("created", "destroyed with book");
                 });
+    }
+
+    @Test
+    void the_other_buckets_follow_the_options_of_the_session_bucket_unless_they_have_their_own() {
+        try (Whorl node = Whorl.builder().partitions(4).start()) {
+            WebApplicationContextRunner deployment = application
+                    .withPropertyValues("whorl.session.enabled=true")
+                    .withBean(Whorl.class, () -> node, definition -> definition.setDestroyMethodName(""));
+            deployment.run(context -> assertThat(context).hasNotFailed());
+            node.defineBucket(
+                    "sessions", BucketOptions.builder().quorums(Quorums.STRICT).build());
+
+            deployment
+                    .withPropertyValues("whorl.buckets.sessions-accessed.quorums=sloppy")
+                    .run(context -> assertThat(context).hasNotFailed());
+            assertThat(node.buckets().get("sessions-of-users").quorums()).isEqualTo(Quorums.STRICT);
+            assertThat(node.buckets().get("sessions-accessed").quorums()).isEqualTo(Quorums.SLOPPY);
+
+            deployment.run(context -> assertThat(context).hasNotFailed());
+            assertThat(node.buckets().get("sessions-accessed").quorums()).isEqualTo(Quorums.STRICT);
+        }
     }
 
     @Test

@@ -1,0 +1,93 @@
+package io.whorl.spring;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The allow list of {@link SerializedObjects}. It names Spring's packages one by one, because others contain classes that run code chosen by the
+ * stream (AOP proxies, type providers, JNDI lookups).
+ */
+final class AllowedClasses {
+    /** Packages without their subpackages. */
+    private static final Set<String> PACKAGES = Set.of(
+            "java.lang",
+            "java.math",
+            "java.net",
+            "java.sql",
+            "java.text",
+            "java.util",
+            "java.util.regex",
+            "sun.util.calendar",
+            "org.springframework.cache.support",
+            "org.springframework.http",
+            "org.springframework.ui",
+            "org.springframework.util",
+            "org.springframework.util.unit");
+
+    /** Packages with their subpackages. */
+    private static final List<String> PACKAGE_TREES = List.of(
+            "java.time",
+            "java.util.concurrent",
+            "jakarta.validation.constraints",
+            "org.hibernate.validator.constraints",
+            "org.springframework.data.domain",
+            "org.springframework.data.geo",
+            "org.springframework.security",
+            "org.springframework.validation",
+            "org.springframework.web");
+
+    private static final Set<String> CLASSES = Set.of(
+            SerializedUnpaged.class.getName(),
+            // The calendar of Thai locales.
+            "sun.util.BuddhistCalendar",
+            // The credentials of a login with a client certificate.
+            "java.security.cert.Certificate",
+            "java.security.cert.Certificate$CertificateRep",
+            "javax.security.auth.x500.X500Principal",
+            "sun.security.x509.X509CertImpl",
+            // The destruction callback of a session-scoped bean.
+            "org.springframework.beans.factory.annotation.InitDestroyAnnotationBeanPostProcessor",
+            "org.springframework.beans.factory.support.DisposableBeanAdapter",
+            "org.springframework.context.annotation.CommonAnnotationBeanPostProcessor",
+            // The superclass of a form's errors.
+            "org.springframework.context.support.DefaultMessageSourceResolvable",
+            "org.springframework.cache.interceptor.SimpleKey",
+            // Claims of an OpenID Connect login.
+            "com.nimbusds.jose.shaded.gson.internal.LinkedTreeMap",
+            "com.nimbusds.oauth2.sdk.util.OrderedJSONObject",
+            "net.minidev.json.JSONArray",
+            "net.minidev.json.JSONObject");
+
+    /** Exceptions are allowed throughout these package trees. {@code javax} is left out: it has exceptions that call methods while they are read. */
+    private static final List<String> EXCEPTION_TREES = List.of("java", "jakarta", "org.springframework");
+
+    private final List<String> applicationTrees;
+
+    /** @param packages additional allowed packages, each with its subpackages; a trailing {@code .*} is ignored */
+    AllowedClasses(Collection<String> packages) {
+        this.applicationTrees = packages.stream()
+                .map(name -> name.endsWith(".*") ? name.substring(0, name.length() - 2) : name)
+                .toList();
+    }
+
+    boolean contains(Class<?> type) {
+        if (type.isArray()) {
+            return contains(type.getComponentType());
+        }
+        // An interface has no instances. A dynamic proxy for one also needs java.lang.reflect.
+        if (type.isPrimitive() || type.isInterface()) {
+            return true;
+        }
+        String name = type.getPackageName();
+        return PACKAGES.contains(name)
+                || CLASSES.contains(type.getName())
+                || isIn(applicationTrees, name)
+                || isIn(PACKAGE_TREES, name)
+                || (Throwable.class.isAssignableFrom(type) && isIn(EXCEPTION_TREES, name));
+    }
+
+    private static boolean isIn(List<String> trees, String name) {
+        return trees.stream().anyMatch(root -> name.equals(root) || name.startsWith(root + "."));
+    }
+}

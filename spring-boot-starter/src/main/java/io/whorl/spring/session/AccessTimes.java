@@ -1,0 +1,66 @@
+package io.whorl.spring.session;
+
+import io.whorl.Whorl;
+import io.whorl.api.Bucket;
+import io.whorl.api.CausalContext;
+import io.whorl.api.Codec;
+import io.whorl.api.Versioned;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+
+/**
+ * The time of each session's last request, in a bucket of its own: 8 bytes of epoch milliseconds under the session's id. A request that changes
+ * nothing writes only here. A small sibling in the session's own key would save nothing, because a key is stored and replicated with all its siblings.
+ *
+ * <p>The stored session has an access time too, and the later one counts. That time may lag by a tenth of the timeout; then the session is written
+ * again. This renews the session's expiry in the bucket, and keeps it alive on instances that do not read this bucket.
+ */
+final class AccessTimes {
+    static final String BUCKET_SUFFIX = "-accessed";
+
+    private final Bucket<String, Long> times;
+
+    AccessTimes(Whorl node, String sessionBucket) {
+        this.times = node.bucket(sessionBucket + BUCKET_SUFFIX, Codec.utf8(), Codec.int64());
+    }
+
+    /** Returns how far the access time in a stored session may lag. */
+    static Duration maxLag(Duration timeout) {
+        return timeout.isNegative() ? Duration.ofDays(1) : timeout.dividedBy(10);
+    }
+
+    /** Returns true if a request at the given time has to write the whole session. */
+    static boolean isRefreshDue(StoredSession stored, Instant access) {
+        return access.isAfter(stored.accessed().plus(maxLag(stored.idle()))) || isLaterDay(stored.accessed(), access);
+    }
+
+    /** The first request of each day renews the session's entry in {@link SessionsOfUsers}. */
+    static boolean isLaterDay(Instant before, Instant after) {
+        return after.truncatedTo(ChronoUnit.DAYS).isAfter(before);
+    }
+
+    /**
+     * The result of a read.
+     *
+     * @param time the session's last access
+     * @param context for the write that replaces what was read
+     */
+    record LastAccess(Instant time, Optional<CausalContext> context) {}
+
+    LastAccess read(String id, StoredSession stored) {
+        Versioned<Long> found = times.fetch(id);
+        long latest = found.values().stream().reduce(stored.accessed().toEpochMilli(), Math::max);
+        return new LastAccess(Instant.ofEpochMilli(latest), Optional.of(found.context()));
+    }
+
+    /** Replaces only the times that the request has read, so that a slow request cannot set the time back. */
+    LastAccess write(String id, StoredSession session, LastAccess replaced) {
+        CausalContext context =
+                replaced.context().orElseGet(() -> times.fetch(id).context());
+        CausalContext written = times.with(Timeouts.expiry(session.idle(), SessionEvents.LINGER))
+                .put(id, session.accessed().toEpochMilli(), context);
+        return new LastAccess(session.accessed(), Optional.of(written));
+    }
+}

@@ -1,0 +1,111 @@
+package io.whorl.spring.session;
+
+import io.whorl.Whorl;
+import io.whorl.api.BucketOptions;
+import io.whorl.api.ChangeRefusedException;
+import io.whorl.api.Codec;
+import io.whorl.api.Durability;
+import io.whorl.api.QuorumUnavailableException;
+import io.whorl.api.RequestTimedOutException;
+import io.whorl.spring.WhorlProperties;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.convert.DurationStyle;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.core.env.Environment;
+import org.springframework.session.SessionIdGenerator;
+import org.springframework.session.UuidSessionIdGenerator;
+
+/** Creates the session repository from the application's properties and beans, for servlet and reactive applications alike. */
+final class ConfiguredSessions {
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(30);
+    private static final Logger LOG = LoggerFactory.getLogger(ConfiguredSessions.class);
+
+    private final Whorl node;
+    private final WhorlProperties properties;
+    private final Codec<Object> objects;
+    private final SessionIdGenerator ids;
+    private final Environment environment;
+    private final ApplicationEventPublisher events;
+
+    ConfiguredSessions(
+            Whorl node,
+            WhorlProperties properties,
+            @Qualifier("whorlObjectCodec") Codec<Object> objects,
+            ObjectProvider<SessionIdGenerator> ids,
+            Environment environment,
+            ApplicationEventPublisher events) {
+        this.node = node;
+        this.properties = properties;
+        this.objects = objects;
+        this.ids = ids.getIfAvailable(UuidSessionIdGenerator::getInstance);
+        this.environment = environment;
+        this.events = events;
+    }
+
+    /** @param serverTimeout the name of the web server's timeout property, which counts unless {@code spring.session.timeout} is set */
+    WhorlSessionRepository open(String serverTimeout) {
+        String bucket = properties.session().bucket();
+        BucketOptions options = node.bucket(bucket, Codec.utf8(), Codec.bytes()).options();
+        // A lost access time costs little, so that write never waits for a disk.
+        define(bucket + AccessTimes.BUCKET_SUFFIX, replicatedLike(options), Durability.ASYNC);
+        define(bucket + SessionsOfUsers.BUCKET_SUFFIX, replicatedLike(options).partitionKeys(), options.durability());
+        return new WhorlSessionRepository(node, bucket, timeout(serverTimeout), objects, ids::generate, events);
+    }
+
+    /** A session needs all three buckets, so they tolerate the same failures. */
+    private static BucketOptions.Builder replicatedLike(BucketOptions sessions) {
+        return BucketOptions.builder()
+                .replicas(sessions.replicas())
+                .readQuorum(sessions.readQuorum())
+                .writeQuorum(sessions.writeQuorum())
+                .quorums(sessions.quorums());
+    }
+
+    /** @param durability for a new bucket; that of an existing one cannot change */
+    private void define(String bucket, BucketOptions.Builder options, Durability durability) {
+        if (hasOwnProperties(bucket)) {
+            return;
+        }
+        BucketOptions existing = node.buckets().get(bucket);
+        try {
+            node.defineBucket(
+                    bucket,
+                    options.durability(existing == null ? durability : existing.durability())
+                            .build());
+        } catch (ChangeRefusedException | QuorumUnavailableException | RequestTimedOutException e) {
+            if (existing == null) {
+                throw e;
+            }
+            LOG.warn(
+                    "The bucket '{}' may keep its current options until the next instance starts, because the change failed: {}",
+                    bucket,
+                    e.getMessage());
+        }
+    }
+
+    private boolean hasOwnProperties(String bucket) {
+        ConfigurationPropertyName name = ConfigurationPropertyName.adapt("whorl.buckets." + bucket, '.');
+        return properties.buckets().containsKey(bucket)
+                || Binder.get(environment)
+                        .bind(name, Bindable.mapOf(String.class, Object.class))
+                        .isBound();
+    }
+
+    private Duration timeout(String serverTimeout) {
+        return Stream.of("spring.session.timeout", serverTimeout)
+                .map(environment::getProperty)
+                .filter(text -> text != null && !text.isBlank())
+                .findFirst()
+                .map(text -> DurationStyle.detectAndParse(text, ChronoUnit.SECONDS))
+                .orElse(DEFAULT_TIMEOUT);
+    }
+}

@@ -1,0 +1,151 @@
+package io.whorl.spring.session;
+
+import io.whorl.Whorl;
+import io.whorl.api.Bucket;
+import io.whorl.api.CausalContext;
+import io.whorl.api.Codec;
+import io.whorl.api.Conflicts;
+import io.whorl.api.Versioned;
+import io.whorl.api.WhorlException;
+import io.whorl.api.WriteOptions;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads and writes the stored state of one id at a time, with the right expiry.
+ *
+ * <p>The invariant is that an end marker outlives every live state of its id. Otherwise the session would return when the marker expires. Three rules
+ * keep it:
+ *
+ * <ol>
+ *   <li>Every write is based on a read, and replaces only what it has read. A request that finds a marker writes no live state.
+ *   <li>A marker is stored for {@link #MAX_REQUEST_TIME} longer than the session that it replaces. That covers a live sibling written at the same
+ *       moment, or on the other side of a network partition.
+ *   <li>A read that finds a marker with live siblings replaces them all with a marker for the longest timeout. A logout reads again after its write,
+ *       and so does the write of a long-lived session. Quorums overlap, so at least one of the two sees the other.
+ * </ol>
+ */
+final class SessionBucket {
+    /** How long a request may be in flight, and a network partition may last. */
+    static final Duration MAX_REQUEST_TIME = Duration.ofDays(1);
+
+    /** Any end marker outlives a session with a timeout up to this one. */
+    private static final Duration SHORT_TIMEOUT = MAX_REQUEST_TIME.dividedBy(2);
+
+    private static final Logger LOG = LoggerFactory.getLogger(SessionBucket.class);
+
+    private final Bucket<String, StoredSession> sessions;
+
+    /** @throws IllegalArgumentException if the last write wins in the bucket */
+    SessionBucket(Whorl node, String name) {
+        this.sessions =
+                node.bucket(name, Codec.utf8(), new StoredSessionCodec()).resolvedBy(StoredSession::merge);
+        if (sessions.options().conflicts() != Conflicts.SIBLINGS) {
+            throw new IllegalArgumentException("in the bucket '" + name
+                    + "' the last write wins, so that concurrent requests of one session would lose attributes; expected a bucket with conflicts "
+                    + Conflicts.SIBLINGS);
+        }
+    }
+
+    /**
+     * The result of a read.
+     *
+     * @param state the merged siblings; empty if nothing is stored
+     * @param context for the write that replaces them
+     * @param hasLiveSibling whether any of the siblings is live, even if the merged state is not
+     */
+    record Entry(Optional<StoredSession> state, CausalContext context, boolean hasLiveSibling) {
+
+        Optional<StoredSession> live() {
+            return state.filter(StoredSession::isLive);
+        }
+
+        boolean isEnded() {
+            return state.filter(found -> found.status() == StoredSession.Status.ENDED)
+                    .isPresent();
+        }
+    }
+
+    Entry read(String id) {
+        Versioned<StoredSession> found = sessions.fetch(id);
+        Optional<StoredSession> state =
+                found.isAbsent() ? Optional.empty() : Optional.of(StoredSession.merge(found.values()));
+        return new Entry(state, found.context(), found.values().stream().anyMatch(StoredSession::isLive));
+    }
+
+    /** Reads an id, and removes live siblings of an end marker. */
+    Entry readAndRepair(String id) {
+        Entry entry = read(id);
+        if (entry.hasLiveSibling() && entry.live().isEmpty()) {
+            try {
+                replace(id, entry, entry.state().orElseThrow());
+            } catch (WhorlException e) {
+                LOG.debug("The next read repairs the end marker of a session: {}", e.getMessage());
+            }
+        }
+        return entry;
+    }
+
+    void replace(String id, Entry read, StoredSession state) {
+        sessions.with(expiry(state)).put(id, state, read.context());
+    }
+
+    /** Marks an expired session as ended, for as long as other instances might still report its expiry. */
+    void markExpired(String id, Entry read) {
+        sessions.with(WriteOptions.defaults().expireAfter(SessionEvents.LINGER.multipliedBy(2)))
+                .put(id, read.state().orElseThrow().end(), read.context());
+    }
+
+    /** The stored state of an id before and after an {@link #update}. */
+    record Update(Optional<StoredSession> before, Optional<StoredSession> after) {}
+
+    /**
+     * Applies a function to the stored state. Updates of one id take turns, so parallel requests do not each leave a copy of the session.
+     *
+     * @param expected a state with the status and timeout that the result will probably have
+     * @param function returns its argument, or an empty result, to write nothing; may be called several times
+     */
+    Update update(String id, StoredSession expected, UnaryOperator<Optional<StoredSession>> function) {
+        AtomicReference<Update> last = new AtomicReference<>();
+        WriteOptions options = expiry(expected);
+        try {
+            sessions.with(options).update(id, stored -> {
+                Optional<StoredSession> before = stored.map(StoredSession.class::cast);
+                Optional<StoredSession> result = function.apply(before);
+                last.set(new Update(before, result.or(() -> before)));
+                return result.filter(state -> !result.equals(before))
+                        .filter(state -> expiry(state).equals(options))
+                        .orElseThrow(NoWrite::new);
+            });
+        } catch (NoWrite e) {
+            // The expiry is fixed before the function runs, so a result that needs another one takes a second update.
+            Update skipped = last.get();
+            return skipped.after().equals(skipped.before())
+                    ? skipped
+                    : update(id, skipped.after().orElseThrow(), function);
+        }
+        StoredSession written = last.get().after().orElseThrow();
+        if (written.isLive() && !Timeouts.max(SHORT_TIMEOUT, written.idle()).equals(SHORT_TIMEOUT)) {
+            readAndRepair(id);
+        }
+        return last.get();
+    }
+
+    private static WriteOptions expiry(StoredSession state) {
+        Duration margin = AccessTimes.maxLag(state.idle()).plus(SessionEvents.LINGER);
+        return Timeouts.expiry(state.idle(), state.isLive() ? margin : margin.plus(MAX_REQUEST_TIME));
+    }
+
+    /** Ends an update without a write. */
+    private static final class NoWrite extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        NoWrite() {
+            super(null, null, false, false);
+        }
+    }
+}

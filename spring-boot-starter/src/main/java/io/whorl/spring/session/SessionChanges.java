@@ -1,0 +1,101 @@
+package io.whorl.spring.session;
+
+import io.whorl.spring.session.AccessTimes.LastAccess;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * What a request has done to its session since it was read or last saved.
+ *
+ * @param id the session's current id
+ * @param state the session as the request sees it
+ * @param baseline what the request knows to be stored; empty for a session that was never saved
+ */
+record SessionChanges(String id, StoredSession state, Optional<Baseline> baseline) {
+
+    /**
+     * A session as it was read or last saved.
+     *
+     * @param id the id under which it is stored
+     * @param state its content, with the access time of the stored session
+     * @param access its exact access time
+     * @param time when it was read or saved
+     */
+    record Baseline(String id, StoredSession state, LastAccess access, Instant time) {}
+
+    /** Returns the id under which the session is stored, if that is no longer its id. */
+    Optional<String> formerId() {
+        return baseline.map(Baseline::id).filter(stored -> !stored.equals(id));
+    }
+
+    /** Returns false if writing the access time is enough. */
+    boolean needsFullWrite() {
+        if (baseline.isEmpty()) {
+            return true;
+        }
+        StoredSession base = baseline.get().state();
+        return !state.hasSameContent(base) || AccessTimes.isRefreshDue(base, state.accessed()) || backdates(base);
+    }
+
+    /** Returns true if the access time has changed, and the stored session does not determine it. */
+    boolean needsAccessWrite(StoredSession stored) {
+        Instant known = baseline.map(base -> base.access().time()).orElse(state.accessed());
+        return state.accessed().isBefore(known)
+                || (state.accessed().isAfter(known) && state.accessed().isAfter(stored.accessed()));
+    }
+
+    /** Returns true if the application has set the access time back, and no other request has written a later one since. */
+    private boolean backdates(StoredSession stored) {
+        return baseline.filter(base -> state.accessed().isBefore(base.access().time())
+                        && state.accessed().isBefore(stored.accessed())
+                        && !stored.accessed().isAfter(base.state().accessed()))
+                .isPresent();
+    }
+
+    /** Returns the state that should replace the stored one; empty to leave that as it is. */
+    Optional<StoredSession> applyTo(Optional<StoredSession> stored) {
+        if (stored.isEmpty()) {
+            return isStale() ? Optional.empty() : Optional.of(state);
+        }
+        StoredSession current = stored.get();
+        if (!current.isLive()) {
+            return Optional.empty();
+        }
+        StoredSession merged = current.join(state);
+        if (backdates(current)) {
+            return Optional.of(merged.accessed(state.accessed()));
+        }
+        boolean isCovered = merged.hasSameContent(current) && !AccessTimes.isRefreshDue(current, state.accessed());
+        return isCovered ? Optional.empty() : Optional.of(merged);
+    }
+
+    /**
+     * Returns true if the session was read so long ago that it may have expired, or an end marker may have come and gone. If a session that was read
+     * more recently is missing, the nodes that store it are unreachable, and the request writes it again.
+     */
+    boolean isStale() {
+        return baseline.filter(base -> {
+                    Duration age = Duration.between(base.time(), Instant.now());
+                    Duration timeout = base.state().idle();
+                    return age.compareTo(SessionBucket.MAX_REQUEST_TIME) >= 0
+                            || (!timeout.isNegative() && age.compareTo(timeout) >= 0);
+                })
+                .isPresent();
+    }
+
+    /** Returns the attributes that this request has removed. */
+    Map<String, StoredAttribute> removals() {
+        Map<String, StoredAttribute> removed = state.removals();
+        removed.keySet().removeIf(name -> !hasChanged(name));
+        return removed;
+    }
+
+    boolean hasChanged(String attribute) {
+        StoredAttribute before =
+                baseline.map(base -> base.state().attributes().get(attribute)).orElse(null);
+        return !Objects.equals(before, state.attributes().get(attribute));
+    }
+}

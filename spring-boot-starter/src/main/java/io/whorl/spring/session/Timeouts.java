@@ -1,0 +1,38 @@
+package io.whorl.spring.session;
+
+import io.whorl.api.WriteOptions;
+import java.time.Duration;
+
+/** Arithmetic on session timeouts, where a negative duration means "never". */
+final class Timeouts {
+    /** The longest expiry that a bucket accepts. It stands for "never", so that a bucket's default expiry cannot cut a session or an end marker short. */
+    private static final Duration MAX_EXPIRY = Duration.ofDays(36_525);
+
+    private Timeouts() {}
+
+    /** Limits a timeout to what can be stored and added to an instant. */
+    static Duration bounded(Duration timeout) {
+        if (timeout.compareTo(MAX_EXPIRY) > 0) {
+            return MAX_EXPIRY;
+        }
+        if (!timeout.isNegative()) {
+            return Duration.ofMillis(timeout.toMillis());
+        }
+        return timeout.compareTo(MAX_EXPIRY.negated()) < 0 || timeout.toMillis() == 0
+                ? Duration.ofSeconds(-1)
+                : Duration.ofMillis(timeout.toMillis());
+    }
+
+    static Duration max(Duration one, Duration other) {
+        if (one.isNegative() || other.isNegative()) {
+            return one.isNegative() ? one : other;
+        }
+        return one.compareTo(other) >= 0 ? one : other;
+    }
+
+    /** Returns options for a value that is stored for the timeout plus a margin. */
+    static WriteOptions expiry(Duration timeout, Duration margin) {
+        Duration total = timeout.isNegative() ? MAX_EXPIRY : bounded(timeout.plus(margin));
+        return WriteOptions.defaults().expireAfter(total);
+    }
+}
