@@ -13,6 +13,7 @@ import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.Registers;
 import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.Sets;
+import java.util.Collections;
 import java.util.SortedMap;
 
 /**
@@ -78,6 +79,15 @@ public interface BucketOperations {
      */
     default SortedMap<String, BucketOptions> buckets() {
         throw new UnsupportedOperationException(getClass().getName() + " has no list of buckets");
+    }
+
+    /**
+     * Returns an id for each bucket, by name. An id is an opaque word that stays the same while the bucket exists, whatever happens to its
+     * options. A bucket of the same name has another id in another cluster, or after it was dropped and created again. Waits and throws
+     * as {@link #buckets} does. The default implementation knows no ids, and returns an empty map.
+     */
+    default SortedMap<String, String> bucketIds() {
+        return Collections.emptySortedMap();
     }
 
     /** How many bytes an encoded value may have that is written here: what {@link WhorlBuilder#maxValueSize} was told. */

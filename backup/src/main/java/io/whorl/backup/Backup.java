@@ -1,11 +1,7 @@
 package io.whorl.backup;
 
 import io.whorl.BucketOperations;
-import io.whorl.ClusterMember;
-import io.whorl.NodeOperations;
 import io.whorl.Whorl;
-import io.whorl.WhorlClient;
-import io.whorl.api.BucketOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -28,9 +24,6 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Copies what is in a running cluster to files, by way of one of its nodes. Immutable.
@@ -43,8 +36,6 @@ import org.slf4j.LoggerFactory;
  * were written together may be saved as of two instants. Registers and locks are not saved; the log names their buckets.
  */
 public final class Backup {
-    private static final Logger LOG = LoggerFactory.getLogger(Backup.class);
-
     private final BucketOperations cluster;
     private final Optional<List<String>> chosen;
     private final Optional<Path> since;
@@ -90,10 +81,11 @@ public final class Backup {
     }
 
     /**
-     * Makes the backup, and waits for it. If it fails or the process ends, the same call goes on where it stopped.
+     * Makes the backup, and waits for it. If it fails or the process ends, the same call resumes it, and logs a warning that says so.
      *
      * @param directory for this backup alone; made if it does not exist
-     * @throws BackupException if the directory has something else in it, or a finished backup
+     * @throws BackupException if the directory has other files, a finished backup, or an unfinished one of another cluster or of a bucket that has
+     *     been dropped since; or if the full backup given to {@link #since} is damaged
      * @throws UncheckedIOException if a file cannot be written
      * @throws io.whorl.api.WhorlException if the cluster does not answer for two minutes
      */
@@ -181,102 +173,23 @@ public final class Backup {
                     directory + " has the backup of " + before.get().begun() + "; choose a directory for each backup");
         }
         Optional<FullBackup> full = since.isPresent() ? Optional.of(FullBackup.in(since.get())) : Optional.empty();
-        Manifest plan = plan(directory, full);
+        BackupPlanner planner = new BackupPlanner(cluster, chosen, directory);
+        Manifest plan = planner.plan(full);
         AtomicLong keys = new AtomicLong();
         List<Manifest.SavedBucket> saved = new ArrayList<>();
         try (Workers workers = Workers.polite("whorl-backup")) {
             for (int i = 0; i < plan.buckets().size(); i++) {
-                saved.add(save(directory, i, plan.buckets().get(i), full, workers, keys));
+                Manifest.SavedBucket bucket = plan.buckets().get(i);
+                // Opening a dropped bucket would create an empty one. The handle of an open bucket fails when that is
+                // dropped.
+                planner.requireUnchanged(bucket.name());
+                saved.add(save(directory, i, bucket, full, workers, keys));
             }
         }
         Manifest whole = new Manifest(plan.begun(), Instant.now(), plan.hintsHeld(), saved, plan.since());
         whole.write(directory, Manifest.FINISHED);
+        Origin.delete(directory);
         return report(whole);
-    }
-
-    private SortedMap<String, BucketOptions> savable() {
-        SortedMap<String, BucketOptions> there = new TreeMap<>(Patience.request(cluster::buckets));
-        // Registers cannot be read one after the other as of one moment, nor put back without a second winner.
-        List<String> registers = there.keySet().stream()
-                .filter(name -> there.get(name).linearizable())
-                .toList();
-        for (String name : chosen.orElse(List.of())) {
-            if (registers.contains(name)) {
-                throw new BackupException(
-                        "bucket '" + name
-                                + "' has registers or locks, which are not saved: put back, they could have a second winner. Leave it out");
-            }
-        }
-        registers.forEach(there::remove);
-        if (chosen.isEmpty() && !registers.isEmpty()) {
-            LOG.warn(
-                    "The backup leaves out {}: registers and locks are not saved. Keep what you need to make them again in a bucket",
-                    registers);
-        }
-        return there;
-    }
-
-    private Manifest.SavedBucket planned(String name, BucketOptions options) {
-        int parts = StoredEntries.parts(cluster, name, options).size();
-        return new Manifest.SavedBucket(name, parts, options, new LinkedHashMap<>());
-    }
-
-    /** What to save: the same as before, if a backup to this directory stopped. */
-    private Manifest plan(Path directory, Optional<FullBackup> full) throws IOException {
-        SortedMap<String, BucketOptions> there = savable();
-        List<String> names = chosen.orElseGet(() -> List.copyOf(there.keySet()));
-        for (String name : names) {
-            if (!there.containsKey(name)) {
-                throw new BackupException(
-                        "the cluster has no bucket '" + name + "' that can be saved; it has " + there.keySet());
-            }
-        }
-        Optional<Manifest> begun = Manifest.read(directory, Manifest.PLAN);
-        List<Manifest.SavedBucket> buckets = new ArrayList<>();
-        for (String name : names) {
-            buckets.add(planned(name, there.get(name)));
-        }
-        Optional<FullBackup.Reference> reference = full.map(known -> known.reference(directory));
-        if (!full.map(known -> buckets.stream().allMatch(known::matches)).orElse(true)) {
-            throw new BackupException("the backup in " + full.get().directory()
-                    + " is of a cluster with another number of partitions; make a new full one");
-        }
-        if (begun.isPresent()) {
-            boolean same = chosen.isPresent()
-                    ? begun.get().buckets().equals(buckets)
-                    : buckets.containsAll(begun.get().buckets());
-            if (!same || !begun.get().since().equals(reference)) {
-                throw new BackupException(directory
-                        + " has an unfinished backup of other buckets, or since another one; choose another directory");
-            }
-            return begun.get();
-        }
-        try (Stream<Path> files = Files.list(directory)) {
-            if (files.anyMatch(
-                    file -> !file.endsWith("lock") && !file.toString().endsWith(".unfinished"))) {
-                throw new BackupException(
-                        directory + " has other files in it; choose an empty directory, or a new one");
-            }
-        }
-        Instant now = Instant.now();
-        Manifest plan = new Manifest(now, now, hintsHeld(), buckets, reference);
-        plan.write(directory, Manifest.PLAN);
-        return plan;
-    }
-
-    /** Of the node, or of all members with which the client is connected. */
-    private long hintsHeld() {
-        if (cluster instanceof WhorlClient client) {
-            return client.members().stream()
-                    .filter(ClusterMember::reachable)
-                    .mapToLong(member -> hintsHeld(client.node(member.nodeId())))
-                    .sum();
-        }
-        return cluster instanceof NodeOperations node ? hintsHeld(node) : 0;
-    }
-
-    private static long hintsHeld(NodeOperations node) {
-        return node.metrics().gauges().getOrDefault("hints_held", 0L);
     }
 
     private Manifest.SavedBucket save(
@@ -298,14 +211,14 @@ public final class Backup {
                 Path file = Manifest.file(directory, number, part);
                 PartFile.Source source = full.map(known -> known.changed(bucket.name(), part, parts.get(part)))
                         .orElse(parts.get(part));
-                boolean before = Files.exists(file);
-                PartFile.Summary summary = before ? PartFile.read(file, entry -> {}) : PartFile.write(file, source);
+                Optional<PartFile.Summary> earlier = savedEarlier(file);
+                PartFile.Summary summary = earlier.isPresent() ? earlier.get() : PartFile.write(file, source);
                 return () -> {
                     if (summary.keys() == 0) {
                         PartFile.discard(file);
                     } else {
                         files.put(part, summary);
-                        if (!before) {
+                        if (earlier.isEmpty()) {
                             DurableFiles.finish(file);
                         }
                     }
@@ -318,6 +231,19 @@ public final class Backup {
         workers.runBoth(tasks);
         DurableFiles.syncName(Manifest.file(directory, number, 0));
         return new Manifest.SavedBucket(bucket.name(), bucket.parts(), bucket.options(), new LinkedHashMap<>(files));
+    }
+
+    /** Reads the file that an earlier attempt left. A damaged one is deleted, so that the part is saved again. */
+    private static Optional<PartFile.Summary> savedEarlier(Path file) throws IOException {
+        if (!Files.exists(file)) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(PartFile.read(file, entry -> {}));
+        } catch (BackupException e) {
+            PartFile.discard(file);
+            return Optional.empty();
+        }
     }
 
     private static BackupReport report(Manifest manifest) {

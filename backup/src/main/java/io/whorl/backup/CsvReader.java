@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Reads entries from a CSV file. Its header is the first row with a key and a value; what stands above is a title. Rows of one key that follow one another are its
@@ -35,13 +36,16 @@ final class CsvReader implements EntryReader {
         this.in = file.open();
         try {
             this.rows = rows(options);
+            List<Row> above = new ArrayList<>();
             Row header = nextRow();
             while (!isHeader(header, options)) {
+                above.add(header);
                 header = nextRow();
             }
             this.columns = columns(header);
             this.shape = Shape.of(options, columns.keySet().stream().anyMatch(name -> name.endsWith(Shape.BASE64)));
             checkColumns(header);
+            checkTitle(above, header);
             this.ahead = nextFilled();
         } catch (IOException | RuntimeException e) {
             in.close();
@@ -131,6 +135,27 @@ final class CsvReader implements EntryReader {
         }
     }
 
+    /** Rejects a file whose header was sorted in among the data, since the rows above it would be skipped as a title. */
+    private void checkTitle(List<Row> above, Row header) {
+        List<Row> filled = above.stream().filter(row -> !row.isEmpty()).toList();
+        boolean adjacent = !above.isEmpty() && !above.get(above.size() - 1).isEmpty();
+        if (adjacent && filled.stream().allMatch(this::looksLikeData)) {
+            throw file.wrong(
+                    filled.get(0).line(),
+                    "this row looks like data, but the header is below it, on line " + header.line()
+                            + ". Move the header to the top; if the row is a title, put an empty line after it");
+        }
+    }
+
+    /** In a title such as {@code Carts, exported on Monday} a space follows the separator. */
+    private boolean looksLikeData(Row row) {
+        return Stream.of(column(Shape.KEY), shape.counters() ? Shape.COUNT : column(Shape.VALUE))
+                .map(columns::get)
+                .allMatch(index -> index < row.cells().size()
+                        && !row.cells().get(index).isBlank()
+                        && !row.cells().get(index).startsWith(" "));
+    }
+
     private String column(String name) {
         return shape.base64() ? name + Shape.BASE64 : name;
     }
@@ -163,6 +188,12 @@ final class CsvReader implements EntryReader {
         List<String> values = new ArrayList<>(text.values());
         ahead = nextFilled();
         while (ahead != null && isSameKey(text, text(ahead))) {
+            if (expiry(text, first) != expiry(text(ahead), ahead)) {
+                throw file.wrong(
+                        ahead.line(),
+                        "this row has the key of line " + first.line() + " with another '" + Shape.EXPIRES
+                                + "', but the values of one key expire together. Delete one of the rows, or give them the same time");
+            }
             values.addAll(text(ahead).values());
             ahead = nextFilled();
         }
@@ -174,6 +205,14 @@ final class CsvReader implements EntryReader {
                     shape.entry(new Shape.Text(text.part(), text.key(), values, text.expires())), first.line());
         } catch (IllegalArgumentException e) {
             throw file.wrong(first.line(), e.getMessage());
+        }
+    }
+
+    private long expiry(Shape.Text text, Row row) {
+        try {
+            return Shape.expiry(text.expires());
+        } catch (IllegalArgumentException e) {
+            throw file.wrong(row.line(), e.getMessage());
         }
     }
 

@@ -14,6 +14,8 @@ import java.util.List;
 final class CsvRows {
     private static final int QUOTE = '"';
     private static final int END = -1;
+    /** The largest value, 8 MiB, as Base64, with some room for spaces around it. */
+    private static final int MAX_CELL_LENGTH = 11 << 20;
 
     private final BufferedReader in;
     private final char separator;
@@ -85,6 +87,10 @@ final class CsvRows {
     private String plain() throws IOException {
         cell.setLength(0);
         while (next != END && next != separator && next != '\n' && next != '\r') {
+            if (cell.length() >= MAX_CELL_LENGTH) {
+                throw new MalformedRowException(
+                        line, "a cell has more than " + MAX_CELL_LENGTH + " characters, which no value can have");
+            }
             cell.append((char) next);
             next = in.read();
         }
@@ -98,6 +104,10 @@ final class CsvRows {
         while (true) {
             if (next == END) {
                 throw new MalformedRowException(first, "a quote is opened here and never closed");
+            }
+            if (cell.length() >= MAX_CELL_LENGTH) {
+                throw new MalformedRowException(
+                        first, "a quote is opened here and not closed within " + MAX_CELL_LENGTH + " characters");
             }
             if (next == QUOTE) {
                 next = in.read();

@@ -24,13 +24,19 @@ record FullBackup(Path directory, Manifest manifest) {
             return Optional.empty();
         }
         Reference named = manifest.since().get();
-        Path directory = differential.toAbsolutePath().resolve(named.place()).normalize();
-        Manifest full = Manifest.read(directory, Manifest.FINISHED)
-                .filter(found -> found.id().equals(named.id()))
-                .orElseThrow(() -> new BackupException("the backup in " + differential
-                        + " has only what has changed since the one that was in " + directory
-                        + ", and that is not there: put it back"));
-        return Optional.of(new FullBackup(directory, full));
+        Path directory = differential.toRealPath().resolve(named.place()).normalize();
+        // Released versions recorded the way between the paths as they were given, without resolving links.
+        Path asGiven = differential.toAbsolutePath().resolve(named.place()).normalize();
+        for (Path place : List.of(directory, asGiven)) {
+            Optional<Manifest> full = Manifest.read(place, Manifest.FINISHED)
+                    .filter(found -> found.id().equals(named.id()));
+            if (full.isPresent()) {
+                return Optional.of(new FullBackup(place, full.get()));
+            }
+        }
+        throw new BackupException(
+                "the backup in " + differential + " has only what has changed since the one that was in " + directory
+                        + ", and that is not there: put it back");
     }
 
     /** The file with a part of a bucket, if it has any keys. */
@@ -106,10 +112,10 @@ record FullBackup(Path directory, Manifest manifest) {
         }
     }
 
-    /** How a differential backup in that directory names this one. */
-    Reference reference(Path differential) {
-        Path from = differential.toAbsolutePath().normalize();
-        Path to = directory.toAbsolutePath().normalize();
+    /** How a differential backup in that directory names this one. Links are resolved, because one like {@code latest} moves on. */
+    Reference reference(Path differential) throws IOException {
+        Path from = differential.toRealPath();
+        Path to = directory.toRealPath();
         boolean sameRoot = from.getRoot().equals(to.getRoot());
         return new Reference(manifest.id(), (sameRoot ? from.relativize(to) : to).toString());
     }
@@ -119,8 +125,13 @@ record FullBackup(Path directory, Manifest manifest) {
         if (manifest.since().isPresent()) {
             throw new BackupException(
                     directory + " has only what changed since another backup; name the full one, which is in "
-                            + directory.resolve(manifest.since().get().place()).normalize());
+                            + directory
+                                    .toRealPath()
+                                    .resolve(manifest.since().get().place())
+                                    .normalize());
         }
-        return new FullBackup(directory, manifest);
+        // A backup that depends on a damaged one could not be restored.
+        Backup.verify(directory);
+        return new FullBackup(directory.toRealPath(), manifest);
     }
 }

@@ -8,7 +8,9 @@ import io.whorl.api.BucketOptions;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Reads entries from a file of JSON objects, one after the other, whether each has a line, several or none of its own; or all are in one array. */
 final class JsonReader implements EntryReader {
@@ -52,10 +54,18 @@ final class JsonReader implements EntryReader {
         List<String> values = null;
         boolean base64 = false;
         boolean plain = false;
+        Map<String, String> fields = new HashMap<>();
         while (parser.nextToken() != JsonToken.END_OBJECT) {
             String field = parser.currentName();
             base64 |= field.endsWith(Shape.BASE64);
             plain |= !field.endsWith(Shape.BASE64) && !field.equals(Shape.EXPIRES) && !field.equals(Shape.COUNT);
+            String earlier = fields.put(meaning(field), field);
+            if (earlier != null) {
+                throw file.wrong(
+                        parser.currentTokenLocation().getLineNr(),
+                        "'" + field + "' would replace the '" + earlier
+                                + "' of the same object. Write one object for each key, with all its values in the array 'values'");
+            }
             parser.nextToken();
             switch (field) {
                 case "part", "part64" -> part = text(field);
@@ -85,6 +95,16 @@ final class JsonReader implements EntryReader {
         } catch (IllegalArgumentException e) {
             throw file.wrong(line, e.getMessage());
         }
+    }
+
+    /** Returns one name for all fields that set the same thing. */
+    private static String meaning(String field) {
+        return switch (field) {
+            case "part64" -> Shape.PART;
+            case "key64" -> Shape.KEY;
+            case "value64", "values", "values64", "count" -> Shape.VALUE;
+            default -> field;
+        };
     }
 
     private String text(String field) throws IOException {

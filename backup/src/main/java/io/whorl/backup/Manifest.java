@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /**
@@ -35,6 +36,8 @@ record Manifest(
     private static final String HEADER = "whorl-backup 1";
     /** Of one that earlier versions could not restore. */
     private static final String DIFFERENTIAL = "whorl-backup 2";
+
+    private static final Pattern ANY_HEADER = Pattern.compile("whorl-backup [1-9][0-9]*\n");
 
     /**
      * A bucket in a backup.
@@ -112,17 +115,36 @@ record Manifest(
             return Optional.empty();
         }
         String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8); // damaged bytes are found below
-        int end = text.lastIndexOf("checksum ");
         if (!text.startsWith("whorl-backup ")) {
             throw new BackupException(file + " is not one of a backup");
         }
-        if (!text.startsWith(HEADER + "\n") && !text.startsWith(DIFFERENTIAL + "\n")) {
+        if (isOfLaterVersion(text)) {
             throw new BackupException(file + " is of a later version than this one: restore with that");
         }
-        if (end < 0 || !text.substring(end).equals("checksum " + checksum(text.substring(0, end)) + "\n")) {
+        if (!hasKnownHeader(text) || !hasValidChecksum(text)) {
             throw new BackupException(file + " is damaged; use another copy of the backup");
         }
+        int end = text.lastIndexOf("checksum ");
         return Optional.of(parse(text.substring(0, end).split("\n")));
+    }
+
+    /** Returns true if the file is a manifest or plan in a format that this version does not know. */
+    static boolean isOfLaterVersion(Path file) throws IOException {
+        return isOfLaterVersion(new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
+    }
+
+    /** A later format may have another kind of checksum, so the header alone decides. */
+    private static boolean isOfLaterVersion(String text) {
+        return ANY_HEADER.matcher(text).lookingAt() && !hasKnownHeader(text);
+    }
+
+    private static boolean hasKnownHeader(String text) {
+        return text.startsWith(HEADER + "\n") || text.startsWith(DIFFERENTIAL + "\n");
+    }
+
+    private static boolean hasValidChecksum(String text) {
+        int end = text.lastIndexOf("checksum ");
+        return end >= 0 && text.substring(end).equals("checksum " + checksum(text.substring(0, end)) + "\n");
     }
 
     private static Manifest parse(String[] lines) {

@@ -8,54 +8,96 @@ import java.nio.file.StandardOpenOption;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
- * Which parts of a backup a restore has written, in a file beside them, so that another attempt can leave them out. Where nobody may write, it remembers nothing.
+ * Records which parts of a backup a restore has written, and into which bucket, so that another attempt can skip them. The log is a file
+ * in the backup's directory; if that is read-only, nothing is recorded.
+ *
+ * <pre>
+ * line = backup id | saved bucket | part | target bucket | target's id | "keep" or "replace" | "."
+ * </pre>
+ *
+ * <p>Other lines are ignored, and their parts written again: those that a crash cut off, and those of versions that recorded no ids.
  */
 final class PartLog {
     static final String NAME = "restored";
+    private static final int WORDS = 7;
 
     private final Path file;
-    private final Set<String> before;
+    private final String backupId;
+    private final String mode;
+    private final Set<Line> earlier = new HashSet<>();
 
-    private PartLog(Path file, Set<String> before) {
-        this.file = file;
-        this.before = before;
+    /**
+     * A saved bucket and the bucket that it is restored into.
+     *
+     * @param targetId the {@linkplain io.whorl.BucketOperations#bucketIds id} of the target; empty if it has none
+     */
+    record Destination(String saved, String target, String targetId) {}
+
+    private record Line(Destination destination, String part) {}
+
+    PartLog(Path directory, Manifest manifest, boolean keepsExisting) {
+        this.file = directory.resolve(NAME);
+        this.backupId = manifest.id();
+        this.mode = keepsExisting ? "keep" : "replace";
     }
 
-    /** @param resumed whether what an earlier attempt has written counts */
-    static PartLog open(Path directory, boolean resumed) throws IOException {
-        Path file = directory.resolve(NAME);
-        if (!resumed && Files.isWritable(directory)) {
-            Files.deleteIfExists(file);
+    /** Loads what earlier attempts wrote. A part of which existing values were kept is not done if they are to be replaced now. */
+    void load() throws IOException {
+        if (Files.exists(file)) {
+            for (String line : Files.readAllLines(file, StandardCharsets.ISO_8859_1)) {
+                String[] words = line.split(" ");
+                if (words.length == WORDS
+                        && words[0].equals(backupId)
+                        && words[6].equals(".")
+                        && (words[5].equals(mode) || words[5].equals("replace"))) {
+                    earlier.add(new Line(new Destination(words[1], words[3], words[4]), words[2]));
+                }
+            }
         }
-        return new PartLog(file, resumed && Files.exists(file) ? new HashSet<>(Files.readAllLines(file)) : Set.of());
     }
 
-    boolean has(String into, String bucket, int part) {
-        return before.contains(line(into, bucket, part));
+    /** Returns the ids of the buckets of this name into which earlier attempts wrote. */
+    Set<String> targetIds(String saved, String target) {
+        return earlier.stream()
+                .map(Line::destination)
+                .filter(destination -> destination.saved().equals(saved)
+                        && destination.target().equals(target))
+                .map(Destination::targetId)
+                .collect(Collectors.toSet());
     }
 
-    /** A part has been written. A line that a crash cuts off names none. */
-    synchronized void add(String into, String bucket, int part) throws IOException {
-        if (Files.isWritable(file.getParent())) {
+    boolean has(Destination destination, int part) {
+        return earlier.contains(new Line(destination, Integer.toString(part)));
+    }
+
+    /** Records that a part has been written. */
+    synchronized void add(Destination destination, int part) throws IOException {
+        if (isWritable() && !destination.targetId().isEmpty()) {
+            String line = String.join(
+                    " ",
+                    backupId,
+                    destination.saved(),
+                    Integer.toString(part),
+                    destination.target(),
+                    destination.targetId(),
+                    mode,
+                    ".");
             Files.write(
-                    file,
-                    List.of(line(into, bucket, part)),
-                    StandardCharsets.UTF_8,
-                    StandardOpenOption.CREATE,
-                    StandardOpenOption.APPEND);
+                    file, List.of(line), StandardCharsets.UTF_8, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         }
     }
 
-    private static String line(String into, String bucket, int part) {
-        return bucket + " " + part + " " + into + " .";
-    }
-
-    /** All is written. */
-    void end() throws IOException {
-        if (Files.isWritable(file.getParent())) {
+    /** Deletes the file, before a restore that does not resume and after one that is complete. */
+    void clear() throws IOException {
+        if (isWritable()) {
             Files.deleteIfExists(file);
         }
+    }
+
+    private boolean isWritable() {
+        return Files.isWritable(file.toAbsolutePath().getParent());
     }
 }

@@ -7,6 +7,7 @@ import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.WhorlException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Repeats requests that may be repeated, while nodes restart or have too much to do. */
@@ -17,6 +18,15 @@ final class Patience {
     private Patience() {}
 
     static <T> T request(Supplier<T> request) {
+        return retry(request, failure -> true);
+    }
+
+    /** Retries only while the request is rejected for overload. It was not applied then, so it need not be idempotent. */
+    static <T> T untilAdmitted(Supplier<T> request) {
+        return retry(request, failure -> failure instanceof OverloadedException);
+    }
+
+    private static <T> T retry(Supplier<T> request, Predicate<WhorlException> isRetried) {
         long deadline = System.nanoTime() + MOST.toNanos();
         while (true) {
             try {
@@ -25,7 +35,7 @@ final class Patience {
                     | QuorumUnavailableException
                     | ReplicasFailedException
                     | RequestTimedOutException e) {
-                if (System.nanoTime() - deadline > 0) {
+                if (!isRetried.test(e) || System.nanoTime() - deadline > 0) {
                     throw e;
                 }
                 pause(e);

@@ -4,15 +4,17 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Deletes old backups.
@@ -22,22 +24,30 @@ import java.util.stream.Stream;
  * }</pre>
  */
 public final class Prune {
+    private static final Logger LOG = LoggerFactory.getLogger(Prune.class);
+
     private final Path parent;
 
     private Prune(Path parent) {
         this.parent = parent;
     }
 
-    /** Of the finished backups that are directories in this one. */
+    /** Prunes the finished backups that are directories in this one. A symbolic link is not a backup, and is never followed to delete. */
     public static Prune in(Path parent) {
         return new Prune(parent);
     }
 
     /**
-     * Deletes all but the newest, and the full ones on which those rest. Unfinished backups, and whatever else is in the directories, stay.
+     * Keeps the newest backups that can be restored, and deletes the older ones. Before anything is deleted, the backups to keep are
+     * {@linkplain Backup#verify verified}. A damaged backup does not count: the log names it, and an older one is kept in its place.
+     *
+     * <p>These also stay: a backup that a symbolic link in the directory points to, unfinished backups, the full backup that any remaining
+     * one needs, and files that are not part of a backup.
      *
      * @param newest how many to keep, at least 1
      * @return the directories of what was deleted, the oldest first
+     * @throws BackupException if there are more than {@code newest} backups and all are damaged, or if a later version of Whorl wrote one.
+     *     Nothing is deleted then
      * @throws UncheckedIOException if something cannot be read or deleted
      */
     public List<Path> keep(int newest) {
@@ -45,20 +55,13 @@ public final class Prune {
             throw new IllegalArgumentException("at least 1 backup has to be kept, not " + newest);
         }
         try {
-            Map<Path, Manifest> all = finished();
-            List<Path> byAge = new ArrayList<>(all.keySet());
-            byAge.sort(Comparator.comparing(directory -> all.get(directory).begun()));
-            List<Path> old = byAge.subList(0, Math.max(0, byAge.size() - newest));
-            Set<String> needed = new HashSet<>();
-            byAge.subList(old.size(), byAge.size())
-                    .forEach(kept ->
-                            all.get(kept).since().map(FullBackup.Reference::id).ifPresent(needed::add));
+            List<Found> all = list();
+            List<Found> old = olderThanKept(all, newest);
+            spareNeeded(all, old);
             List<Path> deleted = new ArrayList<>();
-            for (Path directory : old) {
-                if (!needed.contains(all.get(directory).id())) {
-                    delete(directory, all.get(directory));
-                    deleted.add(directory);
-                }
+            for (Found backup : old) {
+                delete(backup.directory(), backup.manifest());
+                deleted.add(backup.directory());
             }
             return deleted;
         } catch (IOException e) {
@@ -66,26 +69,114 @@ public final class Prune {
         }
     }
 
-    private Map<Path, Manifest> finished() throws IOException {
-        Map<Path, Manifest> all = new TreeMap<>();
+    /** A backup in the parent directory. The manifest of an unfinished one is its plan. */
+    private record Found(Path directory, Manifest manifest, boolean finished, boolean link) {}
+
+    /** Returns the backups, the oldest first. */
+    private List<Found> list() throws IOException {
+        List<Found> all = new ArrayList<>();
         try (Stream<Path> inside = Files.list(parent)) {
-            for (Path directory : inside.filter(Files::isDirectory).toList()) {
-                Optional<Manifest> manifest = Manifest.read(directory, Manifest.FINISHED);
-                manifest.ifPresent(found -> all.put(directory, found));
+            for (Path directory : inside.filter(Files::isDirectory).sorted().toList()) {
+                boolean finished = Files.exists(directory.resolve(Manifest.FINISHED));
+                read(directory, finished ? Manifest.FINISHED : Manifest.PLAN)
+                        .ifPresent(manifest ->
+                                all.add(new Found(directory, manifest, finished, Files.isSymbolicLink(directory))));
             }
         }
+        all.sort(Comparator.comparing(found -> found.manifest().begun()));
         return all;
+    }
+
+    private static Optional<Manifest> read(Path directory, String name) throws IOException {
+        try {
+            return Manifest.read(directory, name);
+        } catch (BackupException e) {
+            if (Manifest.isOfLaterVersion(directory.resolve(name))) {
+                throw new BackupException(
+                        directory
+                                + " was written by a later version of Whorl and may need one of the other backups, so nothing was deleted; prune with that version",
+                        e);
+            }
+            LOG.warn("Prune leaves {} alone and does not count it: {}", directory, e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    /** Verifies from the newest backup down until {@code count} are intact, and returns the ones that are older than those. */
+    private List<Found> olderThanKept(List<Found> all, int count) {
+        List<Found> backups = new ArrayList<>(
+                all.stream().filter(found -> found.finished() && !found.link()).toList());
+        if (backups.size() <= count) {
+            return new ArrayList<>();
+        }
+        // Copies of one backup count once.
+        Set<String> intact = new HashSet<>();
+        while (!backups.isEmpty() && intact.size() < count) {
+            Found backup = backups.remove(backups.size() - 1);
+            try {
+                Backup.verify(backup.directory());
+                intact.add(backup.manifest().id());
+            } catch (BackupException e) {
+                LOG.warn("Prune does not count {}, which cannot be restored: {}", backup.directory(), e.getMessage());
+            }
+        }
+        if (intact.isEmpty()) {
+            throw new BackupException("none of the backups in " + parent
+                    + " can be restored, so nothing was deleted; make a new full backup");
+        }
+        return backups;
+    }
+
+    /** Takes out of {@code old} every backup that a remaining one needs, directly or through another. */
+    private static void spareNeeded(List<Found> all, List<Found> old) throws IOException {
+        Deque<Found> remaining = new ArrayDeque<>(all);
+        remaining.removeAll(old);
+        while (!remaining.isEmpty() && !old.isEmpty()) {
+            Manifest manifest = remaining.peek().manifest();
+            Set<Path> places = realDirectories(remaining.remove());
+            for (Found backup : List.copyOf(old)) {
+                String id = backup.manifest().id();
+                Path real = backup.directory().toRealPath();
+                // An equal id also catches one directory that is mounted under two names.
+                if (id.equals(manifest.id())
+                        || manifest.since().filter(full -> full.id().equals(id)).isPresent()
+                        || places.stream().anyMatch(place -> place.startsWith(real))) {
+                    old.remove(backup);
+                    remaining.add(backup);
+                }
+            }
+        }
+    }
+
+    /** Returns the directories in which the files of a backup really are. Some may be links into another backup. */
+    private static Set<Path> realDirectories(Found backup) throws IOException {
+        Set<Path> places = new HashSet<>();
+        List<Manifest.SavedBucket> buckets = backup.manifest().buckets();
+        for (int i = 0; i < buckets.size(); i++) {
+            for (int part : buckets.get(i).files().keySet()) {
+                Path file = Manifest.file(backup.directory(), i, part);
+                if (Files.exists(file)) {
+                    places.add(file.toRealPath().getParent());
+                }
+            }
+        }
+        return places;
     }
 
     /** The manifest last: what was deleted in part is seen as a damaged backup, and deleted the next time. */
     private static void delete(Path directory, Manifest manifest) throws IOException {
         for (int i = 0; i < manifest.buckets().size(); i++) {
+            Path folder = Manifest.file(directory, i, 0).getParent();
+            if (Files.isSymbolicLink(folder)) {
+                Files.delete(folder);
+                continue;
+            }
             for (int part : manifest.buckets().get(i).files().keySet()) {
                 Files.deleteIfExists(Manifest.file(directory, i, part));
             }
-            deleteIfEmpty(Manifest.file(directory, i, 0).getParent());
+            deleteIfEmpty(folder);
         }
-        for (String name : List.of(PartLog.NAME, Manifest.PLAN, "lock", Manifest.FINISHED)) {
+        for (String name : List.of(PartLog.NAME, Origin.NAME, Manifest.PLAN, "lock", Manifest.FINISHED)) {
             Files.deleteIfExists(directory.resolve(name));
         }
         deleteIfEmpty(directory);

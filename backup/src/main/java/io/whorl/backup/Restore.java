@@ -3,12 +3,13 @@ package io.whorl.backup;
 import io.whorl.BucketOperations;
 import io.whorl.Whorl;
 import io.whorl.api.BucketMismatchException;
+import io.whorl.api.BucketOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -19,6 +20,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes a backup into a cluster: the one that it was made of, a new one, or one of another size, while it serves callers. Immutable.
@@ -30,6 +33,7 @@ import java.util.stream.IntStream;
  * <p>What is restored are ordinary writes. Keys that the backup does not have stay as they are.
  */
 public final class Restore {
+    private static final Logger LOG = LoggerFactory.getLogger(Restore.class);
 
     private final Path directory;
     private final Optional<String> bucket;
@@ -74,8 +78,9 @@ public final class Restore {
     }
 
     /**
-     * This, which leaves out the parts that an earlier attempt has written, as the file {@code restored} in the backup's directory says. Only right if that was into the same
-     * cluster, and nobody has changed its data back since.
+     * Returns a restore that skips the parts that an interrupted attempt has written, as the file {@code restored} in the backup's
+     * directory records them, and logs how many they are. It fails if that attempt wrote into another cluster, or into a bucket that has been
+     * dropped since. Keys of skipped parts that were changed or deleted in between stay as they are.
      */
     public Restore resume() {
         return new Restore(directory, bucket, other, keepsExisting, true, listener);
@@ -87,12 +92,12 @@ public final class Restore {
     }
 
     /**
-     * Restores, and waits for it. Buckets that do not exist are created as they were. After a failure it can be repeated, or {@linkplain #resume resumed}.
+     * Restores, and waits for it. Buckets that do not exist are created as they were; existing ones keep their options. After a failure it can be repeated, or {@linkplain #resume resumed}.
      *
      * @return how many keys were written to each bucket
-     * @throws BackupException if the backup is damaged or unfinished, has no such bucket, or has a value above the node's {@code maxValueSize}. Nothing is written then.
+     * @throws BackupException if the backup is damaged or unfinished, has no such bucket, cannot be {@linkplain #resume resumed}, or has a value above the node's {@code maxValueSize}. Nothing is written then.
      *     Also at the end, with all else restored, if the siblings of a key exceed 16 MiB together: only the latest that fit are written
-     * @throws BucketMismatchException if a bucket exists with other options; restore it by another name
+     * @throws BucketMismatchException if a bucket exists with another conflict policy, or another kind of keys or values; restore it under another name
      * @throws UncheckedIOException if a file cannot be read
      * @throws io.whorl.api.WhorlException if the cluster does not answer for two minutes
      */
@@ -113,7 +118,7 @@ public final class Restore {
             if (full.isPresent()) {
                 Backup.verify(full.get().directory());
             }
-            PartLog log = PartLog.open(directory, resumes);
+            PartLog log = new PartLog(directory, manifest, keepsExisting);
             SortedMap<String, Long> restored = new TreeMap<>();
             AtomicLong all = new AtomicLong();
             Set<String> tooLarge;
@@ -123,7 +128,15 @@ public final class Restore {
                         .boxed()
                         .toList();
                 tooLarge = verify(manifest, chosen, full, cluster, workers);
-                create(cluster, chosen.stream().map(manifest.buckets()::get).toList());
+                List<Manifest.SavedBucket> buckets =
+                        chosen.stream().map(manifest.buckets()::get).toList();
+                if (resumes) {
+                    resume(log, cluster, buckets);
+                }
+                create(cluster, buckets);
+                if (!resumes) {
+                    log.clear();
+                }
                 for (int i : chosen) {
                     Manifest.SavedBucket saved = manifest.buckets().get(i);
                     String name = other.orElse(saved.name());
@@ -132,7 +145,7 @@ public final class Restore {
                     restored.put(name, all.get() - before);
                 }
             }
-            log.end();
+            log.clear();
             if (!tooLarge.isEmpty()) {
                 throw new BackupException(
                         "the oldest siblings of these keys are not restored, since puts take at most 16 MiB for one key: "
@@ -179,15 +192,76 @@ public final class Restore {
         return tooLarge;
     }
 
-    /** Those that exist come first: if one has other options, nothing has been changed. */
+    /** Fails if the interrupted attempt wrote elsewhere, because its parts would be missing here. */
+    private void resume(PartLog log, BucketOperations cluster, List<Manifest.SavedBucket> buckets) throws IOException {
+        log.load();
+        Map<String, String> ids = Patience.request(cluster::bucketIds);
+        long done = 0;
+        long parts = 0;
+        for (Manifest.SavedBucket saved : buckets) {
+            PartLog.Destination destination = destination(saved, ids);
+            Set<String> earlier = log.targetIds(saved.name(), destination.target());
+            if (!earlier.isEmpty() && !earlier.contains(destination.targetId())) {
+                throw new BackupException("the restore from " + directory
+                        + " cannot be resumed: it wrote into another cluster, or bucket '" + destination.target()
+                        + "' has been dropped since. Restore without resume(), or without --resume");
+            }
+            done += saved.files().keySet().stream()
+                    .filter(part -> log.has(destination, part))
+                    .count();
+            parts += saved.files().size();
+        }
+        if (done == 0) {
+            LOG.warn("There is no interrupted restore from {} to resume, so everything is restored", directory);
+        } else {
+            LOG.warn(
+                    "Resuming the restore from {}: {} of {} parts are already restored and are skipped",
+                    directory,
+                    done,
+                    parts);
+        }
+    }
+
+    private PartLog.Destination destination(Manifest.SavedBucket saved, Map<String, String> ids) {
+        String target = other.orElse(saved.name());
+        return new PartLog.Destination(saved.name(), target, ids.getOrDefault(target, ""));
+    }
+
+    /** Checks all existing buckets before it creates the missing ones, so that a mismatch changes nothing. */
     private void create(BucketOperations cluster, List<Manifest.SavedBucket> buckets) {
-        Set<String> there = Patience.request(cluster::buckets).keySet();
-        buckets.stream()
-                .sorted(Comparator.comparing(saved -> !there.contains(other.orElse(saved.name()))))
-                .forEach(saved -> Patience.request(() -> {
-                    cluster.createBucket(other.orElse(saved.name()), saved.options());
+        Map<String, BucketOptions> existing = Patience.request(cluster::buckets);
+        List<Manifest.SavedBucket> missing = new ArrayList<>();
+        for (Manifest.SavedBucket saved : buckets) {
+            String name = other.orElse(saved.name());
+            if (existing.containsKey(name)) {
+                requireSameKindOfData(name, existing.get(name), saved.options());
+            } else {
+                missing.add(saved);
+            }
+        }
+        for (Manifest.SavedBucket saved : missing) {
+            String name = other.orElse(saved.name());
+            try {
+                Patience.request(() -> {
+                    cluster.createBucket(name, saved.options());
                     return saved;
-                }));
+                });
+            } catch (BucketMismatchException createdMeanwhile) {
+                requireSameKindOfData(name, Import.options(cluster, name), saved.options());
+            }
+        }
+    }
+
+    /** Replicas, quorums, durability and expiry say nothing about the saved data, so they may differ. */
+    private static void requireSameKindOfData(String name, BucketOptions existing, BucketOptions saved) {
+        if (existing.conflicts() != saved.conflicts()
+                || existing.partitionKeys() != saved.partitionKeys()
+                || existing.counters() != saved.counters()
+                || existing.linearizable() != saved.linearizable()) {
+            throw new BucketMismatchException(
+                    "bucket '" + name + "' exists with " + existing + ", and the backup has " + saved
+                            + "; the conflict policy and the kind of keys and values must be equal. Restore the bucket under another name, or drop it first");
+        }
     }
 
     private void restore(
@@ -200,19 +274,21 @@ public final class Restore {
             Workers workers,
             AtomicLong all)
             throws IOException {
-        Target target = Target.of(cluster, name, saved.options(), keepsExisting);
+        // The bucket's present options decide what a put without an expiry means.
+        Target target = Target.of(cluster, name, Import.options(cluster, name), keepsExisting);
+        PartLog.Destination destination = destination(saved, Patience.request(cluster::bucketIds));
         AtomicInteger done = new AtomicInteger();
         List<Callable<Void>> tasks = new ArrayList<>();
         saved.files()
                 .forEach((part, summary) -> tasks.add(() -> {
-                    if (!log.has(name, saved.name(), part)) {
+                    if (!log.has(destination, part)) {
                         Path file = Manifest.file(directory, number, part);
                         PartFile.Source source = PartFile.source(file);
                         all.addAndGet(write(
                                 full.map(known -> known.whole(saved.name(), part, source))
                                         .orElse(source),
                                 target));
-                        log.add(name, saved.name(), part);
+                        log.add(destination, part);
                     }
                     listener.accept(new Progress(
                             name, done.incrementAndGet(), saved.files().size(), all.get()));

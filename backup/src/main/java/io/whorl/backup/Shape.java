@@ -103,6 +103,10 @@ record Shape(boolean composite, boolean counters, boolean base64, boolean expiri
      * @throws IllegalArgumentException if something in it cannot be read; the message says what
      */
     Entry entry(Text text) {
+        if (counters && text.values().size() > 1) {
+            throw new IllegalArgumentException("a counter has one number, and this one has "
+                    + text.values().size());
+        }
         List<byte[]> values = new ArrayList<>();
         for (String value : text.values()) {
             values.add(counters ? Codec.int64().encode(count(value)) : bytes(value));
@@ -119,7 +123,7 @@ record Shape(boolean composite, boolean counters, boolean base64, boolean expiri
             throw new IllegalArgumentException("the " + values.size() + " values of one key have " + together
                     + " bytes together; expected at most " + Entry.MOST_BYTES + ". Keep fewer of them");
         }
-        return new Entry(key, expiry(text.expires().strip().toLowerCase(Locale.ROOT)), values);
+        return new Entry(key, expiry(text.expires()), values);
     }
 
     private static void requireAtMost(int most, byte[] bytes, String what) {
@@ -137,7 +141,13 @@ record Shape(boolean composite, boolean counters, boolean base64, boolean expiri
         }
     }
 
-    private static long expiry(String expires) {
+    /**
+     * Parses an expiry, as {@link Entry#expiry} has it.
+     *
+     * @throws IllegalArgumentException if the text is not a time
+     */
+    static long expiry(String text) {
+        String expires = text.strip().toLowerCase(Locale.ROOT);
         if (expires.isEmpty() || expires.equals(NEVER)) {
             return expires.isEmpty() ? Entry.AS_THE_BUCKET_SAYS : 0;
         }

@@ -102,7 +102,9 @@ interface Target {
             CausalContext context = bucket.fetch(key).context();
             CausalContext last = context;
             for (int i = values.size() - 1; i >= 0; i--) {
-                last = bucket.put(key, values.get(i), context);
+                // A key with many siblings is throttled. Starting over would be throttled at the same sibling again.
+                byte[] value = values.get(i);
+                last = Patience.untilAdmitted(() -> bucket.put(key, value, context));
             }
             return last;
         }

@@ -12,12 +12,15 @@ import io.whorl.api.BucketOptions;
 import io.whorl.api.CausalContext;
 import io.whorl.api.Codec;
 import io.whorl.api.CompositeKey;
+import io.whorl.api.Conflicts;
+import io.whorl.api.Quorums;
 import io.whorl.api.WriteOptions;
 import io.whorl.testkit.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -271,11 +274,13 @@ class BackupTest {
     }
 
     @Test
-    void a_bucket_with_other_options_is_not_written_to() {
+    void a_bucket_with_another_conflict_policy_is_not_written_to() {
         try (Whorl node = Whorl.builder().partitions(16).start()) {
             carts(node).put("alice", "book");
             Backup.of(node).to(monday);
-            node.createBucket("other", BucketOptions.builder().replicas(1).build());
+            node.createBucket(
+                    "other",
+                    BucketOptions.builder().conflicts(Conflicts.LAST_WRITE_WINS).build());
             assertThatThrownBy(() ->
                             Restore.from(monday).bucketAs("carts", "other").into(node))
                     .isInstanceOf(BucketMismatchException.class)
@@ -461,6 +466,30 @@ class BackupTest {
             assertThatThrownBy(() -> Backup.of(node).buckets("names").to(directory.resolve("tuesday")))
                     .isInstanceOf(BackupException.class)
                     .hasMessageContainingAll("names", "registers");
+        }
+    }
+
+    @Test
+    void a_backup_is_restored_after_replicas_quorums_and_expiry_have_changed() {
+        try (Whorl node = Whorl.builder().partitions(4).start()) {
+            carts(node).put("alice", "book");
+            Backup.of(node).to(monday);
+            BucketOptions changed = BucketOptions.builder()
+                    .replicas(2)
+                    .readQuorum(1)
+                    .quorums(Quorums.STRICT)
+                    .expireAfter(Duration.ofHours(1))
+                    .build();
+            node.changeBucket("carts", changed);
+            carts(node).delete("alice");
+
+            Restore.from(monday).into(node);
+
+            assertThat(node.buckets()).containsEntry("carts", changed);
+            assertThat(carts(node).get("alice")).contains("book");
+            assertThat(carts(node).fetch("alice").expiry().orElseThrow())
+                    .as("a value that was saved without an expiry does not get the bucket's")
+                    .isAfter(Instant.now().plus(Duration.ofDays(36_000)));
         }
     }
 }

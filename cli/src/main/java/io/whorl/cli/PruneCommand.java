@@ -12,13 +12,13 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "prune",
         description =
-                "Deletes all but the newest backups in a directory, and the full ones that those need. Needs no cluster.",
+                "Verifies the newest backups in a directory and deletes the older ones, except full backups that are still needed. Needs no cluster.",
         footer = {"", "Example:", "  whorl prune /backups --keep 7"})
 final class PruneCommand extends PrintingCommand {
     @Parameters(paramLabel = "DIRECTORY", description = "In which each backup has a directory.")
     private Path directory;
 
-    @Option(names = "--keep", required = true, paramLabel = "COUNT", description = "How many backups stay.")
+    @Option(names = "--keep", required = true, paramLabel = "COUNT", description = "How many intact backups stay.")
     private int keep;
 
     @Mixin

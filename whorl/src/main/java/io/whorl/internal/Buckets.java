@@ -133,13 +133,24 @@ final class Buckets {
     }
 
     SortedMap<String, BucketOptions> all() {
+        SortedMap<String, BucketOptions> all = new TreeMap<>();
+        newestState().buckets().forEach(bucket -> all.put(bucket.name(), bucket.options()));
+        return all;
+    }
+
+    SortedMap<String, String> ids() {
+        ClusterState state = newestState();
+        SortedMap<String, String> ids = new TreeMap<>();
+        state.buckets()
+                .forEach(bucket ->
+                        ids.put(bucket.name(), Long.toHexString(state.id().value()) + "-" + bucket.number()));
+        return ids;
+    }
+
+    private ClusterState newestState() {
         long deadline = System.nanoTime() + requestTimeout.toNanos();
         awaitState(deadline);
-        SortedMap<String, BucketOptions> all = new TreeMap<>();
-        requests.newestState("listing the buckets", Math.max(1, deadline - System.nanoTime()))
-                .buckets()
-                .forEach(bucket -> all.put(bucket.name(), bucket.options()));
-        return all;
+        return requests.newestState("listing the buckets", Math.max(1, deadline - System.nanoTime()));
     }
 
     private Optional<BucketDefinition> known(String name) {

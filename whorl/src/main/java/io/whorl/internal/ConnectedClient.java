@@ -193,6 +193,11 @@ public final class ConnectedClient implements WhorlClient {
     }
 
     @Override
+    public SortedMap<String, String> bucketIds() {
+        return buckets.ids();
+    }
+
+    @Override
     public int maxValueSize() {
         return settings.maxValueSize();
     }

@@ -248,6 +248,11 @@ public final class EmbeddedNode extends OperatedNode {
     }
 
     @Override
+    public SortedMap<String, String> bucketIds() {
+        return buckets.ids();
+    }
+
+    @Override
     public int maxValueSize() {
         return settings.maxValueSize();
     }

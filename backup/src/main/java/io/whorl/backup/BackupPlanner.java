@@ -1,0 +1,198 @@
+package io.whorl.backup;
+
+import io.whorl.BucketOperations;
+import io.whorl.ClusterMember;
+import io.whorl.NodeOperations;
+import io.whorl.WhorlClient;
+import io.whorl.api.BucketOptions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides what one attempt at a backup saves. If the directory has an unfinished backup, its parts are used only when they were read from
+ * the very buckets that the cluster has now: equal names are not enough.
+ */
+final class BackupPlanner {
+    private static final Logger LOG = LoggerFactory.getLogger(Backup.class);
+
+    private final BucketOperations cluster;
+    private final Optional<List<String>> chosen;
+    private final Path directory;
+    private final Map<String, String> ids;
+
+    /** @param chosen the buckets to save; empty for all */
+    BackupPlanner(BucketOperations cluster, Optional<List<String>> chosen, Path directory) {
+        this.cluster = cluster;
+        this.chosen = chosen;
+        this.directory = directory;
+        this.ids = Patience.request(cluster::bucketIds);
+    }
+
+    /** Makes the plan, and stores it in the directory. */
+    Manifest plan(Optional<FullBackup> full) throws IOException {
+        SortedMap<String, BucketOptions> existing = savable();
+        Optional<FullBackup.Reference> reference =
+                full.isPresent() ? Optional.of(full.get().reference(directory)) : Optional.empty();
+        Optional<Manifest> unfinished = Manifest.read(directory, Manifest.PLAN);
+        // A bucket's position is the name of its folder, so buckets that an earlier attempt did not know come last.
+        Set<String> names = new LinkedHashSet<>();
+        if (unfinished.isPresent()) {
+            requireSameBackup(unfinished.get(), existing.keySet(), reference);
+            names.addAll(names(unfinished.get()));
+        } else {
+            requireEmptyDirectory();
+        }
+        names.addAll(chosen.orElseGet(() -> List.copyOf(existing.keySet())));
+        List<Manifest.SavedBucket> buckets = new ArrayList<>();
+        for (String name : names) {
+            if (!existing.containsKey(name)) {
+                throw new BackupException(
+                        "the cluster has no bucket '" + name + "' that can be saved; it has " + existing.keySet());
+            }
+            int parts = StoredEntries.parts(cluster, name, existing.get(name)).size();
+            buckets.add(new Manifest.SavedBucket(name, parts, existing.get(name), new LinkedHashMap<>()));
+        }
+        if (!full.map(known -> buckets.stream().allMatch(known::matches)).orElse(true)) {
+            throw new BackupException("the backup in " + full.get().directory()
+                    + " is of a cluster with another number of partitions; make a new full one");
+        }
+        boolean resumes = unfinished.isPresent() && keepOrDiscardParts(unfinished.get());
+        Instant begun = resumes ? unfinished.get().begun() : Instant.now();
+        Manifest plan =
+                new Manifest(begun, begun, resumes ? unfinished.get().hintsHeld() : hintsHeld(), buckets, reference);
+        plan.write(directory, Manifest.PLAN);
+        Origin.write(directory, ids);
+        warnOfLostData(names);
+        return plan;
+    }
+
+    /** Fails if a bucket was dropped since the plan was made, whether or not its name is in use again. */
+    void requireUnchanged(String bucket) {
+        String id = ids.get(bucket);
+        if (id != null && !id.equals(Patience.request(cluster::bucketIds).get(bucket))) {
+            throw new BackupException("bucket '" + bucket + "' was dropped during the backup; delete " + directory
+                    + " and back up again");
+        }
+    }
+
+    private static List<String> names(Manifest manifest) {
+        return manifest.buckets().stream().map(Manifest.SavedBucket::name).toList();
+    }
+
+    private void requireSameBackup(Manifest unfinished, Set<String> existing, Optional<FullBackup.Reference> full)
+            throws IOException {
+        Map<String, String> origin = Origin.read(directory);
+        for (String name : names(unfinished)) {
+            boolean replaced = origin.containsKey(name)
+                    && ids.containsKey(name)
+                    && !origin.get(name).equals(ids.get(name));
+            if (replaced || !existing.contains(name)) {
+                throw new BackupException(directory + " has an unfinished backup, begun at " + unfinished.begun()
+                        + ", that cannot be resumed: it is of another cluster, or its bucket '" + name
+                        + "' has been dropped since. Choose another directory, or delete this one");
+            }
+        }
+        if (!chosen.map(wanted -> wanted.containsAll(names(unfinished))).orElse(true)
+                || !unfinished.since().map(FullBackup.Reference::id).equals(full.map(FullBackup.Reference::id))) {
+            throw new BackupException(directory
+                    + " has an unfinished backup of other buckets, or since another one; choose another directory");
+        }
+    }
+
+    /** Returns true if the parts are kept. They are deleted if it is unknown where they came from. */
+    private boolean keepOrDiscardParts(Manifest unfinished) throws IOException {
+        List<String> names = names(unfinished);
+        if (Origin.read(directory).keySet().containsAll(names) && ids.keySet().containsAll(names)) {
+            LOG.warn(
+                    "Resuming the unfinished backup in {}. The parts that are already saved stay, and may be as old as {}",
+                    directory,
+                    unfinished.begun());
+            return true;
+        }
+        LOG.warn(
+                "The unfinished backup in {} does not record which cluster it is of, so it is not resumed but started again",
+                directory);
+        for (int bucket = 0; bucket < names.size(); bucket++) {
+            for (int part = 0; part < unfinished.buckets().get(bucket).parts(); part++) {
+                PartFile.discard(Manifest.file(directory, bucket, part));
+            }
+            Path first = Manifest.file(directory, bucket, 0);
+            if (Files.isDirectory(first.getParent())) {
+                DurableFiles.syncName(first);
+            }
+        }
+        return false;
+    }
+
+    private void requireEmptyDirectory() throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            if (files.anyMatch(
+                    file -> !file.endsWith("lock") && !file.toString().endsWith(".unfinished"))) {
+                throw new BackupException(
+                        directory + " has other files in it; choose an empty directory, or a new one");
+            }
+        }
+    }
+
+    private SortedMap<String, BucketOptions> savable() {
+        SortedMap<String, BucketOptions> there = new TreeMap<>(Patience.request(cluster::buckets));
+        // Registers cannot be read one after the other as of one moment, nor put back without a second winner.
+        List<String> registers = there.keySet().stream()
+                .filter(name -> there.get(name).linearizable())
+                .toList();
+        for (String name : chosen.orElse(List.of())) {
+            if (registers.contains(name)) {
+                throw new BackupException(
+                        "bucket '" + name
+                                + "' has registers or locks, which are not saved: put back, they could have a second winner. Leave it out");
+            }
+        }
+        registers.forEach(there::remove);
+        if (chosen.isEmpty() && !registers.isEmpty()) {
+            LOG.warn(
+                    "The backup leaves out {}: registers and locks are not saved. Keep what you need to make them again in a bucket",
+                    registers);
+        }
+        return there;
+    }
+
+    /** A backup that lacks lost keys would otherwise look as good as the older ones that have them. */
+    private void warnOfLostData(Set<String> names) {
+        nodes().stream().findFirst().stream()
+                .flatMap(node -> Patience.request(node::status).lost().stream())
+                .filter(loss -> names.contains(loss.bucket()))
+                .forEach(loss ->
+                        LOG.warn("The backup lacks data that the cluster has lost; keep the older backups. {}", loss));
+    }
+
+    private long hintsHeld() {
+        return nodes().stream()
+                .mapToLong(node -> node.metrics().gauges().getOrDefault("hints_held", 0L))
+                .sum();
+    }
+
+    /** Returns the node, or all members with which the client is connected. */
+    private List<NodeOperations> nodes() {
+        if (cluster instanceof WhorlClient client) {
+            return client.members().stream()
+                    .filter(ClusterMember::reachable)
+                    .map(member -> client.node(member.nodeId()))
+                    .toList();
+        }
+        return cluster instanceof NodeOperations node ? List.of(node) : List.of();
+    }
+}

@@ -1,0 +1,48 @@
+package io.whorl.backup;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The file in an unfinished backup that records which buckets its parts were read from: a line with the name and the {@linkplain
+ * io.whorl.BucketOperations#bucketIds id} of each. It is written before the first part and deleted when the backup is finished.
+ */
+final class Origin {
+    static final String NAME = "origin";
+
+    private Origin() {}
+
+    /** Returns the ids by bucket name; none if the file is missing. */
+    static Map<String, String> read(Path directory) throws IOException {
+        Map<String, String> ids = new TreeMap<>();
+        Path file = directory.resolve(NAME);
+        if (Files.exists(file)) {
+            for (String line : Files.readAllLines(file, StandardCharsets.ISO_8859_1)) {
+                String[] words = line.split(" ", 2);
+                if (words.length == 2) {
+                    ids.put(words[0], words[1]);
+                }
+            }
+        }
+        return ids;
+    }
+
+    static void write(Path directory, Map<String, String> ids) throws IOException {
+        Path file = directory.resolve(NAME);
+        Files.write(
+                DurableFiles.unfinished(file),
+                ids.entrySet().stream()
+                        .map(id -> id.getKey() + " " + id.getValue())
+                        .toList());
+        DurableFiles.finish(file);
+        DurableFiles.syncName(file);
+    }
+
+    static void delete(Path directory) throws IOException {
+        Files.deleteIfExists(directory.resolve(NAME));
+    }
+}

@@ -1,0 +1,142 @@
+package io.whorl.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.whorl.Whorl;
+import io.whorl.api.Bucket;
+import io.whorl.api.BucketOptions;
+import io.whorl.api.Codec;
+import io.whorl.api.Conflicts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Every row of a file is imported, makes the import fail, or is counted in a warning. */
+class ImportedRowsTest {
+    @TempDir
+    Path directory;
+
+    private Whorl node;
+    private Bucket<String, String> carts;
+
+    @BeforeEach
+    void start() {
+        node = Whorl.builder().partitions(1).start();
+        carts = node.bucket("carts", Codec.utf8(), Codec.utf8());
+    }
+
+    @AfterEach
+    void close() {
+        node.close();
+    }
+
+    private Import of(String text) throws IOException {
+        return Import.from(
+                Files.writeString(directory.resolve(text.startsWith("{") ? "rows.jsonl" : "rows.csv"), text));
+    }
+
+    private void assertRejected(String bucket, String text, String... message) {
+        assertThatThrownBy(() -> of(text).into(node, bucket))
+                .isInstanceOf(BackupException.class)
+                .hasMessageContainingAll(message);
+        assertThat(carts.scan().count()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"2020-01-01T00:00:00Z", "2098-01-01T00:00:00Z", "never", ""})
+    void rows_of_one_key_with_different_expiries_are_rejected(String first) {
+        assertRejected(
+                "carts",
+                "key,value,expires\nalice,old," + first + "\nalice,new,2099-01-01T00:00:00Z\n",
+                "line 3",
+                "line 2");
+    }
+
+    @Test
+    void the_expiry_of_every_row_is_parsed() throws IOException {
+        String start = "key,value,expires\nalice,old,2099-01-01T00:00:00Z\nalice,new,";
+        assertRejected("carts", start + "soon\n", "line 3", "soon");
+        of(start + "2099-01-01 02:00:00+02\n").into(node, "carts");
+        assertThat(carts.fetch("alice").values()).containsExactly("old", "new");
+    }
+
+    @Test
+    void many_rows_of_one_key_all_become_siblings() throws IOException {
+        StringBuilder text = new StringBuilder("key,value\n");
+        for (int i = 0; i < 150; i++) {
+            text.append("alice,").append(i).append('\n');
+        }
+        of(text.toString()).into(node, "carts");
+        assertThat(carts.fetch("alice").values()).hasSize(150);
+    }
+
+    @Test
+    void several_values_are_rejected_where_only_one_would_stay() throws IOException {
+        node.createBucket(
+                "latest",
+                BucketOptions.builder().conflicts(Conflicts.LAST_WRITE_WINS).build());
+        assertRejected("latest", "key,value\nalice,one\nalice,two\n", "line 2", "only the last write");
+        node.counters("visits", Codec.utf8());
+        assertRejected("visits", "{\"key\":\"home\",\"values\":[\"1\",\"2\"]}", "line 1", "one number");
+    }
+
+    @Test
+    void concurrent_writes_to_a_last_write_wins_bucket_are_exported_as_one_row() {
+        node.createBucket(
+                "latest",
+                BucketOptions.builder().conflicts(Conflicts.LAST_WRITE_WINS).build());
+        Bucket<String, String> latest = node.bucket("latest", Codec.utf8(), Codec.utf8());
+        var absent = latest.fetch("alice").context();
+        latest.put("alice", "one", absent);
+        latest.put("alice", "two", absent);
+        Path file = directory.resolve("latest.csv");
+        Export.of(node).bucket("latest", file);
+
+        assertThat(Import.from(file).into(node, "latest")).isOne();
+        assertThat(latest.get("alice")).contains("two");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\"value\":\"b\"", "\"values\":[\"b\"]", "\"key\":\"bob\"", "\"count\":1"})
+    void a_json_field_that_would_replace_another_is_rejected(String field) {
+        assertRejected("carts", "{\"key\":\"alice\",\"value\":\"a\"," + field + "}", "line 1", "would replace");
+    }
+
+    @Test
+    void rows_that_were_sorted_above_the_header_are_not_taken_for_a_title() throws IOException {
+        assertRejected("carts", "alice,book\nbob,pen\nkey,value\nzoe,cup\n", "line 1", "header is below");
+        assertThat(of("Carts, exported on Monday\nkey,value\nzoe,cup\n").into(node, "carts"))
+                .isOne();
+        assertThat(of("Exported,Monday\n\nkey,value\nzoe,cup\n").into(node, "carts"))
+                .isOne();
+    }
+
+    @Test
+    void skipped_keys_and_ignored_expiries_are_logged() throws IOException {
+        Import rows = of("key,value,expires\nalice,book,\nbob,pen,2020-01-01T00:00:00Z\n");
+        assertThat(Logged.during(() -> rows.into(node, "carts"))).contains("skipped 1 of 2 keys", "line 3");
+        assertThat(Logged.during(() -> rows.keepExisting().into(node, "carts"))).contains("skipped 2 of 2 keys");
+        node.counters("visits", Codec.utf8());
+        Import counts = of("key,count,expires\nhome,1,2020-01-01T00:00:00Z\n");
+        assertThat(Logged.during(() -> counts.into(node, "visits"))).contains("ignored 'expires', first on line 2");
+    }
+
+    @Test
+    void a_stray_quote_does_not_make_the_import_read_the_whole_file_into_memory() {
+        assertRejected(
+                "carts", "key,value\nalice,\"book\n" + "bob,pen\n".repeat(1_500_000), "line 2", "not closed within");
+    }
+
+    @Test
+    void input_that_cannot_be_read_twice_is_rejected() {
+        assertThatThrownBy(() -> Import.from(directory).format(TextFormat.CSV).into(node, "carts"))
+                .hasMessageContaining("not a regular file");
+    }
+}

@@ -1,0 +1,166 @@
+package io.whorl.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.whorl.Whorl;
+import io.whorl.api.Codec;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CancellationException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Prune never deletes the last backup that can be restored. */
+class PruneTest {
+    @TempDir
+    Path root;
+
+    private Path backups;
+    private Whorl node;
+
+    @BeforeEach
+    void start() {
+        backups = root.resolve("backups");
+        node = Whorl.builder().partitions(1).start();
+        node.bucket("carts", Codec.utf8(), Codec.utf8()).put("alice", "book");
+    }
+
+    @AfterEach
+    void close() {
+        node.close();
+    }
+
+    private Path full(String name) {
+        Backup.of(node).to(backups.resolve(name));
+        return backups.resolve(name);
+    }
+
+    private Path link(String name, Path target) throws IOException {
+        return Files.createSymbolicLink(backups.resolve(name), backups.relativize(target));
+    }
+
+    private static Path part(Path backup) {
+        return Manifest.file(backup, 0, 0);
+    }
+
+    private static void assertRestorable(Path backup) {
+        assertThat(Backup.verify(backup).keys()).containsEntry("carts", 1L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"latest", "0-current"})
+    void a_link_to_the_newest_backup_is_not_a_second_backup(String name) throws IOException {
+        Path oldest = full("1");
+        Path older = full("2");
+        Path link = link(name, full("3"));
+
+        assertThat(Prune.in(backups).keep(2)).containsExactly(oldest);
+        assertThat(Prune.in(backups).keep(1)).containsExactly(older);
+        assertRestorable(link);
+    }
+
+    @Test
+    void what_a_link_points_to_stays_inside_and_outside_the_directory() throws IOException {
+        Path outside = root.resolve("archive");
+        Backup.of(node).to(outside);
+        Path pinned = full("1");
+        Path old = full("2");
+        full("3");
+        link("archive", outside);
+        link("pinned", pinned);
+        link("dangling", backups.resolve("gone"));
+
+        assertThat(Prune.in(backups).keep(1)).containsExactly(old);
+        assertRestorable(outside);
+        assertRestorable(pinned);
+    }
+
+    @Test
+    void files_that_two_backups_share_through_a_link_stay() throws IOException {
+        Path source = full("1");
+        Path old = full("2");
+        Path newest = full("3");
+        Files.delete(part(old));
+        Files.delete(part(old).getParent());
+        Files.createSymbolicLink(part(old).getParent(), part(source).getParent());
+        Files.delete(part(newest));
+        Files.createSymbolicLink(part(newest), part(source));
+
+        assertThat(Prune.in(backups).keep(1)).containsExactly(old);
+        assertRestorable(newest);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"bucket-0/part-00000", "manifest"})
+    void a_damaged_newest_backup_does_not_count(String file) throws IOException {
+        Path old = full("1");
+        Path intact = full("2");
+        Path damaged = full("3");
+        Files.writeString(damaged.resolve(file), "whorl-backup 1");
+
+        String log = Logged.during(() -> assertThat(Prune.in(backups).keep(1)).containsExactly(old));
+
+        assertThat(log).contains(damaged.toString(), "damaged");
+        assertRestorable(intact);
+        assertThat(damaged).exists();
+    }
+
+    @Test
+    void a_differential_backup_of_a_damaged_full_one_does_not_count() throws IOException {
+        Path intact = full("1");
+        Path damaged = full("2");
+        Backup.of(node).since(damaged).to(backups.resolve("3"));
+        Files.delete(part(damaged));
+
+        assertThat(Prune.in(backups).keep(1)).isEmpty();
+        assertRestorable(intact);
+        assertThatThrownBy(() -> Backup.of(node).since(damaged).to(backups.resolve("4")))
+                .isInstanceOf(BackupException.class);
+    }
+
+    @Test
+    void nothing_is_deleted_if_all_are_damaged_or_one_is_of_a_later_version() throws IOException {
+        Path old = full("1");
+        Files.delete(part(old));
+        Files.delete(part(full("2")));
+        assertThatThrownBy(() -> Prune.in(backups).keep(1)).hasMessageContaining("none of the backups");
+
+        full("3");
+        Files.writeString(full("4").resolve("manifest"), "whorl-backup 9\n");
+        assertThatThrownBy(() -> Prune.in(backups).keep(1)).hasMessageContaining("later version");
+        assertThat(old.resolve("manifest")).exists();
+    }
+
+    @Test
+    void the_full_backup_that_an_unfinished_one_needs_stays() {
+        Backup differential = Backup.of(node).since(full("1"));
+        full("2");
+        assertThatThrownBy(() -> differential
+                        .progress(progress -> {
+                            throw new CancellationException();
+                        })
+                        .to(backups.resolve("3")))
+                .isInstanceOf(CancellationException.class);
+
+        assertThat(Prune.in(backups).keep(1)).isEmpty();
+        differential.to(backups.resolve("3"));
+        assertRestorable(backups.resolve("3"));
+    }
+
+    @Test
+    void a_differential_backup_made_or_read_through_a_link_finds_its_full_one() throws IOException {
+        Path latest = link("latest", full("1"));
+        Backup.of(node).since(latest).to(backups.resolve("2"));
+        Files.delete(latest);
+        link("latest", backups.resolve("2"));
+
+        assertThat(Prune.in(backups).keep(1)).isEmpty();
+        assertRestorable(Files.createSymbolicLink(root.resolve("elsewhere"), latest));
+    }
+}
