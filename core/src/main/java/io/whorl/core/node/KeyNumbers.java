@@ -50,7 +50,8 @@ final class KeyNumbers {
         double elsewhere = 0;
         for (Map.Entry<NodeId, Map<Long, Held>> member : members.entrySet()) {
             Held held = member.getValue().get(bucket);
-            if (held != null && holders.contains(member.getKey())) {
+            // A report from before the member got its first replica does not show that the partitions are empty.
+            if (held != null && held.replicas() > 0 && holders.contains(member.getKey())) {
                 said = Math.max(said, held.perReplica());
             } else if (held != null) {
                 elsewhere = Math.max(elsewhere, held.perReplica());

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 
 /**
  * Who has a complete copy of what, and where none is left. A change can take the last copy of a partition with it: then the partition
- * begins empty, and the state says so until its slots are rebuilt.
+ * begins empty, or with the outdated copy of a former replica node, and the state says so until its slots are rebuilt.
  */
 public final class LastCopies {
     private LastCopies() {}
@@ -33,7 +33,8 @@ public final class LastCopies {
     }
 
     /**
-     * Who has a complete copy of a replica: its readable holders, and those who were holders and have not dropped it yet.
+     * Returns the nodes that have a complete copy of a replica, which are those that serve its reads. A former replica node does not
+     * count, whether it is retiring or was excluded: it hands over what it has, but it has missed the writes since.
      *
      * @param state the state by which that is so
      * @param bucket the bucket
@@ -41,21 +42,9 @@ public final class LastCopies {
      * @return distinct members, none of whom was removed; perhaps nobody
      */
     public static List<NodeId> holders(ClusterState state, BucketDefinition bucket, int partition) {
-        Layout layout = state.layout();
-        Set<NodeId> holders = new LinkedHashSet<>(state.slots(bucket, partition).readers());
-        int copies = layout.copies(bucket, partition);
-        layout.retiring().stream()
-                .filter(each -> each.partition() == partition && each.concerns(bucket.number(), copies))
-                .forEach(each -> holders.add(each.node()));
-        // One that could not be asked for a while is excluded, but has what it had, and hands it on when it is back.
-        layout.move(partition)
-                .filter(move -> move.phase() == Move.Phase.EXCLUDED)
-                .filter(move ->
-                        SlotView.concerns(move, bucket, copies, layout.ring().preferenceList(partition)))
-                .flatMap(Move::outgoing)
-                .ifPresent(holders::add);
-        holders.removeIf(node -> isRemoved(state, node));
-        return List.copyOf(holders);
+        return state.slots(bucket, partition).readers().stream()
+                .filter(node -> !isRemoved(state, node))
+                .toList();
     }
 
     /**
@@ -130,7 +119,8 @@ public final class LastCopies {
                 for (BucketDefinition bucket : state.buckets()) {
                     long number = bucket.number();
                     if (!known.contains(new ReplicaId(number, partition))
-                            && holders(state, bucket, partition).isEmpty()) {
+                            && holders(state, bucket, partition).isEmpty()
+                            && !removedHolders(state, bucket, partition).isEmpty()) {
                         partitions
                                 .computeIfAbsent(number, each -> new ArrayList<>())
                                 .add(partition);

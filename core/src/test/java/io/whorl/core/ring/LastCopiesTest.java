@@ -101,4 +101,46 @@ class LastCopiesTest {
                     assertThat(each.holders()).containsExactly(dead);
                 });
     }
+
+    @Test
+    void a_retiring_node_does_not_hide_the_loss_of_the_writes_since_its_move() {
+        BucketDefinition single = state.bucket("single").orElseThrow();
+        Move move = beginMoveBelow(1);
+        after(new Change.FinishMoves(List.of(new Change.MoveId(move.partition(), move.begun()))));
+        NodeId newcomer = move.incoming().orElseThrow();
+        assertThat(state.layout().retiring()).anyMatch(each -> each.partition() == move.partition());
+        assertThat(LastCopies.only(state, newcomer, node -> true)).isNotEmpty();
+
+        assertThat(after(new Change.Remove(newcomer)))
+                .containsExactly(new LastCopies.Lost(single, List.of(move.partition()), List.of(newcomer)));
+        // The removal of the retiring node does not report the partition a second time.
+        assertThat(after(new Change.Remove(move.outgoing().orElseThrow())))
+                .noneMatch(lost -> lost.partitions().contains(move.partition()));
+    }
+
+    @Test
+    void an_excluded_node_does_not_hide_the_loss_of_the_writes_since_its_exclusion() {
+        state = ClusterState.found(new ClusterId(9), "copies", members, PARTITIONS, List.of(bucket("double", 2)));
+        Move move = beginMoveBelow(2);
+        assertThat(after(new Change.ExcludeHolder(new Change.MoveId(move.partition(), move.begun()))))
+                .isEmpty();
+        NodeId last = state.slots(state.bucket("double").orElseThrow(), move.partition())
+                .readers()
+                .get(0);
+
+        assertThat(after(new Change.Remove(last)))
+                .singleElement()
+                .satisfies(lost -> assertThat(lost.partitions()).contains(move.partition()));
+    }
+
+    /** Admits a member, and returns a move by which it takes one of the first {@code replicas} slots of a partition. */
+    private Move beginMoveBelow(int replicas) {
+        Member newcomer = Member.of(new NodeId(77), new Address("newcomer", 7701));
+        after(new Change.Admit(newcomer, Optional.empty()));
+        after(new Change.BeginMoves(newcomer.id(), PARTITIONS));
+        return state.layout().moves().stream()
+                .filter(move -> move.rank() < replicas)
+                .findFirst()
+                .orElseThrow();
+    }
 }

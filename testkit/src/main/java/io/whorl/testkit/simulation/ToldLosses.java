@@ -64,8 +64,8 @@ final class ToldLosses {
             return false;
         }
         List<NodeId> readers = before.slots(then.get(), partition).readers();
-        return !readers.isEmpty()
-                && before.replicaNodes(then.get(), partition).stream().allMatch(node -> isRemoved(after, node));
+        // A former replica node has missed the writes since the move, so its copy excuses nothing.
+        return !readers.isEmpty() && readers.stream().allMatch(node -> isRemoved(after, node));
     }
 
     private static boolean isRemoved(ClusterState state, NodeId node) {
