@@ -88,7 +88,8 @@ public interface ClusterOperations extends ClusterPlans {
 
     /**
      * Changes N, R, W or the kind of quorums of a bucket. Until every partition has its new number of copies, the larger of the
-     * quorums before and after hold.
+     * quorums before and after hold. If the quorums overlapped before and no longer do, the node logs a warning. A builder that is given N
+     * alone chooses majorities, which always overlap.
      *
      * @param name the bucket's name
      * @param options all of its options; conflicts and durability have to stay what they are

@@ -11,7 +11,8 @@ import picocli.CommandLine.Parameters;
 /** Gives up what cannot be read. */
 @Command(
         name = "accept-loss",
-        description = "Gives up data that a node cannot read and no other has, so that it serves what is left.",
+        description =
+                "Gives up data that is lost, or that a node cannot read and no other has, so that the node is healthy again.",
         footer = {"", "Example:", "  whorl accept-loss shop-1:7701 carts"})
 final class AcceptLossCommand extends DangerousCommand {
     @Parameters(index = "0", paramLabel = "NODE", description = "The member's id, the beginning of it, or its address.")

@@ -7,6 +7,7 @@ import io.whorl.api.Durability;
 import io.whorl.api.DurationText;
 import io.whorl.api.Quorums;
 import io.whorl.cli.Failures.RefusedException;
+import io.whorl.core.ring.QuorumOverlap;
 import java.time.Duration;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -101,6 +102,18 @@ final class BucketCommand {
                 options.quorums(quorums);
             }
         }
+
+        /** Raises R and W to majorities if only N is given, and the old quorums would stop overlapping. */
+        void keepOverlap(BucketOptions old, BucketOptions.Builder options) {
+            if (replicas != null
+                    && read == null
+                    && write == null
+                    && QuorumOverlap.isLost(old, replicas, old.readQuorum(), old.writeQuorum())) {
+                int majority = replicas / 2 + 1;
+                options.readQuorum(Math.max(majority, old.readQuorum()))
+                        .writeQuorum(Math.max(majority, old.writeQuorum()));
+            }
+        }
     }
 
     /** Makes a bucket. */
@@ -153,8 +166,10 @@ final class BucketCommand {
     /** Changes a bucket. */
     @Command(
             name = "change",
-            description = "Changes how many copies a bucket has and how they are asked; what is not given stays.",
-            footer = {"", "Example:", "  whorl bucket change carts --replicas 5 --read 3 --write 3"})
+            description =
+                    "Changes how many copies a bucket has and how they are asked. What is not given stays, except that more replicas"
+                            + " without --read and --write raise both to majorities where they would no longer overlap.",
+            footer = {"", "Example:", "  whorl bucket change carts --replicas 5"})
     static final class Change extends WithQuorums {
         @Override
         int run(WhorlClient client) {
@@ -177,7 +192,11 @@ final class BucketCommand {
                 options.linearizable();
             }
             choose(options);
-            another(client, null).changeBucket(name, options.build());
+            keepOverlap(old, options);
+            BucketOptions next = options.build();
+            another(client, null).changeBucket(name, next);
+            QuorumOverlap.warning(name, old, next).ifPresent(warning -> err().println("whorl: warning: " + warning));
+            err().flush();
             describe(this, client, name);
             return 0;
         }

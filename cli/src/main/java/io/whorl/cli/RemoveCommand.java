@@ -17,7 +17,7 @@ final class RemoveCommand extends DangerousCommand {
     @Override
     int run(WhorlClient client) {
         ClusterMember lost = member(client, node);
-        if (!isWanted("Node " + lost.nodeId() + " at " + lost.address() + " can never come back with its data.")) {
+        if (!isWanted(consequenceOfRemoving(client, lost))) {
             return Failures.REFUSED;
         }
         another(client, lost).remove(lost.nodeId());

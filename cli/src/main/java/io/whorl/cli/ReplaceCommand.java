@@ -25,7 +25,7 @@ final class ReplaceCommand extends DangerousCommand {
     int run(WhorlClient client) {
         ClusterMember gone = member(client, lost);
         ClusterMember successor = member(client, by);
-        if (!isWanted("Node " + gone.nodeId() + " at " + gone.address() + " can never come back with its data.")) {
+        if (!isWanted(consequenceOfRemoving(client, gone))) {
             return Failures.REFUSED;
         }
         client.node(successor.nodeId()).replace(gone.nodeId());

@@ -2,10 +2,13 @@ package io.whorl.cli;
 
 import io.whorl.ClusterMember;
 import io.whorl.WhorlClient;
+import io.whorl.api.DataLoss;
 import io.whorl.api.NodeStatus;
 import io.whorl.api.WhorlException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -36,6 +39,7 @@ final class StatusCommand extends ClusterCommand {
             return 0;
         }
         boolean allAnswer = true;
+        Map<String, DataLoss> losses = new TreeMap<>();
         List<ClusterMember> members = client.members().stream()
                 .sorted(Comparator.comparing(ClusterMember::address))
                 .toList();
@@ -43,11 +47,17 @@ final class StatusCommand extends ClusterCommand {
             try {
                 NodeStatus status = client.node(member.nodeId()).status();
                 print(status.lines().get(0), status);
+                status.lost().forEach(loss -> losses.putIfAbsent(loss.bucket(), loss));
             } catch (WhorlException e) {
                 allAnswer = false;
                 String line = "node " + member.nodeId() + " at " + member.address() + ": no answer, " + e.getMessage();
                 print(line, new Silent(member.nodeId(), member.address(), e.getMessage()));
             }
+        }
+        if (!isJson() && !losses.isEmpty()) {
+            losses.values().forEach(loss -> out().println("lost: " + loss));
+            out().println("Restore the keys from a backup, then run 'whorl accept-loss NODE BUCKET'.");
+            out().flush();
         }
         return allAnswer ? 0 : Failures.UNAVAILABLE;
     }

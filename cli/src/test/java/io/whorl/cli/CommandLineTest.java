@@ -250,4 +250,42 @@ class CommandLineTest {
 
         assertThat(code).as(err.toString()).isEqualTo(6);
     }
+
+    @Test
+    void more_replicas_raise_the_quorums_or_warn_that_they_stop_overlapping() {
+        for (String name : List.of("carts", "chosen")) {
+            whorl("bucket", "create", name);
+        }
+        whorl("bucket", "create", "fast", "--read", "1", "--write", "1");
+        whorl("bucket", "create", "seats", "--registers");
+
+        assertThat(whorl("bucket", "change", "carts", "--replicas", "5"))
+                .isEqualTo(new Result(0, "carts: 5 copies, R 3, W 3\n", ""));
+        assertThat(whorl("bucket", "change", "seats", "--replicas", "5").out()).startsWith("seats: 5 copies, R 3, W 3");
+        assertThat(whorl("bucket", "change", "fast", "--replicas", "5"))
+                .isEqualTo(new Result(0, "fast: 5 copies, R 1, W 1\n", ""));
+        Result chosen = whorl("bucket", "change", "chosen", "--replicas", "5", "--read", "2");
+        assertThat(chosen.out()).isEqualTo("chosen: 5 copies, R 2, W 2\n");
+        assertThat(chosen.err()).contains("warning", "a read can miss an acknowledged write", "set R and W to 3");
+    }
+
+    @Test
+    void lost_data_is_named_before_a_removal_and_shown_by_status_until_it_is_accepted() {
+        whorl("bucket", "create", "carts", "--replicas", "1");
+        for (int i = 0; i < 200; i++) {
+            cluster.node(0).bucket("carts", Codec.utf8(), Codec.utf8()).put("key" + i, "book");
+        }
+        String lost = address(2);
+        cluster.stop(2);
+        assertThat(whorl("remove", lost).err()).contains("In bucket 'carts'", "had the last copy");
+        assertThat(awaitDone("remove", lost, "--yes").code()).isZero();
+        cluster.awaitBalance();
+
+        assertThat(whorl("status").out())
+                .contains("DATA IS LOST in [carts]", "accept-loss")
+                .containsOnlyOnce("lost: bucket 'carts'");
+        assertThat(whorl("status", "--json").out().lines()).hasSize(2).allMatch(line -> line.contains("\"lost\":[{"));
+        whorl("accept-loss", address(0), "carts", "--yes");
+        assertThat(whorl("status", address(0)).out()).doesNotContainIgnoringCase("lost");
+    }
 }

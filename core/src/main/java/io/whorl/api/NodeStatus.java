@@ -156,6 +156,10 @@ public record NodeStatus(
                 + (catchingUp == 0 ? "" : ", " + catchingUp + " catching up")
                 + (lastEnd == LastEnd.CLOSED ? "" : ", last end " + lastEnd)
                 + (storageFull ? ", disk full" : "")
+                + (lost.isEmpty()
+                        ? ""
+                        : ", DATA IS LOST in "
+                                + lost.stream().map(DataLoss::bucket).toList())
                 + (silentLanes.isEmpty() ? "" : ", lanes that do not answer: " + silentLanes));
         members.forEach(member -> lines.add("member " + member));
         moves.stream().filter(MoveStatus::local).forEach(move -> lines.add("move of " + move));

@@ -9,6 +9,7 @@ import io.whorl.core.ring.ClusterState;
 import io.whorl.core.ring.LastCopies;
 import io.whorl.core.ring.NewLine;
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.QuorumOverlap;
 import io.whorl.core.spi.StorageException;
 import java.util.ArrayList;
 import java.util.List;
@@ -187,6 +188,12 @@ final class DataLosses {
                             keys(bucket, state.ring().partitions())));
         } else {
             forecast(state, change).forEach(each -> LOG.warn(WARNING, node.named(node.id()), each));
+        }
+        if (change instanceof Change.ChangeBucket next) {
+            state.bucket(next.name())
+                    .flatMap(bucket -> QuorumOverlap.warning(bucket.name(), bucket.options(), next.options()))
+                    .ifPresent(warning ->
+                            LOG.warn("Node {} is asked to change a bucket, and {}", node.named(node.id()), warning));
         }
     }
 
