@@ -5,9 +5,13 @@ import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.Kind;
 import io.whorl.core.quorum.ReadTally;
 import io.whorl.core.quorum.SlotTally;
+import io.whorl.core.quorum.Verdict;
 
 /** The failures that requests end with, worded for whoever reads the exception. */
 public final class Failures {
+    /** What a write can lack although W slots have acknowledged it. */
+    private static final String BEYOND_QUORUM = "a replica that is being moved, or a node in another zone";
+
     private Failures() {}
 
     static Failure unavailable(Order order, int required, int reachable, String what) {
@@ -23,11 +27,11 @@ public final class Failures {
     }
 
     static Failure failed(SlotTally tally, Outcome outcome, String what, String why) {
-        return failed(tally.acknowledged(), tally.required(), tally.failed(), outcome, what, why);
+        return failed(tally.acknowledged(), tally.required(), tally.failed(), outcome, what, BEYOND_QUORUM, why);
     }
 
     static Failure failed(ReadTally tally, Outcome outcome, String what, String why) {
-        return failed(tally.answered(), tally.required(), tally.failed(), outcome, what, why);
+        return failed(tally.answered(), tally.required(), tally.failed(), outcome, what, "the value itself", why);
     }
 
     /** Enough nodes have answered a sloppy read, but no holder of the key, and the others keep nothing that was written to it. */
@@ -44,28 +48,52 @@ public final class Failures {
 
     /** Nobody has taken it: so many have refused. */
     static Failure refused(int required, String what, int failed, String why) {
-        return failed(0, required, failed, Outcome.NOT_APPLIED, what, why);
+        return failed(0, required, failed, Outcome.NOT_APPLIED, what, BEYOND_QUORUM, why);
     }
 
     private static Failure failed(
-            int acknowledged, int required, int failed, Outcome outcome, String what, String why) {
+            int acknowledged, int required, int failed, Outcome outcome, String what, String beyondQuorum, String why) {
+        String progress = acknowledged < required
+                ? " got " + acknowledged + " of the required " + required + " answers"
+                : " reached its quorum of " + required + ", but also needed " + beyondQuorum;
         return new Failure(
                 Kind.REPLICAS_FAILED,
                 outcome,
                 acknowledged,
                 required,
-                what + " got " + acknowledged + " of the required " + required + " answers, and " + failed
+                what + progress + ", and " + failed
                         + " replicas or fallbacks refused or failed"
                         + (why.isEmpty() ? "" : ", the last because " + why));
     }
 
     public static Failure timedOut(int acknowledged, int required, String what) {
+        String detail = acknowledged < required
+                ? what + " got " + acknowledged + " of the required " + required + " answers before its deadline"
+                : what + " reached its quorum of " + required + ", but timed out waiting for " + BEYOND_QUORUM;
+        return new Failure(Kind.TIMED_OUT, Outcome.UNKNOWN, acknowledged, required, detail);
+    }
+
+    /** A read can time out although enough nodes have answered; the message then says what was missing. */
+    static Failure readTimedOut(ReadTally tally) {
+        if (tally.answered() < tally.required()) {
+            return timedOut(tally.answered(), tally.required(), "the read");
+        }
+        if (tally.verdict() == Verdict.SATISFIED) {
+            return new Failure(
+                    Kind.TIMED_OUT,
+                    Outcome.UNKNOWN,
+                    tally.answered(),
+                    tally.required(),
+                    "the read reached its quorum of " + tally.required()
+                            + ", but no node that has the value sent it before the deadline");
+        }
         return new Failure(
                 Kind.TIMED_OUT,
                 Outcome.UNKNOWN,
-                acknowledged,
-                required,
-                what + " got " + acknowledged + " of the required " + required + " answers before its deadline");
+                0,
+                tally.required(),
+                "none of the key's replica nodes answered the read before its deadline, and the fallback nodes that answered"
+                        + " have nothing of the key. Check the network, and whether the nodes in bucket.holders(key) are running");
     }
 
     static Failure tooLarge(long bytes, long limit) {

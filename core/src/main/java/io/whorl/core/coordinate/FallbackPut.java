@@ -89,14 +89,15 @@ public final class FallbackPut implements Replication.Own {
                 .isPresent()) {
             return List.of();
         }
-        int before = 0;
-        for (NodeId fallback : order.fallbacks(lane)) {
-            if (fallback.equals(lane.self())) {
-                break;
-            }
-            before += lane.isReachable(fallback) ? 1 : 0;
-        }
-        return before < plan.slots().places() ? targets(plan) : List.of();
+        return precedingFallbacks(lane, order).size() < plan.slots().places() ? targets(plan) : List.of();
+    }
+
+    /** Returns the fallback nodes that come before this node in the preference list, and seem to be reachable. */
+    static List<NodeId> precedingFallbacks(RequestLane lane, Order order) {
+        return order.fallbacks(lane).stream()
+                .takeWhile(fallback -> !fallback.equals(lane.self()))
+                .filter(fallback -> lane.isReachable(fallback) && !lane.checks.isProbablyUnreachable(fallback))
+                .toList();
     }
 
     private void run(Write write) {

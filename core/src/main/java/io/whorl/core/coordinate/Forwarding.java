@@ -24,6 +24,9 @@ import java.util.Set;
  * to have done anything: it refused, or nothing was sent. Two holders that execute the same write would make two events of it. When
  * no holder can be reached, or all have refused, this node coordinates a sloppy write itself, as a fallback.
  *
+ * <p>Because a forward is never retried after silence, a replica node that is suspected or has been quiet is {@linkplain ReachabilityChecks
+ * checked} first. If it does not answer, a sloppy write does without it. A write that needs a replica node tries it last.
+ *
  * <p>A holder that knows of other slots refuses, and so does one that is about to give its slot up: the epoch that says so is on its way,
  * and once it is here the write is begun anew. The slots may also change while a holder coordinates; that is its own business.
  */
@@ -53,6 +56,13 @@ public final class Forwarding implements Request {
     private boolean crowded;
 
     private final List<NodeId> candidates = new ArrayList<>();
+    /** The nodes whose check has not ended. */
+    private final List<NodeId> unchecked = new ArrayList<>();
+    /** Whether the write goes on when one of those checks ends. */
+    private boolean awaitsCheck;
+    /** Whether fallback nodes are to be checked too, because a candidate was dropped for its silence. */
+    private boolean checksFallbacks;
+
     private NodeId asked;
     private long askedAt;
     private int refused;
@@ -118,11 +128,96 @@ public final class Forwarding implements Request {
         ReplicaSlots slots = order.slots(lane);
         awaitsEpoch = slots.isReader(lane.self()) && lane.hasStopped(order.id().partition());
         ending.setDeadline(order.deadlineNanos(), this::timedOut);
+        checkCandidates();
         tryNext();
     }
 
+    private void checkCandidates() {
+        for (NodeId candidate : List.copyOf(candidates)) {
+            if (candidate.equals(lane.self()) || !lane.checks.beginIfNeeded(candidate, order, this::checked)) {
+                continue;
+            }
+            if (mayFallBack() && lane.checks.isProbablyUnreachable(candidate)) {
+                // The check goes on without this write: its answer tells later writes that the node is back.
+                candidates.remove(candidate);
+                checksFallbacks = true;
+            } else {
+                unchecked.add(candidate);
+            }
+        }
+        limitWaitForChecks();
+    }
+
+    /**
+     * This node counts toward the quorum of a fallback write only if fewer than N reachable fallback nodes precede it. If replica nodes
+     * have fallen silent, those fallback nodes may have too, so they are checked once before the write relies on them.
+     */
+    private void checkFallbacks() {
+        checksFallbacks = false;
+        List<NodeId> preceding = FallbackPut.precedingFallbacks(lane, order);
+        if (preceding.size() >= order.slots(lane).places()) {
+            for (NodeId fallback : preceding) {
+                if (lane.checks.beginIfNeeded(fallback, order, this::checked)) {
+                    unchecked.add(fallback);
+                }
+            }
+            limitWaitForChecks();
+        }
+    }
+
+    private void limitWaitForChecks() {
+        long halfTime = order.left(lane.lane()) / 2;
+        if (!unchecked.isEmpty() && halfTime < ReachabilityChecks.TIMEOUT_NANOS) {
+            lane.lane().schedule(halfTime, () -> List.copyOf(unchecked).forEach(node -> checked(node, false)));
+        }
+    }
+
+    /** A delete without a context has to replace what the replica nodes have, which fallback nodes do not know. */
+    private boolean mayFallBack() {
+        return !order.strict() && !(write.isDelete() && write.context() == null);
+    }
+
+    private void checked(NodeId node, boolean answered) {
+        if (ending.hasLeft() || !unchecked.remove(node)) {
+            return;
+        }
+        if (!answered && candidates.remove(node)) {
+            if (mayFallBack()) {
+                checksFallbacks = true;
+            } else {
+                candidates.add(node);
+            }
+        }
+        if (awaitsCheck) {
+            tryNext();
+        }
+    }
+
+    private void awaitCheck() {
+        asked = null;
+        awaitsCheck = true;
+        ending.reenter(this);
+    }
+
+    private void fallBack() {
+        if (checksFallbacks) {
+            checkFallbacks();
+        }
+        if (unchecked.isEmpty()) {
+            ending.leave();
+            FallbackPut.begin(lane, order, write, callback);
+        } else {
+            awaitCheck();
+        }
+    }
+
     private void tryNext() {
+        awaitsCheck = false;
         while (!candidates.isEmpty()) {
+            if (unchecked.contains(candidates.get(0))) {
+                awaitCheck();
+                return;
+            }
             asked = candidates.remove(0);
             if (asked.equals(lane.self())) {
                 ending.leave();
@@ -145,8 +240,7 @@ public final class Forwarding implements Request {
             return;
         }
         if (!order.strict()) {
-            ending.leave();
-            FallbackPut.begin(lane, order, write, callback);
+            fallBack();
         } else if (crowded) {
             lane.lane().schedule(PAUSE, this::beginAnew);
         } else if (lastFailure != null) {
@@ -271,6 +365,8 @@ public final class Forwarding implements Request {
         if (asked != null) {
             lane.unanswered(asked, askedAt);
             fail(Failures.timedOut(0, required, "the forwarded write"));
+        } else if (awaitsCheck) {
+            fail(Failures.unavailable(order, required, 0, "the write"));
         } else {
             fail(Failures.refused(required, "the write", refused, lastRefusal));
         }

@@ -555,7 +555,7 @@ public final class Get implements Request {
 
     private void timedOut() {
         tally.outstanding().forEach(node -> lane.unanswered(node, begunAt));
-        fail(Failures.timedOut(tally.answered(), tally.required(), "the read"));
+        fail(Failures.readTimedOut(tally));
     }
 
     private void fail(Failure failure) {

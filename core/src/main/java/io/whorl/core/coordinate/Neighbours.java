@@ -13,6 +13,12 @@ public interface Neighbours {
     /** Whether that node is suspected, or does not answer this node's probes. */
     boolean isSuspected(NodeId node);
 
+    /** Returns true if no message of any kind has arrived from that node within the last {@code nanos}. */
+    boolean isQuiet(NodeId node, long nanos);
+
+    /** Returns the round-trip time of the last probe that the node answered, or 0 if it has answered none. */
+    long roundTripNanos(NodeId node);
+
     /** Has a node probed that let a request run out of time. */
     void probe(NodeId node);
 

@@ -89,6 +89,7 @@ final class Replication implements Request {
     private List<NodeId> crowded;
 
     private long pause;
+    private boolean fallbackWasLate;
 
     /** What {@link Lead#acknowledged} gave; 0 before it has its quorum. */
     private long count;
@@ -391,6 +392,10 @@ final class Replication implements Request {
             plan.use(next);
             if (ask(next, writer, keep(writer))) {
                 lane.meters().add(Counter.HINTS_ASKED);
+                if (fallbackWasLate && !ending.isTold() && lane.checks.isUncertain(next)) {
+                    // In a network partition, waiting for one fallback node after the other would use up the timeout.
+                    tally = tally.overdue(next);
+                }
             }
         }
         watch();
@@ -421,6 +426,8 @@ final class Replication implements Request {
                 // node.
                 for (NodeId node : awaited) {
                     tally = node.equals(lane.self()) ? tally : tally.overdue(node);
+                    fallbackWasLate |=
+                            !node.equals(lane.self()) && !plan.slots().isWriter(node);
                 }
                 fill();
                 decide();

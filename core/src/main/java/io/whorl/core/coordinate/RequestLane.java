@@ -64,6 +64,8 @@ public final class RequestLane implements ReplicaLane {
     public record Stored(
             HeldReplicas replicas, HintStore hints, Stops stops, GroupCommit commits, SyncScheduler syncs) {}
 
+    final ReachabilityChecks checks;
+
     private final Shared node;
     private final Lane lane;
     private final Gauges gauges;
@@ -103,6 +105,7 @@ public final class RequestLane implements ReplicaLane {
             Runnable onRequest,
             BiConsumer<NodeId, ReplicaId> onMissed) {
         this.node = node;
+        this.checks = new ReachabilityChecks(this, node.neighbours);
         this.lane = lane;
         this.gauges = gauges;
         this.stored = stored;

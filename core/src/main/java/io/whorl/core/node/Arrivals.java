@@ -118,7 +118,7 @@ final class Arrivals implements Transport.Sink {
     @Override
     public void connected(NodeId peer, long peerRun) {
         node.cluster().identities().connected(peer, peerRun);
-        node.connections().connected(peer, peerRun);
+        node.connections().connected(peer, peerRun, node.ports().cluster().nanoTime());
         LOG.debug("Node {} is connected with run {} of node {}", node.id(), peerRun, peer);
         for (Shard lane : node.lanes()) {
             lane.afterCommit(() -> lane.connected(peer, peerRun));
@@ -172,6 +172,7 @@ final class Arrivals implements Transport.Sink {
         if (node.hasEnded()) {
             return;
         }
+        node.connections().heard(from, node.ports().cluster().nanoTime());
         ArrivedTogether together = new ArrivedTogether(node, from, fromRun);
         for (Envelope envelope : envelopes) {
             if (envelope.toRun() == 0 || envelope.toRun() == node.run()) {

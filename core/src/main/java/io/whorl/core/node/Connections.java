@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Which run of which node is connected now, what it supports, and whether it is about to close. The transport's threads write, lanes read. */
 final class Connections {
@@ -14,6 +15,9 @@ final class Connections {
     private final Map<NodeId, Hello> greetings = new ConcurrentSkipListMap<>();
     /** Who has said goodbye last in the name of each node. */
     private final Map<NodeId, Closing> closing = new ConcurrentSkipListMap<>();
+
+    /** When the last message of each node arrived. */
+    private final Map<NodeId, AtomicLong> lastHeard = new ConcurrentSkipListMap<>();
 
     /** A run that is about to close, and whether it is to be asked nothing more. */
     private record Closing(long run, boolean avoided) {}
@@ -23,12 +27,25 @@ final class Connections {
         greetings.put(peer.node(), peer);
     }
 
-    void connected(NodeId node, long run) {
+    void connected(NodeId node, long run, long now) {
+        lastHeard.put(node, new AtomicLong(now));
         runs.put(node, run);
     }
 
     void disconnected(NodeId node, long run) {
         runs.remove(node, run);
+    }
+
+    void heard(NodeId node, long now) {
+        AtomicLong last = lastHeard.get(node);
+        if (last != null) {
+            last.lazySet(now);
+        }
+    }
+
+    boolean wasHeardSince(NodeId node, long instant) {
+        AtomicLong last = lastHeard.get(node);
+        return last != null && last.get() - instant >= 0;
     }
 
     /**

@@ -108,6 +108,11 @@ final class FailureDetection {
         return table.isDoubtful(peer);
     }
 
+    /** Returns the round-trip time of the last answered probe, or 0 if there is none. Callable on any thread. */
+    long roundTripNanos(NodeId peer) {
+        return table.roundTripNanos(peer);
+    }
+
     /** Callable on any thread. */
     List<MemberSnapshot> snapshots() {
         // Connections come and go without anything else being found out.

@@ -34,6 +34,11 @@ final class LivenessTable {
         return new ArrayList<>(members.values());
     }
 
+    long roundTripNanos(NodeId node) {
+        MemberSnapshot member = members.get(node);
+        return member == null ? 0 : Math.max(0, member.roundTripNanos());
+    }
+
     boolean isDead(NodeId node) {
         MemberSnapshot member = troubled ? members.get(node) : null;
         return member != null && member.status() == Status.DEAD;

@@ -39,6 +39,16 @@ final class Outbox implements Neighbours {
     }
 
     @Override
+    public boolean isQuiet(NodeId peer, long nanos) {
+        return !connections.wasHeardSince(peer, node.ports().cluster().nanoTime() - nanos);
+    }
+
+    @Override
+    public long roundTripNanos(NodeId peer) {
+        return node.cluster().liveness().roundTripNanos(peer);
+    }
+
+    @Override
     public void probe(NodeId peer) {
         node.cluster().liveness().doubt(peer);
     }

@@ -134,14 +134,14 @@ class UpdatesTest {
         BucketDefinition bucket = bucket(Conflicts.LAST_WRITE_WINS);
         List<TestNode> holders = Preference.holders(nodes, bucket, "k");
         TestNode caller = Preference.fallbacks(nodes, bucket, "k").get(0);
-        world.loses = message -> message.to() == holders.get(0) && message.is(ReplicaMessage.class);
+        world.loses = message -> message.to() == holders.get(0) && message.is(ReplicaMessage.Forward.class);
         ReadResult absent = new ReadResult(List.of(), DotSet.empty());
         Answer<WriteResult> lost = new Answer<>();
         caller.node.write(
                 bucket,
                 TestNode.bytes("k"),
                 write("lost", absent),
-                RequestOptions.of(0, 1_000 * World.MILLISECOND),
+                RequestOptions.of(0, 1_100 * World.MILLISECOND),
                 lost);
         world.until(lost::ended);
         assertThat(lost.failure.kind()).isEqualTo(Failure.Kind.TIMED_OUT);

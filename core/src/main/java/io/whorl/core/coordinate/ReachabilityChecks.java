@@ -1,0 +1,152 @@
+package io.whorl.core.coordinate;
+
+import io.whorl.core.message.Failure;
+import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.ring.ClusterState;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.spi.Lane;
+import io.whorl.core.spi.Transport.SendResult;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Finds out whether a peer still answers, before a write is forwarded to it. Used by one lane.
+ *
+ * <p>A forward cannot be retried after silence, so a forward into a network partition is a failed write. The failure detector needs several
+ * seconds to suspect every node on the other side. A check closes that gap: it is a read without values, which has no effect, and any
+ * answer counts, a rejection included. Only peers that are suspected or have sent nothing for a while are checked, so a busy, healthy
+ * cluster sends no checks.
+ *
+ * <p>All writes of the lane share one check per peer, and resume in the order in which they began to wait.
+ */
+final class ReachabilityChecks {
+    /** A peer that has sent nothing for this long is checked. */
+    private static final long QUIET_NANOS = 1_500_000_000L;
+
+    /** How long a peer has to answer. */
+    static final long TIMEOUT_NANOS = 1_000_000_000L;
+
+    /** A write needs time for this many round trips to afford a check: the check, the forward, the replication, and one to spare. */
+    private static final int MIN_ROUND_TRIPS = 4;
+
+    /** Receives the result of a check. */
+    interface Listener {
+        void checked(NodeId peer, boolean answered);
+    }
+
+    private final RequestLane lane;
+    private final Neighbours neighbours;
+    private final Map<NodeId, Check> inFlight = new TreeMap<>();
+
+    ReachabilityChecks(RequestLane lane, Neighbours neighbours) {
+        this.lane = lane;
+        this.neighbours = neighbours;
+    }
+
+    /** Returns true if the peer is suspected and has sent nothing for a while, so that a check is unlikely to be answered. */
+    boolean isProbablyUnreachable(NodeId peer) {
+        return lane.isDoubtful(peer) && neighbours.isQuiet(peer, QUIET_NANOS);
+    }
+
+    /** Returns true if the peer is suspected, or has sent nothing for a while. */
+    boolean isUncertain(NodeId peer) {
+        return lane.isDoubtful(peer) || neighbours.isQuiet(peer, QUIET_NANOS);
+    }
+
+    /**
+     * Starts a check of the peer if the write needs one, or joins the check in flight.
+     *
+     * @return true if the listener will be called, which is never from within this method
+     */
+    boolean beginIfNeeded(NodeId peer, Order order, Listener listener) {
+        Check check = inFlight.get(peer);
+        if (check == null) {
+            if (!isNeeded(peer, order)) {
+                return false;
+            }
+            check = new Check(peer);
+            if (!check.send(order)) {
+                return false;
+            }
+            inFlight.put(peer, check);
+        }
+        Lane.Trace trace = lane.lane().trace();
+        check.listeners.add((checked, answered) -> trace.run(() -> listener.checked(checked, answered)));
+        return true;
+    }
+
+    private boolean isNeeded(NodeId peer, Order order) {
+        return isUncertain(peer) && MIN_ROUND_TRIPS * neighbours.roundTripNanos(peer) < order.left(lane.lane());
+    }
+
+    private final class Check implements Request {
+        private final NodeId peer;
+        private final List<Listener> listeners = new ArrayList<>();
+        private long number;
+        private Lane.Timer timer;
+
+        Check(NodeId peer) {
+            this.peer = peer;
+        }
+
+        boolean send(Order order) {
+            number = lane.enter(this);
+            ReplicaMessage read = new ReplicaMessage.Read(
+                    number, order.id(), order.bucket().fingerprint(), order.key(), false, false, TIMEOUT_NANOS);
+            if (lane.send(peer, read) != SendResult.SENT) {
+                lane.leave(number);
+                return false;
+            }
+            long sentAt = lane.lane().nanoTime();
+            timer = lane.lane().schedule(TIMEOUT_NANOS, () -> {
+                lane.unanswered(peer, sentAt);
+                finish(false);
+            });
+            return true;
+        }
+
+        private void finish(boolean answered) {
+            if (remove()) {
+                listeners.forEach(listener -> listener.checked(peer, answered));
+            }
+        }
+
+        private boolean remove() {
+            timer.cancel();
+            lane.leave(number);
+            return inFlight.remove(peer, this);
+        }
+
+        @Override
+        public void answered(NodeId from, ReplicaMessage answer) {
+            if (from.equals(peer)) {
+                finish(true);
+            }
+        }
+
+        @Override
+        public void disconnected(NodeId node) {
+            if (node.equals(peer)) {
+                finish(false);
+            }
+        }
+
+        @Override
+        public boolean awaits(NodeId node) {
+            return false;
+        }
+
+        @Override
+        public void slotsChanged(ClusterState state) {
+            // Whether a peer answers does not depend on the slots.
+        }
+
+        @Override
+        public void abort(Failure.Kind kind, String detail) {
+            // The lane aborts the waiting writes itself.
+            remove();
+        }
+    }
+}

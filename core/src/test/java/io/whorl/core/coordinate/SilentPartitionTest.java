@@ -1,0 +1,114 @@
+package io.whorl.core.coordinate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.api.BucketOptions;
+import io.whorl.core.message.Failure;
+import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.meter.Counter;
+import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.testing.Answer;
+import io.whorl.core.testing.TestNode;
+import io.whorl.core.testing.World;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A network partition that drops messages and leaves the connections open. */
+class SilentPartitionTest {
+    private World world;
+    private List<TestNode> nodes;
+    private BucketDefinition bucket;
+
+    private void start(long seed, int size) {
+        world = new World(seed);
+        nodes = world.cluster(size);
+        bucket = nodes.get(0).bucket("b", BucketOptions.defaults());
+        world.run(3_000 + 137 * seed);
+    }
+
+    private void partition(List<TestNode> side) {
+        world.loses = message -> side.contains(message.from()) != side.contains(message.to());
+    }
+
+    private Answer<WriteResult> put(TestNode caller, String key, String value) {
+        return caller.write(bucket, key, RequestsTest.put(value), 0);
+    }
+
+    /** The load starts with the partition, or only in the third second, when no request has run into the partition yet. */
+    @ParameterizedTest
+    @CsvSource({"1, 5, 2, 0", "2, 5, 2, 2000", "3, 5, 2, 2000", "4, 7, 3, 0", "5, 7, 2, 2000", "6, 9, 2, 0"})
+    void no_sloppy_put_fails_on_either_side_from_the_third_second_on(
+            long seed, int size, int smallSide, int idleMillis) {
+        start(seed, size);
+        partition(nodes.subList(0, smallSide));
+        world.run(idleMillis);
+        List<Answer<WriteResult>> puts = new ArrayList<>();
+        for (int millis = idleMillis; millis < 12_000; millis += 50) {
+            for (TestNode caller : List.of(nodes.get(millis / 50 % smallSide), nodes.get(size - 1))) {
+                Answer<WriteResult> put = put(caller, "key-" + millis, "value");
+                if (millis >= 2_000) {
+                    puts.add(put);
+                }
+            }
+            world.run(50);
+        }
+        world.until(() -> puts.stream().allMatch(Answer::ended));
+
+        assertThat(puts.stream().map(put -> put.failure).filter(Objects::nonNull))
+                .isEmpty();
+    }
+
+    @Test
+    void a_write_whose_replica_nodes_answer_the_check_too_late_is_executed_once() {
+        start(7, 5);
+        List<TestNode> replicas = Preference.holders(nodes, bucket, "k");
+        TestNode caller = Preference.fallbacks(nodes, bucket, "k").get(0);
+        world.holds = message -> replicas.contains(message.from()) != replicas.contains(message.to());
+        world.run(2_000);
+
+        Answer<WriteResult> put = put(caller, "k", "v");
+        world.until(put::ended);
+        world.holds = message -> false;
+        world.release();
+        world.run(30_000);
+
+        assertThat(put.failure).isNull();
+        assertThat(world.count(ReplicaMessage.Forward.class)).isZero();
+        assertThat(replicas.get(0).values(bucket, "k", 3)).containsExactly("v");
+    }
+
+    @Test
+    void writes_that_wait_for_a_check_are_forwarded_in_their_order() {
+        start(8, 5);
+        TestNode caller = Preference.fallbacks(nodes, bucket, "k").get(0);
+        partition(List.of(caller));
+        world.run(1_600);
+        world.loses = message -> false;
+
+        List<Answer<WriteResult>> puts =
+                IntStream.range(0, 5).mapToObj(i -> put(caller, "k", "v" + i)).toList();
+        world.until(() -> puts.stream().allMatch(Answer::ended));
+
+        assertThat(caller.node.meters().get(Counter.FORWARDS)).isEqualTo(5);
+        assertThat(caller.values(bucket, "k", 3)).containsExactly("v4");
+    }
+
+    @Test
+    void a_read_that_only_fallback_nodes_answer_says_so() {
+        start(9, 5);
+        List<TestNode> fallbacks = Preference.fallbacks(nodes, bucket, "k");
+        partition(fallbacks);
+
+        Answer<ReadResult> read = fallbacks.get(0).read(bucket, "k", 2);
+        world.until(read::ended);
+
+        assertThat(read.failure.kind()).isEqualTo(Failure.Kind.TIMED_OUT);
+        assertThat(read.failure.count()).isLessThan(read.failure.bound());
+        assertThat(read.failure.detail()).contains("none of the key's replica nodes answered");
+    }
+}
