@@ -29,7 +29,8 @@ final class Failures implements IExecutionExceptionHandler {
         boolean changes = !(line.getCommand() instanceof PrintingCommand command) || command.changes();
         boolean inPart = line.getCommand() instanceof PrintingCommand command && command.hasChanged(thrown);
         int code = inPart ? UNKNOWN : code(thrown, changes);
-        line.getErr().println("whorl: " + (code == FAULT ? thrown.toString() : thrown.getMessage()));
+        String message = code == FAULT ? thrown.toString() : thrown.getMessage();
+        line.getErr().println("whorl: " + KeyInArguments.redact(message, parsed.originalArgs()));
         if (code == UNKNOWN) {
             line.getErr()
                     .println(

@@ -65,6 +65,7 @@ public final class Main {
     static CommandLine commandLine(Terminal terminal) {
         CommandLine line = new CommandLine(new Main(terminal));
         line.setExecutionExceptionHandler(new Failures());
+        line.setParameterExceptionHandler(KeyInArguments.guard(line.getParameterExceptionHandler()));
         line.setCaseInsensitiveEnumValuesAllowed(true);
         line.setUsageHelpAutoWidth(true);
         line.setExpandAtFiles(false); // a key or a value may begin with @

@@ -118,7 +118,9 @@ final class SocketPipe extends ChannelInboundHandlerAdapter implements Pipe, Fra
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof IdleStateEvent idle) {
-            if (idle.state() == IdleState.WRITER_IDLE) {
+            // Before its first byte an acceptor does not know whether the dialer uses TLS, and a plain frame would
+            // break that.
+            if (idle.state() == IdleState.WRITER_IDLE && connection.isIntroduced()) {
                 outbound.heartbeat();
             } else if (idle.state() == IdleState.READER_IDLE) {
                 end = "nothing arrived for " + DurationText.of(options.deadAfter());

@@ -185,6 +185,16 @@ class SecureTransportTest extends TransportContract {
     }
 
     @Test
+    void a_dialer_that_is_slow_to_begin_gets_no_heartbeat_outside_tls() throws Exception {
+        TransportOptions options = options()
+                .withTimeouts(Duration.ofSeconds(2), Duration.ofMillis(300))
+                .withLiveness(Duration.ofMillis(10), Duration.ofMinutes(1), Duration.ofMinutes(1));
+        try (RawPeer slow = new RawPeer(node(ANY, "cluster", 1, 11, options).address())) {
+            assertThat(slow.readToEnd()).isEmpty();
+        }
+    }
+
+    @Test
     void who_says_nothing_is_not_waited_for_for_ever() throws Exception {
         RecordingNode a =
                 node(ANY, "cluster", 1, 11, options().withTimeouts(Duration.ofSeconds(2), Duration.ofMillis(100)));

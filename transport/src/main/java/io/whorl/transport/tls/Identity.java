@@ -38,7 +38,8 @@ record Identity(PrivateKey key, List<X509Certificate> chain) {
                 .orElseThrow(() -> new TlsException(key.place() + ": this private key belongs to none of the "
                         + certificates.size() + " certificates in "
                         + certificates.get(0).block().file()
-                        + "; expected the key for which the certificate was requested"));
+                        + "; expected the key for which the certificate was requested"
+                        + (parsed.getAlgorithm().equals("EC") ? ", on the curve P-256, P-384 or P-521" : "")));
         requireValid(own, now);
         requireUses(own, role);
         return new Identity(parsed, chain(own.certificate(), bestFirst));

@@ -1,0 +1,35 @@
+package io.whorl.cli;
+
+import io.whorl.transport.tls.Secrets;
+import java.util.List;
+import picocli.CommandLine.IParameterExceptionHandler;
+
+/** Keeps a private key out of error messages when a script passes a file's content where its name was expected. */
+final class KeyInArguments {
+    private static final String MESSAGE = "an argument looks like a private key and is not repeated here;"
+            + " options such as --tls expect the name of a file, not its content";
+
+    private KeyInArguments() {}
+
+    /** Wraps picocli's handler, which quotes the arguments that it cannot parse. */
+    static IParameterExceptionHandler guard(IParameterExceptionHandler standard) {
+        return (failure, arguments) -> {
+            if (!containKey(List.of(arguments))) {
+                return standard.handleParseException(failure, arguments);
+            }
+            failure.getCommandLine().getErr().println("whorl: " + MESSAGE);
+            failure.getCommandLine().getErr().flush();
+            return Failures.USAGE;
+        };
+    }
+
+    /** Returns the message, unless it may repeat a key from the arguments. */
+    static String redact(String message, List<String> arguments) {
+        return containKey(arguments) && Secrets.looksLikeKey(message) ? MESSAGE : message;
+    }
+
+    /** Joined, because the shell splits an unquoted key into words. */
+    private static boolean containKey(List<String> arguments) {
+        return Secrets.looksLikeKey(String.join(" ", arguments));
+    }
+}
