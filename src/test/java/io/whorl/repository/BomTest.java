@@ -1,0 +1,56 @@
+package io.whorl.repository;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import javax.xml.parsers.DocumentBuilderFactory;
+import javax.xml.xpath.XPathConstants;
+import javax.xml.xpath.XPathFactory;
+import org.junit.jupiter.api.Test;
+import org.w3c.dom.Document;
+import org.w3c.dom.NodeList;
+
+/** A build that imports the BOM gets the versions of Whorl's artifacts, and of nothing else. */
+class BomTest {
+    private static final Path ROOT = Path.of("").toAbsolutePath().getParent().getParent();
+
+    @Test
+    void the_bom_inherits_and_imports_no_versions() throws Exception {
+        assertThat(select("bom", "/project/parent")).isEmpty();
+        assertThat(select("bom", "//dependency/scope")).isEmpty();
+        assertThat(select("bom", "//dependency/groupId")).containsOnly("io.whorl");
+    }
+
+    @Test
+    void the_bom_has_the_version_of_the_project() throws Exception {
+        assertThat(select("bom", "/project/version")).hasSize(1).isEqualTo(select(".", "/project/version"));
+        assertThat(select("bom", "//dependency/version")).containsOnly("${project.version}");
+    }
+
+    @Test
+    void the_bom_lists_every_published_library() throws Exception {
+        List<String> published = new ArrayList<>();
+        for (String module : select(".", "/project/modules/module")) {
+            // The command line is a program, not a library.
+            if (!List.of("bom", "cli").contains(module)) {
+                published.addAll(select(module, "/project[not(properties/maven.deploy.skip)]/artifactId"));
+            }
+        }
+
+        assertThat(select("bom", "//dependency/artifactId")).containsExactlyInAnyOrderElementsOf(published);
+    }
+
+    private static List<String> select(String module, String path) throws Exception {
+        Document pom = DocumentBuilderFactory.newInstance()
+                .newDocumentBuilder()
+                .parse(ROOT.resolve(module).resolve("pom.xml").toFile());
+        NodeList nodes = (NodeList) XPathFactory.newInstance().newXPath().evaluate(path, pom, XPathConstants.NODESET);
+        List<String> texts = new ArrayList<>();
+        for (int i = 0; i < nodes.getLength(); i++) {
+            texts.add(nodes.item(i).getTextContent().strip());
+        }
+        return texts;
+    }
+}
