@@ -130,12 +130,14 @@ public final class WhorlMetrics implements MeterBinder, AutoCloseable {
 
         void counter(String name, Tags all, ToDoubleFunction<Metrics> value) {
             add(FunctionCounter.builder(name, node, asked -> value.applyAsDouble(readings.latest()))
+                    .description(HelpTexts.of(name))
                     .tags(all)
                     .register(registry));
         }
 
         void gauge(String name, Tags all, ToDoubleFunction<Metrics> value) {
             add(Gauge.builder(name, () -> value.applyAsDouble(readings.latest()))
+                    .description(HelpTexts.of(name))
                     .tags(all)
                     .register(registry));
         }
@@ -143,6 +145,7 @@ public final class WhorlMetrics implements MeterBinder, AutoCloseable {
         void latency(Tags all, RequestKind kind, Function<Latencies, Duration> percentile) {
             add(TimeGauge.builder(
                             "whorl.latency", () -> nanos(readings.lastMinute(kind), percentile), TimeUnit.NANOSECONDS)
+                    .description(HelpTexts.of("whorl.latency"))
                     .tags(all)
                     .register(registry));
         }

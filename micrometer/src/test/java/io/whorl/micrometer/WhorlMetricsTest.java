@@ -62,6 +62,19 @@ class WhorlMetricsTest {
     }
 
     @Test
+    void every_meter_has_a_help_text() {
+        new WhorlMetrics(node).bindTo(registry);
+
+        assertThat(registry.getMeters())
+                .allSatisfy(meter -> assertThat(meter.getId().getDescription()).isNotBlank());
+        assertThat(registry.scrape())
+                .contains("# HELP whorl_requests_total Completed requests")
+                .contains("# HELP whorl_latency_seconds Latency percentiles")
+                .contains("# HELP whorl_gauge_lane_waiting Tasks in the queue")
+                .contains("# HELP whorl_counter_hints_kept_total Hints stored");
+    }
+
+    @Test
     void every_metric_of_the_dashboard_is_in_a_scrape() throws Exception {
         new WhorlMetrics(node).bindTo(registry);
         JsonNode dashboard = new ObjectMapper()
