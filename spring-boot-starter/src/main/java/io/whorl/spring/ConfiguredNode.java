@@ -6,13 +6,23 @@ import io.whorl.MemoryBudget;
 import io.whorl.Tls;
 import io.whorl.Whorl;
 import io.whorl.WhorlBuilder;
-import io.whorl.api.BucketOptions;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.util.List;
 import java.util.function.BiFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContext;
+import org.springframework.core.env.Environment;
+import org.springframework.util.StringUtils;
 
 /** Makes a node of the properties. */
 final class ConfiguredNode {
+    static final String STANDALONE = "whorl.standalone";
+
+    private static final Logger LOG = LoggerFactory.getLogger(ConfiguredNode.class);
+
     private final WhorlProperties properties;
     private final ApplicationContext context;
 
@@ -21,14 +31,28 @@ final class ConfiguredNode {
         this.context = context;
     }
 
-    Whorl start(List<WhorlBuilderCustomizer> customizers) {
+    /** Returns true if the node is to run alone and in memory, whatever the other properties say. */
+    static boolean isStandalone(Environment environment) {
+        return Binder.get(environment).bind(STANDALONE, Boolean.class).orElse(false);
+    }
+
+    Whorl start(List<WhorlBuilderCustomizer> customizers, ConfiguredBuckets buckets) {
         WhorlBuilder builder = builder();
+        boolean standalone = isStandalone(context.getEnvironment());
+        if (standalone) {
+            LOG.info("{} is set: the node runs alone, and keeps its data in memory", STANDALONE);
+        } else {
+            place(builder);
+        }
         customizers.forEach(customizer -> customizer.customize(builder));
-        Whorl node = builder.start();
+        StartupNotice notice =
+                new StartupNotice(standalone ? List.of() : properties.contactPoints(), StartupNotice.DELAY, LOG::warn);
+        Whorl node;
+        try (notice) {
+            node = builder.start();
+        }
         try {
-            properties
-                    .buckets()
-                    .forEach((name, bucket) -> node.createBucket(name, bucket.options(BucketOptions.builder())));
+            buckets.defineAll(node);
         } catch (RuntimeException | Error e) {
             node.close();
             throw e;
@@ -36,17 +60,41 @@ final class ConfiguredNode {
         return node;
     }
 
-    private WhorlBuilder builder() {
-        WhorlBuilder builder = Whorl.builder();
-        set(properties.clusterName(), builder::clusterName);
-        set(properties.listen(), text -> at("whorl.listen", text, builder::listen));
+    /** Sets the options that tie the node to a cluster and a disk. {@link IsolatedTestNodes} lists the same ones. */
+    private void place(WhorlBuilder builder) {
+        set(properties.listen(), text -> at("whorl.listen", text, (host, port) -> listen(builder, host, port)));
         set(properties.advertise(), text -> at("whorl.advertise", text, builder::advertise));
         if (!properties.contactPoints().isEmpty()) {
+            properties.contactPoints().forEach(text -> requireResolved("whorl.contact-points", text));
             builder.contactPoints(properties.contactPoints().toArray(String[]::new));
         }
         set(properties.foundingNodes(), builder::foundingNodes);
-        set(properties.partitions(), builder::partitions);
         set(properties.dataDirectory(), builder::dataDirectory);
+        set(properties.copyOf(), builder::copyOf);
+        set(properties.replaces(), builder::replaces);
+        set(properties.access(), builder::access);
+        set(properties.tls().bundle(), bundle -> builder.tls(tls(bundle)));
+    }
+
+    /** A node that listens on all interfaces advertises the machine's host name by default. */
+    private WhorlBuilder listen(WhorlBuilder builder, String host, int port) {
+        builder.listen(host, port);
+        boolean wildcard = host.equals("0.0.0.0") || host.equals("::");
+        if (wildcard && port != 0 && !StringUtils.hasText(properties.advertise())) {
+            try {
+                builder.advertise(InetAddress.getLocalHost().getHostName(), port);
+            } catch (UnknownHostException e) {
+                // A customizer may still set the address; otherwise the builder asks for it.
+                LOG.warn("Set whorl.advertise, because this machine's host name does not resolve: {}", e.getMessage());
+            }
+        }
+        return builder;
+    }
+
+    private WhorlBuilder builder() {
+        WhorlBuilder builder = Whorl.builder();
+        set(properties.clusterName(), builder::clusterName);
+        set(properties.partitions(), builder::partitions);
         set(properties.requestTimeout(), builder::requestTimeout);
         set(properties.startTimeout(), builder::startTimeout);
         set(properties.maxValueSize(), size -> builder.maxValueSize(Math.toIntExact(size.toBytes())));
@@ -58,15 +106,14 @@ final class ConfiguredNode {
         set(properties.weight(), builder::weight);
         set(properties.movesAtOnce(), builder::movesAtOnce);
         set(properties.excludeAfter(), builder::excludeAfter);
-        set(properties.copyOf(), builder::copyOf);
-        set(properties.replaces(), builder::replaces);
-        set(properties.removeAfter(), builder::removeAfter);
-        set(properties.access(), builder::access);
-        set(properties.tls().bundle(), bundle -> builder.tls(tls(bundle)));
+        if (!DurationBinding.NEVER.equals(properties.removeAfter())) {
+            set(properties.removeAfter(), builder::removeAfter);
+        }
         return builder;
     }
 
     private static void at(String property, String text, BiFunction<String, Integer, WhorlBuilder> target) {
+        requireResolved(property, text);
         int colon = text.lastIndexOf(':');
         String port = text.substring(colon + 1);
         if (colon <= 0 || !port.matches("\\d{1,5}")) {
@@ -74,6 +121,15 @@ final class ConfiguredNode {
                     property + " was \"" + text + "\"; expected host:port, such as 0.0.0.0:7701");
         }
         target.apply(text.substring(0, colon).replaceAll("^\\[|]$", ""), Integer.valueOf(port));
+    }
+
+    /** Spring Boot leaves a placeholder in the text if its variable is not set. */
+    private static void requireResolved(String property, String text) {
+        if (text.contains("${")) {
+            throw new IllegalArgumentException(
+                    property + " was \"" + text + "\", which names a variable that is not set; set the variable. "
+                            + StartupNotice.HOW_TO_RUN_ALONE);
+        }
     }
 
     private Tls tls(String bundle) {

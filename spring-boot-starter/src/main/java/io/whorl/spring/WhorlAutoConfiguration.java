@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.whorl.Whorl;
 import io.whorl.api.Codec;
 import io.whorl.micrometer.WhorlMetrics;
+import io.whorl.spring.cache.WhorlCaches;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +16,9 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.cloud.CloudPlatform;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEventPublisher;
@@ -30,10 +33,22 @@ import org.springframework.core.env.Environment;
             "org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration",
             "org.springframework.boot.ssl.autoconfigure.SslAutoConfiguration"
         })
+@ConditionalOnProperty(name = "whorl.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(WhorlProperties.class)
 public class WhorlAutoConfiguration {
     private static final Duration PATIENCE_ON_KUBERNETES = Duration.ofMinutes(2);
     private static final Duration UNTIL_QUIET = Duration.ofSeconds(5);
+
+    @Bean
+    static ConfigurationPropertiesBindHandlerAdvisor whorlDurationBinding() {
+        return DurationBinding::new;
+    }
+
+    @Bean
+    ConfiguredBuckets whorlConfiguredBuckets(WhorlProperties properties, ApplicationContext context) {
+        boolean hasCaches = context.getBeanNamesForType(WhorlCaches.class, true, false).length > 0;
+        return new ConfiguredBuckets(properties, context.getEnvironment(), hasCaches);
+    }
 
     /** Started also where beans are lazy: other nodes count on it. */
     @Bean(destroyMethod = "close")
@@ -42,9 +57,10 @@ public class WhorlAutoConfiguration {
     Whorl whorl(
             WhorlProperties properties,
             ApplicationContext context,
+            ConfiguredBuckets buckets,
             ObjectProvider<WhorlBuilderCustomizer> customizers) {
         return new ConfiguredNode(properties, context)
-                .start(customizers.orderedStream().toList());
+                .start(customizers.orderedStream().toList(), buckets);
     }
 
     @Bean
@@ -56,7 +72,7 @@ public class WhorlAutoConfiguration {
     /** Runners run before the application says that it accepts traffic. */
     @Bean
     ApplicationRunner whorlRestartPatience(Whorl node, WhorlProperties properties, Environment environment) {
-        Duration set = properties.restartPatience();
+        Duration set = ConfiguredNode.isStandalone(environment) ? Duration.ZERO : properties.restartPatience();
         boolean orchestrated = CloudPlatform.KUBERNETES.isActive(environment);
         return new RestartPatience(node, set != null ? set : orchestrated ? PATIENCE_ON_KUBERNETES : Duration.ZERO);
     }

@@ -1,5 +1,6 @@
 package io.whorl.spring;
 
+import io.whorl.api.StartFailedException;
 import io.whorl.api.WhorlException;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
@@ -9,6 +10,7 @@ class WhorlFailureAnalyzer extends AbstractFailureAnalyzer<WhorlException> {
 
     @Override
     protected FailureAnalysis analyze(Throwable failure, WhorlException cause) {
-        return new FailureAnalysis("The node of Whorl did not start: " + cause.getMessage(), null, cause);
+        String action = cause instanceof StartFailedException ? StartupNotice.HOW_TO_RUN_ALONE : null;
+        return new FailureAnalysis("The node of Whorl did not start: " + cause.getMessage(), action, cause);
     }
 }

@@ -19,7 +19,8 @@ import org.springframework.util.unit.DataSize;
  *
  * @param clusterName The cluster's name; nodes of other names are refused. Default: whorl.
  * @param listen Where to listen for other nodes, host:port. Without it the node is a cluster of its own.
- * @param advertise Where other nodes reach this one, host:port, if that is not where it listens.
+ * @param advertise Where other nodes reach this one, host:port, if that is not where it listens. Default for a node that listens on 0.0.0.0: the
+ *     host name.
  * @param contactPoints Where to look for the cluster: host:port of some or all nodes, the same list for every node.
  * @param foundingNodes How many nodes found a new cluster together. Default: the number of contact points.
  * @param partitions Into how many partitions a new cluster cuts its keys: a power of two. Default: 256.
@@ -42,7 +43,7 @@ import org.springframework.util.unit.DataSize;
  *     restart waits for it. Default: 2 min on Kubernetes, 0 elsewhere.
  * @param access A file that says what clients may do that have no member's certificate; needs whorl.tls.members.
  * @param tls Encryption between nodes.
- * @param buckets Buckets that are created when the application starts, by name.
+ * @param buckets Buckets that are created or changed when the application starts, by name.
  * @param session HTTP sessions.
  * @param cache Spring's caches.
  * @param serialization What sessions and caches may hold.
@@ -96,10 +97,11 @@ public record WhorlProperties(
      * @param replicas How many nodes keep a copy of each key. Default: 3.
      * @param readQuorum How many of them must answer a read. Default: a majority.
      * @param writeQuorum How many of them must acknowledge a write. Default: a majority.
-     * @param conflicts What happens to concurrent writes. Default: siblings.
+     * @param conflicts What happens to concurrent writes. Default: siblings; for a cache, last-write-wins.
      * @param durability When a copy acknowledges. Default: async.
      * @param quorums Whether other nodes may stand in for those that hold a key. Default: sloppy.
-     * @param expireAfter After which time a value expires unless its write says otherwise. Default: never.
+     * @param expireAfter After which time a value expires unless its write says otherwise, or "never". Default: never; for a cache,
+     *     whorl.cache.expire-after.
      * @param partitionKeys Whether keys have two parts and lie together by the first one.
      * @param counters Whether the bucket holds counters.
      * @param linearizable Whether the bucket holds registers, or locks.
@@ -124,7 +126,9 @@ public record WhorlProperties(
             Settings.set(conflicts, builder::conflicts);
             Settings.set(durability, builder::durability);
             Settings.set(quorums, builder::quorums);
-            Settings.set(expireAfter, builder::expireAfter);
+            if (!DurationBinding.NEVER.equals(expireAfter)) {
+                Settings.set(expireAfter, builder::expireAfter);
+            }
             if (partitionKeys) {
                 builder.partitionKeys();
             }
@@ -151,8 +155,9 @@ public record WhorlProperties(
     /**
      * Spring's caches.
      *
-     * @param enabled Whether caches are kept in the cluster, where caching is enabled and no other cache is configured.
-     * @param expireAfter After which time an entry expires. A bucket of the cache's own can say otherwise.
+     * @param enabled Whether caches are kept in the cluster, where caching is enabled and no other cache is configured. If set to true, only
+     *     spring.cache.type or a CacheManager bean selects another provider.
+     * @param expireAfter After which time an entry expires, or "never". A bucket of the cache's own can say otherwise.
      * @param bucketPrefix With what the names of their buckets begin; the name of the cache follows.
      */
     public record Cache(

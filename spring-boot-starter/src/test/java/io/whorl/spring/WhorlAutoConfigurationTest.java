@@ -145,6 +145,7 @@ class WhorlAutoConfigurationTest {
                 .run(context -> {
                     FailureAnalysis analysis = new WhorlFailureAnalyzer().analyze(context.getStartupFailure());
                     assertThat(analysis.getDescription()).startsWith("The node of Whorl did not start: ");
+                    assertThat(analysis.getAction()).contains("whorl.standalone=true");
                     assertThat(analysis.getCause()).isInstanceOf(StartFailedException.class);
                 });
     }

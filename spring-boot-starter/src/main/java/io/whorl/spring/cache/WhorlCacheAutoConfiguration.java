@@ -1,19 +1,28 @@
 package io.whorl.spring.cache;
 
+import io.micrometer.core.instrument.binder.MeterBinder;
 import io.whorl.Whorl;
 import io.whorl.api.Codec;
+import io.whorl.spring.ConfiguredBuckets;
 import io.whorl.spring.WhorlAutoConfiguration;
-import io.whorl.spring.WhorlProperties;
+import java.util.List;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.interceptor.CacheAspectSupport;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 
-/** Keeps caches in the cluster where an application has {@code @EnableCaching}, and neither a cache of its own nor {@code spring.cache.type}. */
+/** Keeps caches in the cluster if the application has {@code @EnableCaching} and has configured no other cache provider. */
 @AutoConfiguration(
         after = WhorlAutoConfiguration.class,
         beforeName = {
@@ -22,13 +31,37 @@ import org.springframework.context.annotation.Bean;
         })
 @ConditionalOnBean({Whorl.class, CacheAspectSupport.class})
 @ConditionalOnMissingBean(value = CacheManager.class, name = "cacheResolver")
-@ConditionalOnProperty(name = "whorl.cache.enabled", matchIfMissing = true)
+@ConditionalOnProperty(
+        name = {"whorl.enabled", "whorl.cache.enabled"},
+        matchIfMissing = true)
+@Conditional(CacheProviderCondition.class)
 public class WhorlCacheAutoConfiguration {
 
     @Bean
-    @ConditionalOnProperty(name = "spring.cache.type", havingValue = "whorl", matchIfMissing = true)
     WhorlCaches cacheManager(
-            Whorl node, WhorlProperties properties, @Qualifier("whorlObjectCodec") Codec<Object> objects) {
-        return new WhorlCaches(node, properties, objects);
+            Whorl node,
+            ConfiguredBuckets buckets,
+            @Qualifier("whorlObjectCodec") Codec<Object> objects,
+            Environment environment) {
+        Binder binder = Binder.get(environment);
+        return new WhorlCaches(
+                node,
+                buckets,
+                objects,
+                binder.bind("spring.cache.cache-names", Bindable.listOf(String.class))
+                        .orElse(List.of()),
+                binder.bind("whorl.cache.evict-only", Boolean.class).orElse(false));
+    }
+
+    /** Spring Boot binds meters only for the caches that exist at startup. This binder also covers those that are created later. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(MeterBinder.class)
+    static class MetricsConfiguration {
+
+        @Bean
+        MeterBinder whorlCacheMetrics(ObjectProvider<WhorlCaches> caches) {
+            return registry ->
+                    caches.ifAvailable(manager -> manager.observe(cache -> new CacheMeters(cache).bindTo(registry)));
+        }
     }
 }

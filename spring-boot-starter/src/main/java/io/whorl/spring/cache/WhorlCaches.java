@@ -2,66 +2,202 @@ package io.whorl.spring.cache;
 
 import io.whorl.Whorl;
 import io.whorl.api.Bucket;
-import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
-import io.whorl.api.Conflicts;
+import io.whorl.api.WhorlException;
 import io.whorl.api.WriteOptions;
-import io.whorl.spring.WhorlProperties;
+import io.whorl.spring.ConfiguredBuckets;
+import io.whorl.spring.cache.CacheKeys.Stored;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
+import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
- * Spring's caches, each in a bucket of its own in which the last write wins and entries expire. The bucket is created when the cache is first used, unless
- * the properties have one of that name, whose options then count.
+ * Spring's caches, each in a bucket of its own in which the last write wins and entries expire. A bucket is created when its cache is first used,
+ * or at startup if the properties name it. Thread-safe.
  */
-public final class WhorlCaches implements CacheManager {
-    private static final int LONGEST_NAME = 100;
-    private static final int HASH_DIGITS = 12;
+public final class WhorlCaches implements CacheManager, DisposableBean {
+    private static final Logger LOG = LoggerFactory.getLogger(WhorlCaches.class);
+    private static final int BACKGROUND_THREADS = 4;
+    private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(10);
+
+    /** Holds the cache's name in a bucket whose own name is derived from a hash. */
+    private static final Stored NAME_KEY = new Stored("name");
 
     private final Whorl node;
-    private final WhorlProperties properties;
+    private final ConfiguredBuckets buckets;
     private final Codec<Object> objects;
-    private final ConcurrentMap<String, Cache> caches = new ConcurrentHashMap<>();
+    private final Set<String> fixedNames;
+    private final boolean evictOnly;
+    private final ThreadPoolExecutor background = backgroundThreads();
+    private final ConcurrentMap<String, WhorlCache> caches = new ConcurrentHashMap<>();
+    private final List<Consumer<WhorlCache>> observers = new ArrayList<>();
+    private final AtomicBoolean listing = new AtomicBoolean();
 
-    WhorlCaches(Whorl node, WhorlProperties properties, Codec<Object> objects) {
+    /** The names of the cluster's caches by the names of their buckets, as of the last listing. */
+    private volatile Map<String, String> clusterNames = Map.of();
+
+    /** @param fixedNames the only caches that exist; empty if caches are created on demand */
+    WhorlCaches(
+            Whorl node, ConfiguredBuckets buckets, Codec<Object> objects, List<String> fixedNames, boolean evictOnly) {
         this.node = node;
-        this.properties = properties;
+        this.buckets = buckets;
         this.objects = objects;
-    }
-
-    @Override
-    public Cache getCache(String name) {
-        return caches.computeIfAbsent(name, this::open);
-    }
-
-    private Cache open(String name) {
-        String bucket = properties.cache().bucketPrefix() + fitting(name);
-        WriteOptions expiring =
-                WriteOptions.defaults().expireAfter(properties.cache().expireAfter());
-        if (properties.buckets().containsKey(bucket)) {
-            expiring = WriteOptions.defaults();
-        } else if (!node.buckets().containsKey(bucket)) {
-            node.createBucket(
-                    bucket,
-                    BucketOptions.builder().conflicts(Conflicts.LAST_WRITE_WINS).build());
+        this.fixedNames = Set.copyOf(fixedNames);
+        this.evictOnly = evictOnly;
+        fixedNames.forEach(this::getCache);
+        try {
+            getCacheNames();
+        } catch (WhorlException e) {
+            LOG.debug("The first listing of the cluster's caches failed; the next call repeats it", e);
         }
-        Bucket<Object, byte[]> entries = node.bucket(bucket, new CacheKeys(), Codec.bytes());
-        return new WhorlCache(name, entries.with(expiring), objects);
     }
 
-    /** Caches are often called like {@code users:byId}; buckets cannot be. */
-    private static String fitting(String name) {
-        String plain = name.substring(0, Math.min(name.length(), LONGEST_NAME)).replaceAll("[^A-Za-z0-9._-]", "_");
-        return plain.equals(name) ? name : plain + "-" + CacheKeys.hash(name).substring(0, HASH_DIGITS);
+    /** The threads end when they are idle, so the pool needs no shutdown. */
+    private static ThreadPoolExecutor backgroundThreads() {
+        CustomizableThreadFactory threads = new CustomizableThreadFactory("whorl-caches-");
+        threads.setDaemon(true);
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                BACKGROUND_THREADS, BACKGROUND_THREADS, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads);
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
     }
 
-    /** Those that this application has used since its start. */
+    /**
+     * Returns a cache, or null if {@code spring.cache.cache-names} is set and lacks this name. If the bucket cannot be created now, the cache's
+     * operations fail instead of this method, because Spring passes only their failures to a {@code CacheErrorHandler}.
+     */
+    @Override
+    public @Nullable Cache getCache(String name) {
+        WhorlCache cache = caches.get(name);
+        if (cache != null || (!fixedNames.isEmpty() && !fixedNames.contains(name))) {
+            return cache;
+        }
+        cache = register(name);
+        CompletableFuture<?> opened = cache.store().bucket().open().exceptionally(failure -> null);
+        if (Blocking.isAllowed()) {
+            Blocking.await(opened);
+        }
+        return cache;
+    }
+
+    private synchronized WhorlCache register(String name) {
+        WhorlCache existing = caches.get(name);
+        if (existing != null) {
+            return existing;
+        }
+        CacheStore store = new CacheStore(name, new CacheBucket(() -> open(name), background), background);
+        WhorlCache cache = new WhorlCache(name, store, objects, evictOnly);
+        caches.put(name, cache);
+        observers.forEach(observer -> observer.accept(cache));
+        return cache;
+    }
+
+    /** Calls the observer once for every cache that exists or is created later. */
+    synchronized void observe(Consumer<WhorlCache> observer) {
+        observers.add(observer);
+        caches.values().forEach(observer);
+    }
+
+    private Bucket<Object, byte[]> open(String name) {
+        String bucketName = buckets.bucketOfCache(name);
+        buckets.defineCache(node, bucketName);
+        Bucket<Object, byte[]> bucket = node.bucket(bucketName, new CacheKeys(), Codec.bytes());
+        if (!bucketName.equals(buckets.cachePrefix() + name)) {
+            // Only the listing of names reads this key, and it has a fallback, so a failure is harmless.
+            bucket.with(WriteOptions.defaults().expireAfter(ConfiguredBuckets.MAX_EXPIRY))
+                    .async()
+                    .put(NAME_KEY, name.getBytes(StandardCharsets.UTF_8))
+                    .exceptionally(failure -> null)
+                    .join();
+        }
+        return buckets.cacheExpiry(bucketName)
+                .map(expiry -> bucket.with(WriteOptions.defaults().expireAfter(expiry)))
+                .orElse(bucket);
+    }
+
+    /**
+     * Returns the names of all caches in the cluster, including those that this instance has not used. Asks other members and waits; on an event
+     * loop it returns the previous answer instead, and refreshes that in the background.
+     */
     @Override
     public Collection<String> getCacheNames() {
-        return Set.copyOf(caches.keySet());
+        Set<String> names = new TreeSet<>(caches.keySet());
+        if (fixedNames.isEmpty()) {
+            if (Blocking.isAllowed()) {
+                listClusterCaches();
+            } else if (listing.compareAndSet(false, true)) {
+                CompletableFuture.runAsync(this::listClusterCaches, background)
+                        .whenComplete((ignored, failure) -> listing.set(false));
+            }
+            Map<String, String> others = new HashMap<>(clusterNames);
+            names.forEach(name -> others.remove(buckets.bucketOfCache(name)));
+            names.addAll(others.values());
+        }
+        return Collections.unmodifiableSet(names);
+    }
+
+    private void listClusterCaches() {
+        Map<String, String> found = new HashMap<>();
+        node.buckets().forEach((bucket, options) -> {
+            if (buckets.isCache(bucket, options)) {
+                found.put(bucket, cacheName(bucket));
+            }
+        });
+        clusterNames = found;
+    }
+
+    /** Without a stored name, the end of the bucket's name serves as an alias for the same cache. */
+    private String cacheName(String bucket) {
+        String alias = bucket.substring(buckets.cachePrefix().length());
+        if (!ConfiguredBuckets.endsWithHash(alias)) {
+            return alias;
+        }
+        Optional<String> known = buckets.cacheOfBucket(bucket)
+                .or(() -> Optional.ofNullable(clusterNames.get(bucket)))
+                .filter(name -> !name.equals(alias));
+        if (known.isPresent()) {
+            return known.get();
+        }
+        try {
+            return node.bucket(bucket, new CacheKeys(), Codec.bytes())
+                    .get(NAME_KEY)
+                    .map(bytes -> new String(bytes, StandardCharsets.UTF_8))
+                    .orElse(alias);
+        } catch (WhorlException e) {
+            LOG.debug("The name of the cache in the bucket '{}' cannot be read", bucket, e);
+            return alias;
+        }
+    }
+
+    /** Waits up to ten seconds for the writes that event loops have deferred, so that a shutdown loses no eviction. */
+    @Override
+    public void destroy() {
+        CompletableFuture<?>[] flushes =
+                caches.values().stream().map(cache -> cache.store().flushed()).toArray(CompletableFuture<?>[]::new);
+        Blocking.await(
+                CompletableFuture.allOf(flushes).completeOnTimeout(null, FLUSH_TIMEOUT.toSeconds(), TimeUnit.SECONDS));
     }
 }

@@ -3,6 +3,10 @@ package io.whorl.spring.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.whorl.Whorl;
 import io.whorl.api.Conflicts;
 import io.whorl.spring.WhorlAutoConfiguration;
@@ -10,6 +14,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
@@ -19,9 +25,11 @@ import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.cache.concurrent.ConcurrentMapCache;
 import org.springframework.cache.interceptor.SimpleKey;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.util.ClassUtils;
 
 class WhorlCachesTest {
     private final ApplicationContextRunner application = new ApplicationContextRunner()
@@ -117,6 +125,67 @@ class WhorlCachesTest {
                 .withUserConfiguration(Shop.class)
                 .withPropertyValues("spring.cache.type=caffeine")
                 .run(context -> assertThat(context.getStartupFailure()).hasMessageContaining("CacheManager"));
+    }
+
+    @Test
+    void the_names_of_spring_cache_cache_names_are_created_at_startup_and_no_others() {
+        application
+                .withUserConfiguration(Shop.class)
+                .withPropertyValues("spring.cache.cache-names=prices,rates")
+                .run(context -> {
+                    CacheManager caches = context.getBean(CacheManager.class);
+                    assertThat(context.getBean(Whorl.class).buckets()).containsOnlyKeys("cache-prices", "cache-rates");
+                    assertThat(caches.getCache("typo")).isNull();
+                    assertThat(caches.getCacheNames()).containsExactly("prices", "rates");
+                });
+    }
+
+    @Test
+    void hits_misses_and_puts_are_meters_also_for_a_cache_that_is_created_later() {
+        application.withUserConfiguration(Shop.class).run(context -> {
+            MeterRegistry registry = new SimpleMeterRegistry();
+            context.getBean("whorlCacheMetrics", MeterBinder.class).bindTo(registry);
+            Prices prices = context.getBean(Prices.class);
+            for (int i = 0; i < 3; i++) {
+                prices.of("book", 1);
+                prices.later("book").get();
+                prices.inTurn("book").get();
+                context.getBean(CacheManager.class).getCache("loaded").get("book", () -> 1);
+            }
+
+            for (String cache : List.of("prices", "prices:later", "prices/later", "loaded")) {
+                Tags tags = Tags.of("cache", cache, "name", cache, "cache.manager", "cacheManager");
+                assertThat(Stream.of(
+                                        registry.get("cache.gets").tags(tags).tag("result", "hit"),
+                                        registry.get("cache.gets").tags(tags).tag("result", "miss"),
+                                        registry.get("cache.puts").tags(tags))
+                                .map(meter -> meter.functionCounter().count()))
+                        .as(cache)
+                        .containsExactly(2.0, 1.0, 1.0);
+            }
+        });
+    }
+
+    @Test
+    void a_configured_provider_stays() {
+        ApplicationContextRunner withBoot = application
+                .withUserConfiguration(Shop.class)
+                .withConfiguration(AutoConfigurations.of(ClassUtils.resolveClassName(
+                        "org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration", null)));
+        ApplicationContextRunner caffeine = withBoot.withPropertyValues("spring.cache.caffeine.spec=maximumSize=5");
+
+        assertThat(provider(caffeine)).isEqualTo("CaffeineCacheManager");
+        assertThat(provider(withBoot.withBean(Cache.class, () -> new ConcurrentMapCache("prices"))))
+                .isEqualTo("SimpleCacheManager");
+        assertThat(provider(withBoot)).as("Caffeine is only on the class path").isEqualTo("WhorlCaches");
+        assertThat(provider(caffeine.withPropertyValues("whorl.cache.enabled=true")))
+                .isEqualTo("WhorlCaches");
+    }
+
+    private static String provider(ApplicationContextRunner runner) {
+        AtomicReference<CacheManager> caches = new AtomicReference<>();
+        runner.run(context -> caches.set(context.getBean(CacheManager.class)));
+        return caches.get().getClass().getSimpleName();
     }
 
     @Test

@@ -1,0 +1,219 @@
+package io.whorl.spring;
+
+import io.whorl.Whorl;
+import io.whorl.api.BucketOptions;
+import io.whorl.api.ChangeRefusedException;
+import io.whorl.api.Conflicts;
+import io.whorl.api.DurationText;
+import io.whorl.api.QuorumUnavailableException;
+import io.whorl.api.RequestTimedOutException;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
+import org.springframework.core.env.Environment;
+
+/**
+ * The buckets that {@code whorl.buckets.*} and {@code whorl.cache.*} describe. Immutable. Public only for the starter's other packages;
+ * applications should not use this class.
+ */
+public final class ConfiguredBuckets {
+    /** The longest expiry that a write can have. */
+    public static final Duration MAX_EXPIRY = Duration.ofDays(36_525);
+
+    private static final Logger LOG = LoggerFactory.getLogger(ConfiguredBuckets.class);
+    private static final ConfigurationPropertyName ROOT = ConfigurationPropertyName.of("whorl.buckets");
+    private static final int MAX_CACHE_NAME = 100;
+    private static final int HASH_DIGITS = 12;
+    private static final WhorlProperties.Bucket CACHE_DEFAULTS =
+            new WhorlProperties.Bucket(null, null, null, null, null, null, null, false, false, false);
+
+    private final WhorlProperties.Cache cache;
+    private final boolean hasCaches;
+    private final Map<String, WhorlProperties.Bucket> buckets = new TreeMap<>();
+    private final Map<String, String> cacheNames = new TreeMap<>();
+
+    /**
+     * @param hasCaches whether Whorl provides the application's caches
+     * @throws IllegalArgumentException if an expiry is out of bounds
+     */
+    ConfiguredBuckets(WhorlProperties properties, Environment environment, boolean hasCaches) {
+        this.cache = properties.cache();
+        this.hasCaches = hasCaches;
+        checkExpiry("whorl.cache.expire-after", hasCaches ? cache.expireAfter() : null);
+        Map<String, WhorlProperties.Bucket> named = bindNamesWithDots(environment);
+        named.putAll(properties.buckets());
+        named.forEach((name, bucket) -> {
+            checkExpiry("whorl.buckets." + name + ".expire-after", bucket.expireAfter());
+            if (hasCachePrefix(name)) {
+                String cacheName = name.substring(cachePrefix().length());
+                cacheNames.put(bucketOfCache(cacheName), cacheName);
+                buckets.put(bucketOfCache(cacheName), bucket);
+            } else {
+                buckets.put(name, bucket);
+            }
+        });
+    }
+
+    /** Spring Boot takes a single element as a map's key, and would silently ignore {@code whorl.buckets.shop.carts.replicas}. */
+    private static Map<String, WhorlProperties.Bucket> bindNamesWithDots(Environment environment) {
+        Binder binder = Binder.get(environment);
+        BindHandler durations = new DurationBinding(BindHandler.DEFAULT);
+        Map<String, WhorlProperties.Bucket> found = new TreeMap<>();
+        for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
+            if (source.filter(ROOT::isAncestorOf) instanceof IterableConfigurationPropertySource names) {
+                for (ConfigurationPropertyName property : names) {
+                    ConfigurationPropertyName bucket = property.getParent();
+                    if (bucket.getNumberOfElements() > ROOT.getNumberOfElements() + 1) {
+                        found.computeIfAbsent(
+                                bucketName(bucket),
+                                name -> binder.bind(bucket, Bindable.of(WhorlProperties.Bucket.class), durations)
+                                        .orElse(null));
+                    }
+                }
+            }
+        }
+        return found;
+    }
+
+    private static String bucketName(ConfigurationPropertyName bucket) {
+        StringBuilder name = new StringBuilder(bucket.getElement(ROOT.getNumberOfElements(), Form.ORIGINAL));
+        for (int i = ROOT.getNumberOfElements() + 1; i < bucket.getNumberOfElements(); i++) {
+            name.append('.').append(bucket.getElement(i, Form.ORIGINAL));
+        }
+        return name.toString();
+    }
+
+    private static void checkExpiry(String property, @Nullable Duration expiry) {
+        if (expiry != null
+                && !expiry.equals(DurationBinding.NEVER)
+                && (expiry.compareTo(Duration.ofMillis(1)) < 0 || expiry.compareTo(MAX_EXPIRY) > 0)) {
+            throw new IllegalArgumentException(property + " was " + DurationText.of(expiry)
+                    + "; expected a duration from 1 ms to 100 years, such as 10m, or \"never\"");
+        }
+    }
+
+    /** Creates or changes every bucket that the properties name. */
+    void defineAll(Whorl node) {
+        if (!buckets.isEmpty()) {
+            Map<String, BucketOptions> existing = node.buckets();
+            buckets.forEach((name, bucket) -> define(node, name, bucket, existing.get(name), hasCachePrefix(name)));
+        }
+    }
+
+    /** Makes sure that the bucket of a cache exists. Waits for the cluster. */
+    public void defineCache(Whorl node, String bucket) {
+        BucketOptions existing = node.buckets().get(bucket);
+        // A write cannot say "never", so an expiry that earlier properties gave the bucket has to be removed.
+        if (existing == null
+                || (existing.expireAfter().isPresent() && cacheExpiry(bucket).isEmpty())) {
+            define(node, bucket, buckets.getOrDefault(bucket, CACHE_DEFAULTS), existing, true);
+        }
+    }
+
+    /** A change that the cluster cannot make now does not stop the application, because the bucket works with its current options. */
+    private void define(
+            Whorl node, String name, WhorlProperties.Bucket bucket, @Nullable BucketOptions existing, boolean isCache) {
+        BucketOptions options;
+        try {
+            options = bucket.options(defaults(bucket, existing, isCache));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("whorl.buckets." + name + ": " + e.getMessage(), e);
+        }
+        try {
+            node.defineBucket(name, options);
+        } catch (ChangeRefusedException | QuorumUnavailableException | RequestTimedOutException e) {
+            if (existing == null) {
+                throw e;
+            }
+            LOG.warn(
+                    "The bucket '{}' may keep its current options until the next instance starts, because the change failed: {}",
+                    name,
+                    e.getMessage());
+        }
+    }
+
+    /** Options that cannot change default to those of the existing bucket, so the properties need not repeat them. */
+    private static BucketOptions.Builder defaults(
+            WhorlProperties.Bucket bucket, @Nullable BucketOptions existing, boolean isCache) {
+        BucketOptions.Builder builder = BucketOptions.builder();
+        if (existing == null) {
+            boolean plainValues = !bucket.counters() && !bucket.linearizable() && !bucket.partitionKeys();
+            return isCache && plainValues ? builder.conflicts(Conflicts.LAST_WRITE_WINS) : builder;
+        }
+        builder.conflicts(existing.conflicts()).durability(existing.durability());
+        if (existing.partitionKeys()) {
+            builder.partitionKeys();
+        }
+        if (existing.counters()) {
+            builder.counters();
+        }
+        return existing.linearizable() ? builder.linearizable() : builder;
+    }
+
+    /** Returns the expiry that each write to a cache's bucket carries; empty if the entries never expire. */
+    public Optional<Duration> cacheExpiry(String bucket) {
+        return Optional.ofNullable(buckets.get(bucket))
+                .map(WhorlProperties.Bucket::expireAfter)
+                .or(() -> Optional.of(cache.expireAfter()))
+                .filter(expiry -> !expiry.equals(DurationBinding.NEVER));
+    }
+
+    /** Returns the name of the cache in this bucket, if the properties name that cache. */
+    public Optional<String> cacheOfBucket(String bucket) {
+        return Optional.ofNullable(cacheNames.get(bucket));
+    }
+
+    /** Returns the text that the names of the caches' buckets begin with. */
+    public String cachePrefix() {
+        return cache.bucketPrefix();
+    }
+
+    /** Returns true if the name and the options of a bucket are those of a cache. */
+    public boolean isCache(String bucket, BucketOptions options) {
+        return hasCachePrefix(bucket) && !options.counters() && !options.linearizable() && !options.partitionKeys();
+    }
+
+    /** With an empty prefix, the name of a bucket does not show whether it is a cache. */
+    private boolean hasCachePrefix(String bucket) {
+        return hasCaches && !cachePrefix().isEmpty() && bucket.startsWith(cachePrefix());
+    }
+
+    /** Returns the name of a cache's bucket. A name that a bucket cannot have, such as {@code users:byId}, gets underscores and a hash. */
+    public String bucketOfCache(String name) {
+        int limit = endsWithHash(name) && name.length() == MAX_CACHE_NAME + 1 + HASH_DIGITS
+                ? name.length()
+                : Math.min(name.length(), MAX_CACHE_NAME);
+        String plain = name.substring(0, limit).replaceAll("[^A-Za-z0-9._-]", "_");
+        return cachePrefix() + (plain.equals(name) ? name : plain + "-" + hash(name));
+    }
+
+    /** Returns true if {@link #bucketOfCache} may have appended a hash to this name. */
+    public static boolean endsWithHash(String name) {
+        return name.matches(".*-[0-9a-f]{" + HASH_DIGITS + "}");
+    }
+
+    private static String hash(String name) {
+        try {
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8));
+            return HexFormat.of().formatHex(digest).substring(0, HASH_DIGITS);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has SHA-256", e);
+        }
+    }
+}

@@ -1,0 +1,30 @@
+package io.whorl.spring;
+
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.autoconfigure.AutoConfigurationImportFilter;
+import org.springframework.boot.autoconfigure.AutoConfigurationMetadata;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.EnvironmentAware;
+import org.springframework.core.env.Environment;
+
+/** Leaves out every auto-configuration of the starter if {@code whorl.enabled} is false. */
+final class StarterSwitch implements AutoConfigurationImportFilter, EnvironmentAware {
+    private static final String STARTER = StarterSwitch.class.getPackageName() + ".";
+
+    private boolean enabled = true;
+
+    @Override
+    public void setEnvironment(Environment environment) {
+        enabled = Binder.get(environment).bind("whorl.enabled", Boolean.class).orElse(true);
+    }
+
+    @Override
+    public boolean[] match(@Nullable String[] classNames, AutoConfigurationMetadata metadata) {
+        boolean[] kept = new boolean[classNames.length];
+        for (int i = 0; i < kept.length; i++) {
+            // An earlier filter leaves null for a class that it has dropped.
+            kept[i] = enabled || classNames[i] == null || !classNames[i].startsWith(STARTER);
+        }
+        return kept;
+    }
+}

@@ -1,0 +1,167 @@
+package io.whorl.spring.cache;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads and writes the entries of one cache without blocking an event loop. Thread-safe.
+ *
+ * <p>Spring calls {@code put}, {@code evict} and {@code clear} on the thread that completes a future or a {@code Mono}, and these methods return
+ * no future. On an ordinary thread a write waits for the cluster. On an event loop it is deferred, under three rules:
+ *
+ * <ul>
+ *   <li>Reads on this instance see a deferred write immediately.
+ *   <li>Writes of one key, and clears, reach the cluster in the order of their calls. Otherwise a put could overtake the eviction that follows it.
+ *   <li>A write that is superseded before it is sent is skipped, so a slow cluster does not build up a backlog for a hot key.
+ * </ul>
+ */
+final class CacheStore {
+    private static final Logger LOG = LoggerFactory.getLogger(CacheStore.class);
+    private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(null);
+
+    /**
+     * A deferred put, eviction or clear.
+     *
+     * @param entry what reads return until the write has completed
+     * @param done completes normally, even if the write fails
+     */
+    private record Deferred(Optional<byte[]> entry, CompletableFuture<Void> done) {
+        Deferred(Optional<byte[]> entry) {
+            this(entry, new CompletableFuture<>());
+        }
+    }
+
+    private final String name;
+    private final CacheBucket bucket;
+    private final Executor executor;
+    private final AtomicBoolean failing = new AtomicBoolean();
+
+    /** The latest deferred write of each location since the last clear. Guarded by this object, which is never locked while waiting. */
+    private final Map<String, Deferred> writes = new HashMap<>();
+
+    private @Nullable Deferred clear;
+
+    CacheStore(String name, CacheBucket bucket, Executor executor) {
+        this.name = name;
+        this.bucket = bucket;
+        this.executor = executor;
+    }
+
+    CacheBucket bucket() {
+        return bucket;
+    }
+
+    Optional<byte[]> read(String location) {
+        Deferred pending = pending(location);
+        return pending != null ? pending.entry() : bucket.read(location);
+    }
+
+    CompletableFuture<Optional<byte[]>> readAsync(String location) {
+        Deferred pending = pending(location);
+        return pending != null ? CompletableFuture.completedFuture(pending.entry()) : bucket.readAsync(location);
+    }
+
+    /** Stores an entry, or deletes the key if the entry is empty. */
+    void write(String location, Optional<byte[]> entry) {
+        if (Blocking.isAllowed()) {
+            Blocking.await(done(pending(location)));
+            bucket.write(location, entry);
+        } else {
+            writeAsync(location, entry);
+        }
+    }
+
+    /** Defers a write. The future completes normally when the write has ended; a failure is logged. */
+    CompletableFuture<Void> writeAsync(String location, Optional<byte[]> entry) {
+        Deferred write = new Deferred(entry);
+        CompletableFuture<?> previous;
+        synchronized (this) {
+            previous = done(pending(location));
+            writes.put(location, write);
+        }
+        run(previous, () -> pending(location) == write ? bucket.writeAsync(location, entry) : DONE)
+                .thenRun(() -> {
+                    synchronized (this) {
+                        writes.remove(location, write);
+                    }
+                    write.done().complete(null);
+                });
+        return write.done().copy();
+    }
+
+    /** See {@link CacheBucket#writeIfAbsent}. Always waits, because the caller needs the result. */
+    Optional<byte[]> writeIfAbsent(String location, byte[] entry, Predicate<byte[]> usable) {
+        Blocking.await(done(pending(location)));
+        return bucket.writeIfAbsent(location, entry, usable);
+    }
+
+    /** Deletes all entries, and returns true if it is known that there were any. */
+    boolean clear() {
+        if (Blocking.isAllowed()) {
+            Blocking.await(flushed());
+            return bucket.clear();
+        }
+        Deferred mine = new Deferred(Optional.empty());
+        CompletableFuture<?> previous;
+        synchronized (this) {
+            previous = flushed();
+            writes.clear();
+            clear = mine;
+        }
+        Supplier<CompletableFuture<?>> scan = () -> bucket.open().thenRunAsync(bucket::clear, executor);
+        run(previous, () -> isLatestClear(mine) ? scan.get() : DONE).thenRun(() -> {
+            synchronized (this) {
+                if (clear == mine) {
+                    clear = null;
+                }
+            }
+            mine.done().complete(null);
+        });
+        return false;
+    }
+
+    /** Completes when all writes that have been deferred so far have ended. */
+    synchronized CompletableFuture<Void> flushed() {
+        List<CompletableFuture<?>> all = new ArrayList<>(List.of(done(clear)));
+        writes.values().forEach(write -> all.add(write.done()));
+        return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new));
+    }
+
+    private synchronized @Nullable Deferred pending(String location) {
+        return writes.getOrDefault(location, clear);
+    }
+
+    private synchronized boolean isLatestClear(Deferred candidate) {
+        return clear == candidate;
+    }
+
+    private static CompletableFuture<?> done(@Nullable Deferred deferred) {
+        return deferred == null ? DONE : deferred.done();
+    }
+
+    /** A write that had to wait continues on the executor, because a long chain of skipped writes would overflow the stack. */
+    private CompletableFuture<?> run(CompletableFuture<?> previous, Supplier<CompletableFuture<?>> write) {
+        Executor next = previous.isDone() ? Runnable::run : executor;
+        return previous.thenComposeAsync(ignored -> write.get(), next).handle((ignored, failure) -> {
+            if (!failing.getAndSet(failure != null) && failure != null) {
+                LOG.warn(
+                        "A background write to the cache '{}' failed, so an outdated entry may stay until it expires."
+                                + " Further failures are not logged until a write succeeds: {}",
+                        name,
+                        String.valueOf(failure.getCause() != null ? failure.getCause() : failure));
+            }
+            return null;
+        });
+    }
+}

@@ -1,0 +1,268 @@
+package io.whorl.spring.cache;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Calendar;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Date;
+import java.util.HexFormat;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.springframework.cache.interceptor.SimpleKey;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ObjectUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Describes a cache key as text that is the same in every JVM. Used for one key, by one thread.
+ *
+ * <p>Spring compares keys with {@code equals}, which cannot be called across JVMs. The text replaces it: every part carries its type and its
+ * length, so {@code 42L} differs from {@code "42"}, and {@code ("a, b", "c")} from {@code ("a", "b, c")}. For the JDK's values, arrays,
+ * collections and records, the text is equal exactly if the keys are.
+ *
+ * <p>For a class with a hand-written {@code equals}, the relevant fields are unknown. Its {@code toString} may omit one, which would return another
+ * key's value. Its fields may include an irrelevant one, which would make an eviction miss the entry. So such a key has two texts. The
+ * {@linkplain #forLocation location} uses {@code toString} and selects the entry. The {@linkplain #forFingerprint fingerprint} uses all fields and
+ * decides whether that entry is a hit.
+ */
+final class KeyText {
+    private static final int MAX_DEPTH = 100;
+
+    /** Longer parts are replaced by their hash, so that an object that is referenced many times does not multiply the text. */
+    private static final int MAX_PART_LENGTH = 512;
+
+    /** Iterating over a collection from these packages may run a database query. */
+    private static final List<String> LAZY_COLLECTIONS = List.of("org.hibernate.", "org.eclipse.persistence.");
+
+    private static final ClassValue<KeyClass> CLASSES = new ClassValue<>() {
+        @Override
+        protected KeyClass computeValue(Class<?> type) {
+            return KeyClass.of(type);
+        }
+    };
+
+    private final boolean allFields;
+    private final Map<Object, String> visited = new IdentityHashMap<>();
+    private int depth;
+    private int fieldDepth;
+    private boolean exact = true;
+
+    private KeyText(boolean allFields) {
+        this.allFields = allFields;
+    }
+
+    static KeyText forLocation() {
+        return new KeyText(false);
+    }
+
+    static KeyText forFingerprint() {
+        return new KeyText(true);
+    }
+
+    /** Returns false if a key that is not equal to the described one could have the same text. */
+    boolean isExact() {
+        return exact;
+    }
+
+    /**
+     * Returns the text of a key, or of a part of it.
+     *
+     * @throws IllegalArgumentException if the key has nothing but its identity to be compared by
+     */
+    String describe(@Nullable Object value) {
+        if (value == null) {
+            return "null";
+        }
+        String known = visited.get(value);
+        if (known != null) {
+            return known;
+        }
+        if (depth == MAX_DEPTH) {
+            // A random fingerprint never matches, so the key is not cached.
+            exact = false;
+            return allFields ? UUID.randomUUID().toString() : "deep";
+        }
+        visited.put(value, "cycle" + depth);
+        depth++;
+        String text = describeByType(value);
+        depth--;
+        String bounded = text.length() <= MAX_PART_LENGTH ? text : "#" + CacheKey.hash(text);
+        visited.put(value, bounded);
+        return bounded;
+    }
+
+    private String describeByType(Object value) {
+        Class<?> type = value.getClass();
+        if (value instanceof Enum<?> constant) {
+            return join(constant.getDeclaringClass().getName(), List.of(constant.name()));
+        }
+        if (value instanceof byte[] bytes) {
+            return "bytes" + HexFormat.of().formatHex(bytes);
+        }
+        if (type.isArray()) {
+            String tag = type.getComponentType().isPrimitive() ? type.getName() : "array";
+            return join(tag, describeAll(Arrays.asList(ObjectUtils.toObjectArray(value))));
+        }
+        if (fieldDepth > 0 && LAZY_COLLECTIONS.stream().anyMatch(type.getName()::startsWith)) {
+            if (value instanceof Collection || value instanceof Map) {
+                return "lazy";
+            }
+        }
+        if (value instanceof Map<?, ?> map) {
+            List<List<?>> pairs = new ArrayList<>();
+            map.forEach((key, mapped) -> pairs.add(Arrays.asList(key, mapped)));
+            return join("map", sorted(describeAll(pairs)));
+        }
+        if (value instanceof Set<?> set) {
+            return join("set", sorted(describeAll(set)));
+        }
+        if (value instanceof Collection<?> elements) {
+            return join(value instanceof List ? "list" : "collection", describeAll(elements));
+        }
+        if (value instanceof Map.Entry<?, ?> entry) {
+            return join("entry", describeAll(Arrays.asList(entry.getKey(), entry.getValue())));
+        }
+        if (value instanceof Optional<?> optional) {
+            return join("optional", List.of(describe(optional.orElse(null))));
+        }
+        if (type == SimpleKey.class) {
+            return join("arguments", describeAll(CLASSES.get(type).values(value, false)));
+        }
+        return jdkValue(value).orElseGet(() -> describeObject(value));
+    }
+
+    /** Describes those values of the JDK whose {@code toString} omits something, or depends on the JDK's version, time zone or resolver. */
+    private static Optional<String> jdkValue(Object value) {
+        String text = null;
+        if (value instanceof Double number) {
+            text = "double" + Double.doubleToLongBits(number);
+        } else if (value instanceof Float number) {
+            text = "float" + Float.floatToIntBits(number);
+        } else if (value instanceof Date date) {
+            boolean hasNanos = date.getClass().getName().equals("java.sql.Timestamp");
+            text = hasNanos ? "timestamp" + date.toInstant() : "date" + date.getTime();
+        } else if (value instanceof Calendar calendar) {
+            text = "calendar" + calendar.getTimeInMillis() + " " + calendar.getCalendarType() + " "
+                    + calendar.isLenient() + " " + calendar.getFirstDayOfWeek() + " "
+                    + calendar.getMinimalDaysInFirstWeek() + " "
+                    + calendar.getTimeZone().getID();
+        } else if (value instanceof ByteBuffer buffer) {
+            byte[] bytes = new byte[buffer.remaining()];
+            buffer.duplicate().get(bytes);
+            text = "buffer" + HexFormat.of().formatHex(bytes);
+        } else if (value instanceof InetAddress address) {
+            text = "address" + address.getHostAddress();
+        } else if (value instanceof Pattern pattern) {
+            text = "pattern" + pattern.flags() + " " + pattern.pattern();
+        }
+        return Optional.ofNullable(text);
+    }
+
+    private String describeObject(Object value) {
+        KeyClass type = CLASSES.get(value.getClass());
+        String name = value.getClass().getName();
+        if (!type.hasToString() && !(type.hasEquals() && type.isOpen())) {
+            if (fieldDepth == 0 && !allFields) {
+                throw new IllegalArgumentException("a cache key of " + value.getClass()
+                        + " cannot be compared across instances, because it has no toString() of its own, and no equals() on"
+                        + " readable fields; add them, use a record, or name another key in the annotation");
+            }
+            exact = false;
+            return join("identity", allFields ? List.of(name, "" + System.identityHashCode(value)) : List.of(name));
+        }
+        if (!type.isOpen()) {
+            return join(name, List.of(value.toString()));
+        }
+        exact &= type.isPlainRecord();
+        if (!allFields && type.hasToString() && !type.isPlainRecord()) {
+            return join(type.family(), List.of(value.toString()));
+        }
+        fieldDepth++;
+        List<String> fields = describeAll(type.values(value, allFields));
+        fieldDepth--;
+        return join(allFields ? name : type.family(), fields);
+    }
+
+    private List<String> describeAll(Collection<?> values) {
+        List<String> texts = new ArrayList<>();
+        for (Object value : values) {
+            texts.add(describe(value));
+        }
+        return texts;
+    }
+
+    private static List<String> sorted(List<String> texts) {
+        return texts.stream().sorted().toList();
+    }
+
+    private static String join(String tag, List<String> parts) {
+        StringBuilder text = new StringBuilder(tag).append('(');
+        parts.forEach(part -> text.append(part.length()).append(':').append(part));
+        return text.append(')').toString();
+    }
+
+    /**
+     * What reflection says about the class of a key.
+     *
+     * @param family the name of the class that declares {@code equals}, which a proxy or subclass shares with its superclass
+     * @param isOpen whether the fields can be read
+     * @param isPlainRecord whether this is a record with the implicit {@code equals}, which compares all components
+     */
+    private record KeyClass(
+            String family,
+            boolean hasEquals,
+            boolean hasToString,
+            boolean isOpen,
+            boolean isPlainRecord,
+            List<Field> fields) {
+
+        static KeyClass of(Class<?> type) {
+            Method equals = ClassUtils.getMethod(type, "equals", Object.class);
+            List<Field> fields = new ArrayList<>();
+            Class<?> family = type;
+            for (Class<?> owner = type; isOpen(owner); owner = owner.getSuperclass()) {
+                Arrays.stream(owner.getDeclaredFields())
+                        .filter(field -> !Modifier.isStatic(field.getModifiers()) && field.trySetAccessible())
+                        .sorted(Comparator.comparing(Field::getName))
+                        .forEach(fields::add);
+                if (ClassUtils.getMethod(owner, "equals", Object.class).getDeclaringClass() == owner) {
+                    family = owner;
+                }
+            }
+            return new KeyClass(
+                    family.getName(),
+                    equals.getDeclaringClass() != Object.class,
+                    ClassUtils.getMethod(type, "toString").getDeclaringClass() != Object.class,
+                    isOpen(type),
+                    type.isRecord() && Modifier.isFinal(equals.getModifiers()),
+                    List.copyOf(fields));
+        }
+
+        /** The JDK's classes count as closed even with {@code --add-opens}, so that JVM flags do not change keys. */
+        private static boolean isOpen(Class<?> type) {
+            ClassLoader loader = type.getClassLoader();
+            return loader != null
+                    && loader != ClassLoader.getPlatformClassLoader()
+                    && type.getModule().isOpen(type.getPackageName(), KeyText.class.getModule());
+        }
+
+        List<@Nullable Object> values(Object key, boolean withTransient) {
+            return fields.stream()
+                    .filter(field -> withTransient || !Modifier.isTransient(field.getModifiers()))
+                    .map(field -> ReflectionUtils.getField(field, key))
+                    .toList();
+        }
+    }
+}

@@ -1,0 +1,167 @@
+package io.whorl.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.Whorl;
+import io.whorl.api.Bucket;
+import io.whorl.api.BucketOptions;
+import io.whorl.api.Conflicts;
+import io.whorl.api.Durability;
+import io.whorl.spring.cache.WhorlCacheAutoConfiguration;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.mock.env.MockPropertySource;
+
+class ConfiguredBucketsTest {
+    private final ApplicationContextRunner application = new ApplicationContextRunner()
+            .withConfiguration(AutoConfigurations.of(WhorlAutoConfiguration.class, WhorlCacheAutoConfiguration.class))
+            .withUserConfiguration(Caching.class)
+            .withPropertyValues("whorl.partitions=4");
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableCaching
+    static class Caching {}
+
+    /** Puts an entry, and returns after how many minutes it expires. */
+    private static Optional<Long> minutesToLive(ApplicationContext context, String name) {
+        Cache cache = context.getBean(CacheManager.class).getCache(name);
+        cache.put("book", 12);
+        @SuppressWarnings("unchecked")
+        Bucket<Object, byte[]> bucket = (Bucket<Object, byte[]>) cache.getNativeCache();
+        return bucket.fetch("book")
+                .expiry()
+                .map(end -> Math.round(Duration.between(Instant.now(), end).toSeconds() / 60.0));
+    }
+
+    private static BucketOptions options(ApplicationContext context, String bucket) {
+        return context.getBean(Whorl.class).buckets().get(bucket);
+    }
+
+    @Test
+    void each_deployment_can_change_the_expiry_of_a_cache(@TempDir Path directory) {
+        ApplicationContextRunner onDisk = application.withPropertyValues("whorl.data-directory=" + directory);
+
+        onDisk.run(context -> assertThat(minutesToLive(context, "prices")).contains(60L));
+        onDisk.withPropertyValues("whorl.buckets.cache-prices.expire-after=5m")
+                .run(context -> assertThat(minutesToLive(context, "prices")).contains(5L));
+        onDisk.withPropertyValues("whorl.buckets.cache-prices.expire-after=10m")
+                .run(context -> assertThat(minutesToLive(context, "prices")).contains(10L));
+        onDisk.withPropertyValues("whorl.cache.expire-after=never")
+                .run(context -> assertThat(minutesToLive(context, "prices")).isEmpty());
+    }
+
+    @Test
+    void options_that_cannot_change_need_not_be_repeated_but_must_not_differ(@TempDir Path directory) {
+        ApplicationContextRunner onDisk = application.withPropertyValues("whorl.data-directory=" + directory);
+
+        onDisk.withPropertyValues(
+                        "whorl.buckets.cache-prices.conflicts=siblings", "whorl.buckets.cache-prices.durability=fsync")
+                .run(context -> assertThat(context).hasNotFailed());
+        onDisk.withPropertyValues("whorl.buckets.cache-prices.replicas=2")
+                .run(context -> assertThat(options(context, "cache-prices"))
+                        .isEqualTo(BucketOptions.builder()
+                                .replicas(2)
+                                .durability(Durability.FSYNC)
+                                .build()));
+        onDisk.withPropertyValues("whorl.buckets.cache-prices.durability=async")
+                .run(context -> assertThat(context.getStartupFailure())
+                        .rootCause()
+                        .hasMessageContainingAll("cache-prices", "durability"));
+    }
+
+    @Test
+    void setting_one_option_of_a_cache_keeps_the_defaults_of_the_others() {
+        application
+                .withPropertyValues(
+                        "whorl.cache.expire-after=7m",
+                        "whorl.buckets.cache-prices.replicas=2",
+                        "whorl.buckets.cache-countries.expire-after=Never",
+                        "whorl.buckets.carts.replicas=2",
+                        "whorl.remove-after=never")
+                .run(context -> {
+                    assertThat(minutesToLive(context, "prices")).contains(7L);
+                    assertThat(minutesToLive(context, "countries")).isEmpty();
+                    assertThat(options(context, "cache-prices").conflicts()).isEqualTo(Conflicts.LAST_WRITE_WINS);
+                    assertThat(options(context, "carts").conflicts()).isEqualTo(Conflicts.SIBLINGS);
+                });
+    }
+
+    @Test
+    void names_may_have_dots_and_other_characters() {
+        application
+                .withPropertyValues(
+                        "whorl.buckets.shop.carts.v2.replicas=5",
+                        "whorl.buckets.cache-com.shop.Price.expire-after=5m",
+                        "whorl.buckets.cache-com.shop.Country.expireAfter=never",
+                        "whorl.buckets[cache-a.b].expire-after=6m")
+                .withInitializer(context -> context.getEnvironment()
+                        .getPropertySources()
+                        .addFirst(new MockPropertySource()
+                                .withProperty("whorl.buckets[cache-users:byId].expire-after", "7m")))
+                .run(context -> {
+                    assertThat(context.getBean(Whorl.class).buckets()).hasSize(5);
+                    assertThat(context.getBean(CacheManager.class).getCacheNames())
+                            .containsExactly("a.b", "com.shop.Country", "com.shop.Price", "users:byId");
+                    assertThat(options(context, "shop.carts.v2").replicas()).isEqualTo(5);
+                    assertThat(minutesToLive(context, "com.shop.Price")).contains(5L);
+                    assertThat(minutesToLive(context, "com.shop.Country")).isEmpty();
+                    assertThat(minutesToLive(context, "a.b")).contains(6L);
+                    assertThat(minutesToLive(context, "users:byId")).contains(7L);
+                });
+    }
+
+    @Test
+    void a_duration_without_a_unit_gets_a_warning() {
+        PrintStream before = System.err;
+        ByteArrayOutputStream log = new ByteArrayOutputStream();
+        System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
+        try {
+            application
+                    .withPropertyValues(
+                            "ttl=600",
+                            "whorl.cache.expire-after=${ttl}",
+                            "whorl.buckets.shop.carts.expire-after=30",
+                            "whorl.request-timeout=30s",
+                            "whorl.restart-patience=0")
+                    .run(context -> assertThat(context).hasNotFailed());
+        } finally {
+            System.setErr(before);
+        }
+
+        assertThat(log.toString(StandardCharsets.UTF_8).lines().filter(line -> line.contains("without a unit")))
+                .satisfiesExactly(
+                        line -> assertThat(line).contains("whorl.cache.expire-after is 600"),
+                        line -> assertThat(line).contains("whorl.buckets.shop.carts.expire-after is 30"));
+    }
+
+    @Test
+    void a_wrong_option_stops_the_start_and_names_its_property() {
+        application
+                .withPropertyValues("whorl.cache.expire-after=0")
+                .run(context -> assertThat(context.getStartupFailure())
+                        .rootCause()
+                        .hasMessageContainingAll("whorl.cache.expire-after", "\"never\""));
+        application
+                .withPropertyValues("whorl.buckets.carts.replicas=0")
+                .run(context -> assertThat(context.getStartupFailure())
+                        .hasStackTraceContaining("whorl.buckets.carts: replicas must be"));
+        application
+                .withPropertyValues("whorl.request-timeout=never")
+                .run(context ->
+                        assertThat(context.getStartupFailure()).hasStackTraceContaining("whorl.request-timeout"));
+    }
+}

@@ -1,0 +1,179 @@
+package io.whorl.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.Whorl;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.context.runner.ReactiveWebApplicationContextRunner;
+import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
+import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.test.context.TestContext;
+import org.springframework.test.context.TestContextManager;
+
+/** An application whose configuration files are written for production, on a laptop and in its own tests. */
+class LaptopsAndTestsTest {
+    private static final String PRODUCTION = "spring.config.location=classpath:production.properties";
+    private static final String NO_BANNER = "spring.main.banner-mode=off";
+
+    @TempDir
+    Path directory;
+
+    private final List<TestContext> contexts = new ArrayList<>();
+    private final ApplicationContextRunner application =
+            new ApplicationContextRunner().withUserConfiguration(Shop.class);
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableAutoConfiguration
+    static class Shop {}
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableCaching
+    static class Caching {}
+
+    @SpringBootTest(
+            classes = Shop.class,
+            properties = {PRODUCTION, NO_BANNER})
+    static class First {}
+
+    @SpringBootTest(
+            classes = Shop.class,
+            properties = {PRODUCTION, NO_BANNER})
+    static class LikeFirst {}
+
+    @SpringBootTest(
+            classes = Shop.class,
+            properties = {PRODUCTION, NO_BANNER, "other=context"})
+    static class Second {}
+
+    @SpringBootTest(
+            classes = Shop.class,
+            properties = {PRODUCTION, NO_BANNER, "whorl.listen=127.0.0.1:0"})
+    static class WithSocket {}
+
+    @SpringBootTest(
+            classes = Shop.class,
+            properties = {
+                PRODUCTION,
+                NO_BANNER,
+                "whorl.standalone=false",
+                "whorl.contact-points=",
+                "whorl.founding-nodes=1"
+            })
+    static class AsConfigured {}
+
+    private Whorl nodeOf(Class<?> testClass) {
+        TestContext context = new TestContextManager(testClass).getTestContext();
+        contexts.add(context);
+        System.setProperty("shop.data", directory.toString());
+        try {
+            return context.getApplicationContext().getBean(Whorl.class);
+        } finally {
+            System.clearProperty("shop.data");
+        }
+    }
+
+    @AfterEach
+    void close() {
+        contexts.forEach(context -> context.markApplicationContextDirty(null));
+    }
+
+    @Test
+    void each_cached_test_context_has_a_node_of_its_own_in_memory() {
+        Whorl first = nodeOf(First.class);
+        Whorl second = nodeOf(Second.class);
+
+        assertThat(nodeOf(LikeFirst.class)).isSameAs(first);
+        assertThat(contexts.get(0)
+                        .getApplicationContext()
+                        .getBean(WhorlProperties.class)
+                        .dataDirectory())
+                .isNull();
+        assertThat(second).isNotSameAs(first);
+        assertThat(List.of(first, second)).allSatisfy(node -> {
+            assertThat(node.address()).endsWith(":0");
+            assertThat(node.buckets()).containsOnlyKeys("carts");
+        });
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
+    void a_test_can_set_single_properties_or_ask_for_the_whole_configuration() {
+        assertThat(nodeOf(WithSocket.class).address()).doesNotEndWith(":0");
+        assertThat(directory).isEmptyDirectory();
+
+        assertThat(nodeOf(AsConfigured.class).address()).doesNotEndWith(":0");
+        assertThat(directory).isNotEmptyDirectory();
+    }
+
+    @Test
+    void a_standalone_node_ignores_the_cluster_and_the_data_directory() {
+        application
+                .withPropertyValues(
+                        "whorl.standalone=true",
+                        "whorl.listen=127.0.0.1:0",
+                        "whorl.advertise=${NO_SUCH_VARIABLE}:7701",
+                        "whorl.contact-points=127.0.0.1:1,127.0.0.1:2",
+                        "whorl.tls.bundle=missing",
+                        "whorl.data-directory=" + directory)
+                .run(context ->
+                        assertThat(context.getBean(Whorl.class).members()).hasSize(1));
+
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
+    void a_start_that_waits_says_for_what_and_how_to_run_alone() {
+        CompletableFuture<String> line = new CompletableFuture<>();
+        try (StartupNotice notice =
+                new StartupNotice(List.of("shop-1:7701", "shop-2:7701"), Duration.ZERO, line::complete)) {
+            assertThat(line)
+                    .as("%s", notice)
+                    .succeedsWithin(Duration.ofSeconds(30))
+                    .asString()
+                    .contains("shop-1:7701, shop-2:7701", "whorl.standalone=true");
+        }
+    }
+
+    @Test
+    void a_variable_that_is_not_set_is_named() {
+        application
+                .withPropertyValues("whorl.listen=127.0.0.1:0", "whorl.advertise=${NO_SUCH_VARIABLE}:7701")
+                .run(context -> assertThat(context.getStartupFailure())
+                        .rootCause()
+                        .hasMessageContainingAll("whorl.advertise", "NO_SUCH_VARIABLE", "whorl.standalone=true"));
+    }
+
+    @Test
+    void a_disabled_starter_defines_no_bean() {
+        String[] disabled = {"whorl.enabled=false", "whorl.session.enabled=true"};
+
+        new WebApplicationContextRunner()
+                .withUserConfiguration(Shop.class, Caching.class)
+                .withBean(ConcurrentMapCacheManager.class, () -> new ConcurrentMapCacheManager())
+                .withPropertyValues(disabled)
+                .run(context -> assertThat(beansOfWhorl(context)).isEmpty());
+        new ReactiveWebApplicationContextRunner()
+                .withUserConfiguration(Shop.class)
+                .withPropertyValues(disabled)
+                .run(context -> assertThat(beansOfWhorl(context)).isEmpty());
+    }
+
+    private static List<String> beansOfWhorl(ApplicationContext context) {
+        return List.of(context.getBeanDefinitionNames()).stream()
+                .filter(name -> name.contains("Whorl") || name.startsWith("whorl"))
+                .toList();
+    }
+}

@@ -1,0 +1,222 @@
+package io.whorl.spring.cache;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.whorl.Whorl;
+import io.whorl.api.Bucket;
+import io.whorl.api.BucketOptions;
+import io.whorl.api.Codec;
+import io.whorl.spring.WhorlAutoConfiguration;
+import io.whorl.testkit.TestCluster;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.annotation.Configuration;
+import reactor.core.publisher.Mono;
+
+/** Instances of one application on the nodes of one cluster. */
+class SharedCacheTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    @RegisterExtension
+    static final TestCluster cluster = TestCluster.of(3);
+
+    private final List<AnnotationConfigApplicationContext> instances = new ArrayList<>();
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableCaching
+    static class Caching {}
+
+    static class Rates {
+        private final AtomicInteger loads = new AtomicInteger();
+
+        @Cacheable(cacheNames = "rates", key = "'future'", sync = true)
+        public CompletableFuture<Integer> future(CompletableFuture<Integer> source) {
+            loads.incrementAndGet();
+            return source;
+        }
+
+        @Cacheable(cacheNames = "rates", key = "'mono'", sync = true)
+        public Mono<Integer> mono(CompletableFuture<Integer> source) {
+            loads.incrementAndGet();
+            return Mono.fromFuture(source);
+        }
+
+        public int loads() {
+            return loads.get();
+        }
+    }
+
+    private AnnotationConfigApplicationContext instance(int node, String... properties) {
+        AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+        instances.add(context);
+        TestPropertyValues.of(properties).applyTo(context);
+        context.getBeanFactory().registerSingleton("whorl", cluster.node(node));
+        context.register(Caching.class, Rates.class);
+        context.register(AutoConfigured.class);
+        context.refresh();
+        return context;
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ImportAutoConfiguration({WhorlAutoConfiguration.class, WhorlCacheAutoConfiguration.class})
+    static class AutoConfigured {}
+
+    private CacheManager caches(int node, String... properties) {
+        return instance(node, properties).getBean(CacheManager.class);
+    }
+
+    @AfterEach
+    void close() {
+        threads.shutdownNow();
+        instances.forEach(AnnotationConfigApplicationContext::close);
+    }
+
+    @Test
+    void put_if_absent_has_one_winner_among_all_instances() throws Exception {
+        List<Cache> caches = IntStream.range(0, 3)
+                .mapToObj(i -> caches(i).getCache("orders"))
+                .toList();
+        for (int order = 0; order < 30; order++) {
+            int key = order % 10;
+            caches.get(0).evict(key);
+            CyclicBarrier together = new CyclicBarrier(6);
+            List<Callable<Cache.ValueWrapper>> claims = new ArrayList<>();
+            for (int i = 0; i < 6; i++) {
+                int caller = i;
+                claims.add(() -> {
+                    together.await();
+                    return caches.get(caller % 3).putIfAbsent(key, caller);
+                });
+            }
+            List<Object> seen = new ArrayList<>();
+            for (Future<Cache.ValueWrapper> claim : threads.invokeAll(claims)) {
+                seen.add(claim.get() == null ? "won" : claim.get().get());
+            }
+
+            assertThat(seen).containsOnlyOnce("won").containsOnly("won", seen.indexOf("won"));
+        }
+    }
+
+    @Test
+    void clearing_all_caches_includes_those_that_only_other_instances_have_used() {
+        CacheManager idle = caches(1);
+        CacheManager busy = caches(0);
+        List<String> names = List.of("prices", "users:byId", "n".repeat(150));
+        names.forEach(name -> busy.getCache(name).put("book", 12));
+        Whorl node = cluster.node(0);
+        Bucket<String, String> own = node.bucket("cache-settings", Codec.utf8(), Codec.utf8());
+        own.put("size", "10");
+        node.counters("cache-visits", Codec.utf8()).add("home", 1);
+
+        assertThat(idle.getCacheNames()).containsAll(names).doesNotContain("visits");
+        idle.getCacheNames().forEach(name -> idle.getCache(name).clear());
+
+        assertThat(names)
+                .allSatisfy(name -> assertThat(busy.getCache(name).get("book")).isNull());
+        assertThat(own.get("size")).as("a key that is no cache entry").contains("10");
+    }
+
+    @Test
+    void concurrent_callers_of_a_future_or_a_mono_share_one_load() {
+        Rates rates = instance(0).getBean(Rates.class);
+        CompletableFuture<Integer> source = new CompletableFuture<>();
+        List<CompletableFuture<Integer>> results = new ArrayList<>();
+        List<CompletableFuture<Integer>> impatient =
+                List.of(rates.future(source), rates.mono(source).toFuture());
+        await().until(() -> rates.loads() == 2);
+        for (int i = 0; i < 16; i++) {
+            results.add(rates.future(source));
+            results.add(rates.mono(source).toFuture());
+        }
+        impatient.forEach(result -> result.cancel(true));
+        source.complete(7);
+
+        assertThat(results)
+                .allSatisfy(result -> assertThat(result).succeedsWithin(TIMEOUT).isEqualTo(7));
+        assertThat(rates.loads()).isEqualTo(2);
+    }
+
+    @Test
+    void a_failed_load_is_not_cached() {
+        Cache cache = caches(0).getCache("failures");
+
+        assertThat(cache.retrieve("a", () -> CompletableFuture.failedFuture(new IllegalStateException())))
+                .failsWithin(TIMEOUT);
+        assertThat(cache.retrieve("a", () -> {
+                    throw new IllegalStateException();
+                }))
+                .failsWithin(TIMEOUT);
+        assertThat(cache.retrieve("a", () -> CompletableFuture.completedFuture(1)))
+                .succeedsWithin(TIMEOUT)
+                .isEqualTo(1);
+    }
+
+    @Test
+    void a_load_does_not_undo_an_eviction_that_overtook_it() {
+        Cache cache = caches(0).getCache("overtaken");
+
+        assertThat(cache.get("a", () -> {
+                    cache.evict("a");
+                    return "outdated";
+                }))
+                .isEqualTo("outdated");
+        assertThat(cache.get("a")).isNull();
+        assertThat(cache.get("a", () -> cache.get("a", () -> "nested"))).isEqualTo("nested");
+    }
+
+    @Test
+    void immediate_evictions_say_whether_there_was_an_entry() {
+        Cache cache = caches(0).getCache("immediate");
+        cache.put("a", 1);
+        cache.put("b", 2);
+
+        assertThat(List.of(
+                        cache.evictIfPresent("a"), cache.evictIfPresent("a"), cache.invalidate(), cache.invalidate()))
+                .containsExactly(true, false, true, false);
+    }
+
+    @Test
+    void an_evict_only_instance_serves_nothing_and_evicts_entries_of_both_formats() {
+        cluster.node(2).createBucket("cache-mixed", BucketOptions.defaults());
+        Bucket<String, byte[]> format1 = cluster.node(2).bucket("cache-mixed", Codec.utf8(), Codec.bytes());
+        Cache upgrading = caches(0, "whorl.cache.evict-only=true").getCache("mixed");
+        Cache upgraded = caches(1).getCache("mixed");
+        for (String key : List.of("evicted", "put", "cleared")) {
+            format1.put("=" + key, new byte[1]);
+            assertThat(upgraded.get(key)).isNull();
+            upgraded.put(key, 1);
+        }
+
+        assertThat(upgrading.get("cleared", () -> 2)).isEqualTo(2);
+        upgrading.evict("evicted");
+        upgrading.put("put", 2);
+
+        assertThat(format1.getAll(List.of("=evicted", "=put", "=cleared"))).containsOnlyKeys("=cleared");
+        assertThat(upgraded.get("evicted")).isNull();
+        assertThat(upgraded.get("put")).isNull();
+        assertThat(upgraded.get("cleared", Integer.class)).isEqualTo(1);
+        upgraded.clear();
+        assertThat(format1.scan().count()).isZero();
+    }
+}
