@@ -39,7 +39,7 @@ final class BackupPlanner {
         this.cluster = cluster;
         this.chosen = chosen;
         this.directory = directory;
-        this.ids = Patience.request(cluster::bucketIds);
+        this.ids = Retries.request(cluster::bucketIds);
     }
 
     /** Makes the plan, and stores it in the directory. */
@@ -83,7 +83,7 @@ final class BackupPlanner {
     /** Fails if a bucket was dropped since the plan was made, whether or not its name is in use again. */
     void requireUnchanged(String bucket) {
         String id = ids.get(bucket);
-        if (id != null && !id.equals(Patience.request(cluster::bucketIds).get(bucket))) {
+        if (id != null && !id.equals(Retries.request(cluster::bucketIds).get(bucket))) {
             throw new BackupException("bucket '" + bucket + "' was dropped during the backup; delete " + directory
                     + " and back up again");
         }
@@ -149,7 +149,7 @@ final class BackupPlanner {
     }
 
     private SortedMap<String, BucketOptions> savable() {
-        SortedMap<String, BucketOptions> there = new TreeMap<>(Patience.request(cluster::buckets));
+        SortedMap<String, BucketOptions> there = new TreeMap<>(Retries.request(cluster::buckets));
         // Registers cannot be read one after the other as of one moment, nor put back without a second winner.
         List<String> registers = there.keySet().stream()
                 .filter(name -> there.get(name).linearizable())
@@ -173,7 +173,7 @@ final class BackupPlanner {
     /** A backup that lacks lost keys would otherwise look as good as the older ones that have them. */
     private void warnOfLostData(Set<String> names) {
         nodes().stream().findFirst().stream()
-                .flatMap(node -> Patience.request(node::status).lost().stream())
+                .flatMap(node -> Retries.request(node::status).lost().stream())
                 .filter(loss -> names.contains(loss.bucket()))
                 .forEach(loss ->
                         LOG.warn("The backup lacks data that the cluster has lost; keep the older backups. {}", loss));

@@ -106,7 +106,7 @@ public final class Import {
     }
 
     static BucketOptions options(BucketOperations cluster, String bucket) {
-        SortedMap<String, BucketOptions> buckets = Patience.request(cluster::buckets);
+        SortedMap<String, BucketOptions> buckets = Retries.request(cluster::buckets);
         BucketOptions options = buckets.get(bucket);
         if (options == null) {
             throw new BackupException("the cluster has no bucket '" + bucket + "'; it has " + buckets.keySet()

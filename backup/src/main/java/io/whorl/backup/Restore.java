@@ -195,7 +195,7 @@ public final class Restore {
     /** Fails if the interrupted attempt wrote elsewhere, because its parts would be missing here. */
     private void resume(PartLog log, BucketOperations cluster, List<Manifest.SavedBucket> buckets) throws IOException {
         log.load();
-        Map<String, String> ids = Patience.request(cluster::bucketIds);
+        Map<String, String> ids = Retries.request(cluster::bucketIds);
         long done = 0;
         long parts = 0;
         for (Manifest.SavedBucket saved : buckets) {
@@ -229,7 +229,7 @@ public final class Restore {
 
     /** Checks all existing buckets before it creates the missing ones, so that a mismatch changes nothing. */
     private void create(BucketOperations cluster, List<Manifest.SavedBucket> buckets) {
-        Map<String, BucketOptions> existing = Patience.request(cluster::buckets);
+        Map<String, BucketOptions> existing = Retries.request(cluster::buckets);
         List<Manifest.SavedBucket> missing = new ArrayList<>();
         for (Manifest.SavedBucket saved : buckets) {
             String name = other.orElse(saved.name());
@@ -242,7 +242,7 @@ public final class Restore {
         for (Manifest.SavedBucket saved : missing) {
             String name = other.orElse(saved.name());
             try {
-                Patience.request(() -> {
+                Retries.request(() -> {
                     cluster.createBucket(name, saved.options());
                     return saved;
                 });
@@ -276,7 +276,7 @@ public final class Restore {
             throws IOException {
         // The bucket's present options decide what a put without an expiry means.
         Target target = Target.of(cluster, name, Import.options(cluster, name), keepsExisting);
-        PartLog.Destination destination = destination(saved, Patience.request(cluster::bucketIds));
+        PartLog.Destination destination = destination(saved, Retries.request(cluster::bucketIds));
         AtomicInteger done = new AtomicInteger();
         List<Callable<Void>> tasks = new ArrayList<>();
         saved.files()

@@ -45,7 +45,7 @@ final class StoredEntries {
             Scan<ByteBuffer, V> rest = part;
             while (true) {
                 long began = System.nanoTime();
-                Page<ByteBuffer, V> page = Patience.request(rest::page);
+                Page<ByteBuffer, V> page = Retries.request(rest::page);
                 page.entries().forEach(entry -> entries.accept(saved.apply(entry)));
                 LockSupport.parkNanos(pace.restAfter(System.nanoTime() - began));
                 if (page.next().isEmpty()) {

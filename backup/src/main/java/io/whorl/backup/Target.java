@@ -63,7 +63,7 @@ interface Target {
                     if (entry.values().size() == 1) {
                         ends.add(begin(expiring, key, entry.values().get(0)));
                     } else {
-                        Patience.request(() -> writeAll(expiring, key, entry.fitting()));
+                        Retries.request(() -> writeAll(expiring, key, entry.fitting()));
                     }
                 }
             }
@@ -78,7 +78,7 @@ interface Target {
                     bucket.async().put(key, value).handle((context, failure) -> failure != null);
             return () -> {
                 if (failed.join() || Thread.currentThread().isInterrupted()) {
-                    Patience.request(() -> bucket.put(key, value));
+                    Retries.request(() -> bucket.put(key, value));
                 }
             };
         }
@@ -91,7 +91,7 @@ interface Target {
             } catch (PartialFailureException e) {
                 return keys.stream()
                         .filter(key -> e.failures().containsKey(key)
-                                ? !Patience.request(() -> bucket.fetch(key)).isAbsent()
+                                ? !Retries.request(() -> bucket.fetch(key)).isAbsent()
                                 : e.values().containsKey(key))
                         .collect(Collectors.toSet());
             }
@@ -104,7 +104,7 @@ interface Target {
             for (int i = values.size() - 1; i >= 0; i--) {
                 // A key with many siblings is throttled. Starting over would be throttled at the same sibling again.
                 byte[] value = values.get(i);
-                last = Patience.untilAdmitted(() -> bucket.put(key, value, context));
+                last = Retries.untilAdmitted(() -> bucket.put(key, value, context));
             }
             return last;
         }
@@ -118,7 +118,7 @@ interface Target {
             } catch (PartialFailureException e) {
                 e.failures().keySet().forEach(key -> {
                     ByteBuffer failed = (ByteBuffer) key;
-                    Patience.request(() -> bucket.put(failed, entries.get(failed)));
+                    Retries.request(() -> bucket.put(failed, entries.get(failed)));
                 });
             }
         }
@@ -131,7 +131,7 @@ interface Target {
             for (Entry entry : entries) {
                 ByteBuffer key = ByteBuffer.wrap(entry.key());
                 long saved = Codec.int64().decode(entry.values().get(0));
-                written += Patience.request(() -> write(key, saved)) ? 1 : 0;
+                written += Retries.request(() -> write(key, saved)) ? 1 : 0;
             }
             return written;
         }

@@ -11,11 +11,11 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Repeats requests that may be repeated, while nodes restart or have too much to do. */
-final class Patience {
-    private static final Duration MOST = Duration.ofMinutes(2);
+final class Retries {
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final long PAUSE_MILLIS = 200;
 
-    private Patience() {}
+    private Retries() {}
 
     static <T> T request(Supplier<T> request) {
         return retry(request, failure -> true);
@@ -27,7 +27,7 @@ final class Patience {
     }
 
     private static <T> T retry(Supplier<T> request, Predicate<WhorlException> isRetried) {
-        long deadline = System.nanoTime() + MOST.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             try {
                 return request.get();
