@@ -7,6 +7,8 @@ import java.util.OptionalLong;
 /**
  * Data of one bucket that is lost, or would be. Immutable.
  *
+ * <p>The copy of a former replica node is outdated and does not count. If such a node is left, older values of these keys can survive.
+ *
  * @param bucket the bucket's name
  * @param partitions how many of its partitions it concerns
  * @param keys about how many keys they have: as many as their holders said that they had when they were last heard, or as follows from
