@@ -1,6 +1,7 @@
 package io.whorl.transport;
 
 import com.google.protobuf.ByteString;
+import io.whorl.core.message.RegisterAge;
 import io.whorl.core.message.RegisterMessage;
 import io.whorl.core.message.RegisterMessage.Answered;
 import io.whorl.core.message.RegisterMessage.Ask;
@@ -59,7 +60,9 @@ final class RegisterMessageCodec {
                     .setPartition(m.replica().partition())
                     .setReply(REPLIES.encode(m.reply()))
                     .setVersion(m.version())
-                    .setDetail(m.detail());
+                    .setDetail(m.detail())
+                    .setStoredNanos(m.age().storedNanos())
+                    .setCommittedNanos(m.age().committedNanos());
             if (m.value() != null) {
                 answer.setValue(Parts.bytes(m.value()));
             }
@@ -93,7 +96,8 @@ final class RegisterMessageCodec {
                 .setVerdict(VERDICTS.encode(m.verdict()))
                 .setSwept(m.swept())
                 .setHigh(m.high())
-                .setMore(m.more());
+                .setMore(m.more())
+                .setAgeNanos(m.ageNanos());
         if (!m.promised().equals(Term.NONE)) {
             told.setPromised(term(m.promised()));
         }
@@ -172,7 +176,8 @@ final class RegisterMessageCodec {
                 number(m.getHigh(), "a version"),
                 m.hasRecord() ? record(m.getRecord()) : null,
                 listed,
-                m.getMore());
+                m.getMore(),
+                number(m.getAgeNanos(), "a time"));
     }
 
     private static Request decoded(RegisterWire.RegisterRequest m) {
@@ -202,7 +207,8 @@ final class RegisterMessageCodec {
                 REPLIES.decode(m.getReply()),
                 number(m.getVersion(), "a version"),
                 value(m.hasValue(), m.getValue()),
-                m.getDetail());
+                m.getDetail(),
+                new RegisterAge(number(m.getStoredNanos(), "a time"), number(m.getCommittedNanos(), "a time")));
     }
 
     private static Term term(RegisterWire.Term term) {

@@ -22,6 +22,7 @@ import io.whorl.core.message.Message;
 import io.whorl.core.message.MoveMessage;
 import io.whorl.core.message.RecoveryMessage;
 import io.whorl.core.message.Refusal;
+import io.whorl.core.message.RegisterAge;
 import io.whorl.core.message.RegisterMessage;
 import io.whorl.core.message.RegisterRecord;
 import io.whorl.core.message.RepairMessage;
@@ -112,7 +113,8 @@ final class MessageGenerator {
                     positive(),
                     registered(),
                     List.of(new RegisterMessage.Listed(bytes(), someTerm(), positive(), flag())),
-                    flag()),
+                    flag(),
+                    positive()),
             () -> new RegisterMessage.Request(
                     number(), replica(), RegisterMessage.Wish.REPLACE, bytes(), positive(), 7, bytes(), positive()),
             () -> new RegisterMessage.Request(
@@ -123,7 +125,8 @@ final class MessageGenerator {
                     oneOf(RegisterMessage.Reply.values()),
                     positive(),
                     flag() ? null : bytes(),
-                    text()),
+                    text(),
+                    new RegisterAge(positive(), positive())),
             () -> new MoveMessage.Ask(upTo(255), number(), flag()),
             () -> new MoveMessage.Told(upTo(255), number(), flag(), held()),
             () -> new ClusterMessage.Seek(member(), text(), flag() ? Optional.empty() : Optional.of(node())),

@@ -70,6 +70,7 @@ public sealed interface RegisterMessage extends Message {
      * @param record what it has of the register that was read; null for nothing
      * @param listed in a list: its next registers, in the order of their keys
      * @param more whether there are more behind them
+     * @param ageNanos for how long the replica has had the value that was read, at least; 0 if unknown
      */
     record Told(
             long request,
@@ -80,7 +81,8 @@ public sealed interface RegisterMessage extends Message {
             long high,
             RegisterRecord record,
             List<Listed> listed,
-            boolean more)
+            boolean more,
+            long ageNanos)
             implements RegisterMessage {
         public Told {
             listed = List.copyOf(listed);
@@ -155,7 +157,7 @@ public sealed interface RegisterMessage extends Message {
         STANDS,
         /** This copy of the request was not executed, and never will be. */
         REFUSED,
-        /** The same, and it makes no sense to ask this node again. */
+        /** The same, and the caller should try another replica: this one lacks data or reaches no majority. */
         UNABLE,
         /** The node is no longer the writer, and does not know whether the change will stand. */
         LOST
@@ -167,9 +169,16 @@ public sealed interface RegisterMessage extends Message {
      * @param version of the value that stands there; without a value, of the register's last change at the least
      * @param value what stands there; null for nothing, and where the change was made
      * @param detail why it was refused; else empty
+     * @param age how long the register has had the value
      */
-    record Answered(long request, ReplicaId replica, Reply reply, long version, byte[] value, String detail)
+    record Answered(
+            long request, ReplicaId replica, Reply reply, long version, byte[] value, String detail, RegisterAge age)
             implements RegisterMessage {
+        /** Creates an answer without a value. */
+        public Answered(long request, ReplicaId replica, Reply reply, long version, String detail) {
+            this(request, replica, reply, version, null, detail, RegisterAge.UNKNOWN);
+        }
+
         @Override
         public long bytes() {
             return Weights.MESSAGE + (value == null ? 0 : value.length);

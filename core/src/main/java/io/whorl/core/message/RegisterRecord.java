@@ -49,6 +49,11 @@ public record RegisterRecord(Term term, long version, long operation, byte[] val
                 : one.version == other.version && one.term.equals(other.term);
     }
 
+    /** Returns true if both records come from the same change, in whichever terms they were stored. The other may be null. */
+    public boolean isSameChange(RegisterRecord other) {
+        return other != null && version == other.version && operation == other.operation;
+    }
+
     /** Without the value, which is not for logs. */
     @Override
     public String toString() {

@@ -1,5 +1,6 @@
 package io.whorl.core.register;
 
+import io.whorl.core.message.RegisterAge;
 import io.whorl.core.message.RegisterMessage.Reply;
 import io.whorl.core.message.RegisterMessage.Request;
 import io.whorl.core.message.RegisterMessage.Task;
@@ -23,6 +24,7 @@ final class Execution implements Turn {
     private final long deadline;
     private final Ending ending;
     private boolean changing;
+    private RegisterAge age = RegisterAge.UNKNOWN;
 
     /** Who waits for the end. */
     interface Ending {
@@ -30,8 +32,9 @@ final class Execution implements Turn {
          * @param reply how it ended
          * @param version of what stands there
          * @param value what stands there; null for nothing, and where the change was made
+         * @param age how long the register has had that value
          */
-        void ended(Reply reply, long version, byte[] value);
+        void ended(Reply reply, long version, byte[] value, RegisterAge age);
     }
 
     /**
@@ -78,6 +81,7 @@ final class Execution implements Turn {
         }
         RegisterRecord newest = poll.newest();
         writer.know(key, newest);
+        age = poll.age(newest);
         if (applies(Writer.Known.of(newest))) {
             change();
         } else if (poll.isMajority(newest)) {
@@ -136,13 +140,13 @@ final class Execution implements Turn {
     }
 
     private void end(Reply reply, long version, byte[] value) {
-        ending.ended(reply, version, value);
+        ending.ended(reply, version, value, value == null ? RegisterAge.UNKNOWN : age);
         writer.ended(this);
     }
 
     @Override
     public void abandon() {
         Reply untouched = writer.isHopeless() ? Reply.UNABLE : Reply.REFUSED;
-        ending.ended(changing ? Reply.LOST : untouched, 0, null);
+        ending.ended(changing ? Reply.LOST : untouched, 0, null, RegisterAge.UNKNOWN);
     }
 }

@@ -1,5 +1,6 @@
 package io.whorl.core.register;
 
+import io.whorl.core.message.RegisterAge;
 import io.whorl.core.message.RegisterMessage;
 import io.whorl.core.message.RegisterMessage.Ask;
 import io.whorl.core.message.RegisterMessage.Task;
@@ -157,6 +158,33 @@ final class Poll implements Askers.Asker {
             }
         }
         return newest;
+    }
+
+    /** Returns the age of a record that was read, as far as the answers show it. The record may be null. */
+    RegisterAge age(RegisterRecord record) {
+        if (record == null) {
+            return RegisterAge.UNKNOWN;
+        }
+        long stored = 0;
+        long committed = 0;
+        for (NodeId replica : answers.keySet()) {
+            long age = ageAt(replica, record);
+            stored = Math.max(stored, age);
+            if (age > committed && isMajorityOf(other -> ageAt(other, record) >= age)) {
+                committed = age;
+            }
+        }
+        return new RegisterAge(stored, committed);
+    }
+
+    private long ageAt(NodeId replica, RegisterRecord record) {
+        Told answer = answers.get(replica);
+        return answer != null && record.isSameChange(answer.record()) ? answer.ageNanos() : 0;
+    }
+
+    /** Returns true if the replicas that have answered and those that may still answer form a majority. */
+    boolean canReachMajority(Predicate<NodeId> mayAnswer) {
+        return slots.isMajority(replica -> answers.containsKey(replica) || mayAnswer.test(replica));
     }
 
     /** The highest version of a forgotten removal that anybody has heard of. */

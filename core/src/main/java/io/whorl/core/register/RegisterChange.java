@@ -14,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * A caller's operation on a register, from whichever node: it is sent to the partition's writer, and again, to whoever that is then, until
@@ -33,7 +34,7 @@ final class RegisterChange implements Askers.Asker {
     /** The numbers of all copies that may take effect, or have. */
     private final Set<Long> copies = new LinkedHashSet<>();
 
-    /** Who will never work on it. */
+    /** The replicas that have rejected it because they lack data or reach no majority. */
     private final Set<NodeId> unable = new LinkedHashSet<>();
 
     /** Under which it is told that time passes, also while no copy is under way. */
@@ -98,9 +99,8 @@ final class RegisterChange implements Askers.Asker {
             why = "no complete holder can be reached";
             return;
         }
-        // Who has not answered in time may be paused: then the next one becomes the writer.
-        List<NodeId> sure = able.stream().filter(node -> !lane.isDoubtful(node)).toList();
-        List<NodeId> candidates = sure.isEmpty() ? able : sure;
+        // A replica that has not answered in time may be paused: then the next one becomes the writer.
+        List<NodeId> candidates = prefer(prefer(able, node -> !unable.contains(node)), lane::isResponsive);
         writer = candidates.get(unanswered % candidates.size());
         long number = lane.askers().enter(this);
         copies.add(number);
@@ -115,6 +115,12 @@ final class RegisterChange implements Askers.Asker {
                         order.operation(),
                         order.value(),
                         Math.max(1, order.deadlineNanos() - sentAt)));
+    }
+
+    /** Returns the preferred nodes, or all if none is preferred. */
+    private static List<NodeId> prefer(List<NodeId> nodes, Predicate<NodeId> isPreferred) {
+        List<NodeId> preferred = nodes.stream().filter(isPreferred).toList();
+        return preferred.isEmpty() ? nodes : preferred;
     }
 
     @Override
@@ -152,12 +158,20 @@ final class RegisterChange implements Askers.Asker {
             case APPLIED -> succeed(new RegisterResult(true, answer.version(), order.value()));
             case STANDS -> stands(answer);
             case REFUSED -> refused(answer);
-            case UNABLE -> {
-                unable.add(from);
-                unanswered++;
-                refused(answer);
-            }
+            case UNABLE -> tryNextReplica(from, answer);
             case LOST -> due = true;
+        }
+    }
+
+    /** Only a replica's first rejection is followed up at once, so that replicas that keep rejecting are not flooded. */
+    private void tryNextReplica(NodeId from, Answered answer) {
+        boolean first = unable.add(from);
+        if (!first) {
+            unanswered++;
+        }
+        refused(answer);
+        if (first) {
+            waited();
         }
     }
 
@@ -198,7 +212,7 @@ final class RegisterChange implements Askers.Asker {
             order = order.above(answer.version());
             send();
         } else {
-            succeed(new RegisterResult(false, answer.version(), answer.value()));
+            succeed(new RegisterResult(false, answer.version(), answer.value(), answer.age()));
         }
     }
 

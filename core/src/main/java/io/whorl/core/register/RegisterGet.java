@@ -48,7 +48,7 @@ final class RegisterGet {
                 callback.succeeded(
                         record == null
                                 ? new RegisterResult(false, poll.swept(), null)
-                                : new RegisterResult(false, record.version(), record.value()));
+                                : new RegisterResult(false, record.version(), record.value(), poll.age(record)));
                 return true;
             }
         }

@@ -35,6 +35,11 @@ public interface RegisterLane {
     /** Whether the node has let somebody wait: another one is to be asked if there is one. */
     boolean isDoubtful(NodeId node);
 
+    /** Returns true if the node is reachable and not suspected. */
+    default boolean isResponsive(NodeId node) {
+        return isReachable(node) && !isDoubtful(node);
+    }
+
     /** Sends, to this node itself as well; it may be lost. */
     void send(NodeId to, RegisterMessage message);
 

@@ -56,6 +56,10 @@ final class RegisterPartition {
     private boolean beginning;
     private boolean resting;
     private boolean tidying;
+
+    /** True from the end of a term that got no majority until this node hears from a majority again. */
+    private boolean cutOff;
+
     private long heard;
     private int tidies;
 
@@ -249,7 +253,7 @@ final class RegisterPartition {
     }
 
     private Told refusal(Ask ask, Verdict verdict) {
-        return new Told(ask.request(), id, verdict, Term.NONE, 0, 0, null, List.of(), false);
+        return new Told(ask.request(), id, verdict, Term.NONE, 0, 0, null, List.of(), false, 0);
     }
 
     // ---- as the writer
@@ -260,6 +264,9 @@ final class RegisterPartition {
             refuse(arrived, "node " + lane.self() + " is no complete holder of partition " + id.partition());
         } else if (!isUsable()) {
             answer(arrived, Reply.UNABLE, lost());
+        } else if (request.wish() != Wish.SETTLE && !reachesMajority()) {
+            // Not for SETTLE, whose caller takes UNABLE from all replicas to mean that the registers are lost.
+            answer(arrived, Reply.UNABLE, noMajority());
         } else if (early.size() + (writer == null ? 0 : writer.waiting()) >= MOST_WAITING) {
             refuse(arrived, MOST_WAITING + " operations on registers of this partition are under way");
         } else if (writer != null) {
@@ -268,6 +275,17 @@ final class RegisterPartition {
             early.add(arrived);
             begin();
         }
+    }
+
+    /** Suspicion alone rejects nothing, because busy nodes are suspected too. It counts once a term has ended for lack of a majority. */
+    private boolean reachesMajority() {
+        cutOff = cutOff && !slots.isMajority(lane::isResponsive);
+        return !cutOff && slots.isMajority(lane::isReachable);
+    }
+
+    private String noMajority() {
+        return "node " + lane.self() + " reaches no majority of the replicas of partition " + id.partition()
+                + "; nothing was done. Check the network between the nodes";
     }
 
     private void execute(Arrived arrived) {
@@ -287,7 +305,7 @@ final class RegisterPartition {
                 writer,
                 request,
                 arrived.deadline(),
-                (reply, version, value) -> lane.answer(
+                (reply, version, value, age) -> lane.answer(
                         arrived.from(),
                         arrived.run(),
                         new Answered(
@@ -300,7 +318,8 @@ final class RegisterPartition {
                                     case REFUSED -> "it did not come to its turn";
                                     case UNABLE -> lost();
                                     default -> "";
-                                }))));
+                                },
+                                age))));
     }
 
     private String lost() {
@@ -314,7 +333,7 @@ final class RegisterPartition {
 
     private void answer(Arrived arrived, Reply reply, String why) {
         lane.answer(
-                arrived.from(), arrived.run(), new Answered(arrived.request().request(), id, reply, 0, null, why));
+                arrived.from(), arrived.run(), new Answered(arrived.request().request(), id, reply, 0, why));
     }
 
     private void refuseEarly(String why) {
@@ -389,6 +408,7 @@ final class RegisterPartition {
     private void ended(Writer past) {
         writer = null;
         tour = null;
+        cutOff = past.wasCutOff();
         heard = Math.max(heard, past.slots().changed() == slots.changed() ? past.heard() : 0);
         List<Arrived> unsettled = List.copyOf(settling);
         settling.clear();
@@ -422,7 +442,7 @@ final class RegisterPartition {
             done.forEach(each -> lane.answer(
                     each.from(),
                     each.run(),
-                    new Answered(each.request().request(), id, Reply.APPLIED, slots.changed(), null, "")));
+                    new Answered(each.request().request(), id, Reply.APPLIED, slots.changed(), "")));
         } else if (tour == null) {
             writer.hasMissed();
             tour = new Tour(lane, writer, this::toured);

@@ -29,6 +29,7 @@ final class RegisterReplica {
     private final RegisterLane lane;
     private final ReplicaId id;
     private final StoredRegisters stored;
+    private final VersionAges ages;
     private StoredRegisters.Promise promise;
     private long changes;
     private long durable;
@@ -37,6 +38,7 @@ final class RegisterReplica {
         this.lane = lane;
         this.id = id;
         this.stored = new StoredRegisters(lane.storage(), id);
+        this.ages = new VersionAges(lane.lane().nanoTime());
     }
 
     /**
@@ -197,6 +199,9 @@ final class RegisterReplica {
             promise = next;
             changes++;
         }
+        if (record != null) {
+            ages.stored(key, record, lane.lane().nanoTime());
+        }
     }
 
     private Told listed(Ask ask) {
@@ -212,11 +217,14 @@ final class RegisterReplica {
             return !more[0];
         });
         return new Told(
-                ask.request(), id, Verdict.DONE, promised(), promise.swept(), promise.high(), null, page, more[0]);
+                ask.request(), id, Verdict.DONE, promised(), promise.swept(), promise.high(), null, page, more[0], 0);
     }
 
     private Told told(Ask ask, Verdict verdict, RegisterRecord record) {
+        long age = record == null || record.isRemoved()
+                ? 0
+                : ages.ageNanos(ask.key(), lane.lane().nanoTime());
         return new Told(
-                ask.request(), id, verdict, promised(), promise.swept(), promise.high(), record, List.of(), false);
+                ask.request(), id, verdict, promised(), promise.swept(), promise.high(), record, List.of(), false, age);
     }
 }

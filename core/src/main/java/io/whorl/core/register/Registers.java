@@ -119,7 +119,7 @@ public final class Registers {
                     from,
                     run,
                     new RegisterMessage.Answered(
-                            request.request(), request.replica(), RegisterMessage.Reply.REFUSED, 0, null, why));
+                            request.request(), request.replica(), RegisterMessage.Reply.REFUSED, 0, why));
         }
     }
 

@@ -27,6 +27,8 @@ final class Writer {
     private static final int MOST_KNOWN = 10_000;
     /** Without a majority for so long somebody else should try. */
     private static final long STUCK_NANOS = 10_000_000_000L;
+    /** The same timeout when the missing replicas are unreachable or suspected. */
+    private static final long CUT_OFF_NANOS = 1_000_000_000L;
 
     private final RegisterLane lane;
     private final RegisterReplica own;
@@ -50,6 +52,7 @@ final class Writer {
     private long heard;
     private boolean outbid;
     private boolean hopeless;
+    private boolean cutOff;
     private int waiting;
     private boolean open = true;
     private boolean missed = true;
@@ -97,6 +100,11 @@ final class Writer {
     /** Whether its term is over because a majority of the holders lacks what nobody can give them. */
     boolean isHopeless() {
         return hopeless;
+    }
+
+    /** Returns true if the term ended because this node could not reach a majority. */
+    boolean wasCutOff() {
+        return cutOff;
     }
 
     /** How many turns are under way or wait. */
@@ -235,6 +243,12 @@ final class Writer {
             }
             if (poll.isHopeless()) {
                 hopeless = true;
+                close();
+                return true;
+            }
+            if (lane.lane().nanoTime() - poll.begunAt() >= CUT_OFF_NANOS
+                    && !poll.canReachMajority(lane::isResponsive)) {
+                cutOff = true;
                 close();
                 return true;
             }

@@ -10,6 +10,6 @@
  *
  * <p>Invariants: what a holder answers is on its disk; a term is begun once; a record counts for a majority only as the holder got it from the
  * writer of its term; a majority is one of slots, all of whose holders have answered; versions grow within a partition, so that a condition
- * comes true once at the most.
+ * comes true once at the most; a reported age is never too high.
  */
 package io.whorl.core.register;

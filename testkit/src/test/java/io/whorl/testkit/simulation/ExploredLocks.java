@@ -18,6 +18,9 @@ import java.util.function.Consumer;
 /**
  * All nodes of an exploration want one lock, and whoever has it writes to something that the lock protects. By the clock, which is one here, it
  * has one holder at a time. Who was paused after it had looked at its watch writes too late; the resource has to refuse that.
+ *
+ * <p>Most contenders try once and remember nothing, so they get a dead owner's lock only through its age. In half of the runs some behave
+ * like a release that knows no ages.
  */
 final class ExploredLocks {
     private static final byte[] KEY = {1};
@@ -31,19 +34,26 @@ final class ExploredLocks {
     private final TreeMap<Long, Long> tokens = new TreeMap<>();
 
     final List<String> violations = new ArrayList<>();
+    private final boolean mixedReleases;
     private long numbers;
     private long highest;
+    private long lastWrittenAt;
     private int written;
     private int refused;
 
     ExploredLocks(RegisterExploration world) {
         this.world = world;
         this.draws = world.draws.fork("locks");
+        this.mixedReleases = draws.chance(0.5);
     }
 
     /** How many acquisitions there were. */
     int acquisitions() {
         return tokens.size();
+    }
+
+    long lastWrittenAt() {
+        return lastWrittenAt;
     }
 
     /** How many writes the resource has taken. */
@@ -78,14 +88,18 @@ final class ExploredLocks {
         } else {
             highest = token;
             written++;
+            lastWrittenAt = now();
         }
     }
 
-    /** What {@code LocksHandle} and {@code LockHandle} do, in one process. */
+    /** What {@code LockAcquisition} and {@code LockHandle} do, in one process. */
     private final class Contender {
         private final RegisterNode node;
         private final long run;
-        private final long me = ++numbers;
+        private final boolean oldRelease = mixedReleases && draws.chance(0.5);
+        /** Negative for an old release. */
+        private final long me = oldRelease ? - ++numbers : ++numbers;
+
         private Claim claim = new Claim();
         private Tenure tenure;
 
@@ -135,7 +149,7 @@ final class ExploredLocks {
             Consumer<RegisterResult> then = result -> taken(result, before);
             if (current.value() == null) {
                 ask(Wish.PUT_IF_ABSENT, node.highest(), Kernel.SECOND, then, this::lookLater);
-            } else if (isMine(current) || claim.isOver(current.version(), LEASE, now())) {
+            } else if (isMine(current) || isExpired(current)) {
                 ask(Wish.REPLACE, current.version(), Kernel.SECOND, then, this::lookLater);
             } else {
                 claim.saw(current.version(), now());
@@ -143,8 +157,16 @@ final class ExploredLocks {
             }
         }
 
+        private boolean isExpired(RegisterResult current) {
+            if (oldRelease) {
+                return claim.isOver(current.version(), LEASE, now());
+            }
+            boolean ownerIsOld = ByteBuffer.wrap(current.value()).getLong() < 0;
+            return (ownerIsOld ? current.age().committedNanos() : current.age().storedNanos()) > LEASE;
+        }
+
         private void taken(RegisterResult result, long before) {
-            if (!isMine(result)) {
+            if (oldRelease ? !isMine(result) : !result.applied()) {
                 claim.saw(result.version(), now());
                 lookLater();
                 return;

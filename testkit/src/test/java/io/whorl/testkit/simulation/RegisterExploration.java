@@ -25,10 +25,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The registers of one partition among seven nodes, while messages are lost, repeated, late and held up by splits, nodes crash and lose
  * what was not synced, disks are lost, and slots move. What callers are told must be linearizable, with versions that grow.
+ * After the faults the preferred writer may lose its links to the other replicas; callers on all other nodes must still succeed.
  */
 final class RegisterExploration {
     static final ReplicaId PARTITION = new ReplicaId(1, 0);
@@ -37,10 +39,11 @@ final class RegisterExploration {
     /** A register that is read now and then, and was changed before the beginning. */
     private static final int OLD = -1;
     /** From here on everything that is asked has to succeed. */
-    private static final long HEALED_AT = 20 * Kernel.SECOND;
+    static final long HEALED_AT = 20 * Kernel.SECOND;
 
     private static final long CALM_UNTIL = 24 * Kernel.SECOND;
     private static final long FAULTS_UNTIL = 15 * Kernel.SECOND;
+    private static final long WRITER_SEVERED_AT = 17 * Kernel.SECOND;
 
     final Draws draws;
     final Kernel kernel;
@@ -71,6 +74,14 @@ final class RegisterExploration {
     final Map<String, Integer> failures = new java.util.TreeMap<>();
     /** What failed though nothing was wrong any more. */
     final List<String> stuck = new ArrayList<>();
+
+    private final ExploredAges ages = new ExploredAges();
+
+    /** The replica that has no link to the other replicas, but to all other nodes; null if there is none. */
+    private NodeId severed;
+
+    /** True if its connections stay open, so that the replicas only suspect each other. */
+    private boolean severedSilently;
 
     private long identities;
     private long runs;
@@ -248,7 +259,20 @@ final class RegisterExploration {
 
     /** As far as the nodes have noticed. */
     boolean isReachable(NodeId from, NodeId to) {
-        return nodes.containsKey(to) && missed.contains(from) == missed.contains(to);
+        return nodes.containsKey(to)
+                && missed.contains(from) == missed.contains(to)
+                && (severedSilently || !isSevered(from, to));
+    }
+
+    boolean isSevered(NodeId from, NodeId to) {
+        return from.equals(severed) != to.equals(severed) && newest().holders().containsAll(List.of(from, to));
+    }
+
+    private void severWriter() {
+        if (isWhole(newest()) && removed < 0 && newest().places().size() == 3 && draws.chance(0.5)) {
+            severed = newest().complete().get(0);
+            severedSilently = draws.chance(0.5);
+        }
     }
 
     void send(RegisterNode from, NodeId to, long toRun, RegisterMessage message) {
@@ -270,7 +294,7 @@ final class RegisterExploration {
         long delay = self ? 1 : draws.between(Kernel.MICRO, slow ? 4 * Kernel.SECOND : 3 * Kernel.MILLI);
         kernel.after(delay, () -> {
             RegisterNode node = nodes.get(to);
-            boolean cut = !slow && cutOff.contains(from) != cutOff.contains(to);
+            boolean cut = !slow && cutOff.contains(from) != cutOff.contains(to) || isSevered(from, to);
             if (node != null && !cut) {
                 node.whenAwake(toRun, () -> {
                     if (isCalm() || draws.chance(gossip)) {
@@ -295,6 +319,7 @@ final class RegisterExploration {
     void runWithCallers() {
         every(100 * Kernel.MILLI, this::call);
         every(5 * Kernel.SECOND, () -> ask(any(), OLD, Wish.GET));
+        kernel.at(WRITER_SEVERED_AT, this::severWriter);
         run();
     }
 
@@ -483,7 +508,7 @@ final class RegisterExploration {
 
     private void ask(RegisterNode node, int key, Wish wish) {
         RegisterHistory history = histories.get(key);
-        if (history.isFull() || node.isPaused()) {
+        if (history.isFull() || node.isPaused() || node.self().equals(severed)) {
             return;
         }
         RegisterResult last = told.getOrDefault(key, new RegisterResult(false, 0, null));
@@ -500,6 +525,7 @@ final class RegisterExploration {
         long deadline = kernel.now() + patience;
         RegisterOrder order =
                 new RegisterOrder(PARTITION, bytes(key), wish, expected, operation.id, value, again, deadline);
+        ages.sent(operation.id, kernel.now());
         node.registers().begin(order, new Callback<>() {
             @Override
             public void succeeded(RegisterResult result) {
@@ -510,6 +536,12 @@ final class RegisterExploration {
                     operation.applied(kernel.now(), result.version());
                 } else {
                     operation.stands(kernel.now(), there, result.version());
+                }
+                if (wish == Wish.GET) {
+                    ages.read(key, result, operation.called);
+                }
+                if (result.value() != null) {
+                    ages.reported(key, result, there, kernel.now());
                 }
                 told.put(key, result);
                 node.wasTold(result.version());
@@ -546,10 +578,10 @@ final class RegisterExploration {
 
     /** What is wrong with what callers were told; empty if nothing is. */
     String violations() {
-        return histories.values().stream()
+        Stream<String> notLinearizable = histories.values().stream()
                 .filter(history -> verdicts.get(history) == RegisterHistory.Verdict.NOT_LINEARIZABLE)
                 .map(history ->
-                        history.operations().stream().map(Object::toString).collect(Collectors.joining("\n")))
-                .collect(Collectors.joining("\n\n"));
+                        history.operations().stream().map(Object::toString).collect(Collectors.joining("\n")));
+        return Stream.concat(notLinearizable, ages.violations().stream()).collect(Collectors.joining("\n\n"));
     }
 }

@@ -42,6 +42,9 @@ class RegisterExplorationTest {
             ExploredLocks locks = new RegisterExploration(seed, null).runWithLocks();
             assertThat(locks.violations).as("seed %d", seed).isEmpty();
             assertThat(locks.written()).as("writes of seed %d", seed).isPositive();
+            assertThat(locks.lastWrittenAt())
+                    .as("last write of seed %d", seed)
+                    .isGreaterThan(RegisterExploration.HEALED_AT);
             acquisitions += locks.acquisitions();
             refused += locks.refused();
         }
@@ -80,10 +83,11 @@ class RegisterExplorationTest {
     }
 
     private static int seedsUntilCaught(PlantedBug bug, long first) {
+        boolean breaksAvailability = PlantedBugs.recorded().get(bug).checkers().contains(Checker.UNAVAILABLE);
         for (int tried = 1; tried <= 2 * MOST_SEEDS; tried++) {
             RegisterExploration run = new RegisterExploration(first + tried - 1, bug);
             run.runWithCallers();
-            if (!run.violations().isEmpty()) {
+            if (breaksAvailability ? !run.stuck.isEmpty() : !run.violations().isEmpty()) {
                 return tried;
             }
         }

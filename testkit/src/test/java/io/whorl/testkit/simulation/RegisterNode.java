@@ -296,7 +296,7 @@ final class RegisterNode implements RegisterLane, StorageEngine, Lane {
 
     @Override
     public boolean isDoubtful(NodeId node) {
-        return false;
+        return world.isSevered(id, node);
     }
 
     @Override

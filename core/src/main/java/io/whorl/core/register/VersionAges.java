@@ -1,0 +1,73 @@
+package io.whorl.core.register;
+
+import io.whorl.core.message.RegisterRecord;
+import io.whorl.core.replica.ByteKey;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Tracks when a replica stored the current version of each register, so that a lock's lease can expire while no caller is watching it.
+ *
+ * <p>Every replica tracks this, not only the writer, because the writer often dies together with the lock's owner. The times are kept in
+ * memory, and only for the most recently changed registers. Any other register was stored before the replica was opened or before the last
+ * evicted entry, and is aged from then. An age can therefore be too low, but never too high.
+ */
+final class VersionAges {
+    /** About 1,000 registers with short keys. */
+    private static final int MAX_BYTES = 128 << 10;
+
+    /** Estimated heap per entry, without the key's bytes. */
+    private static final int ENTRY_BYTES = 120;
+
+    /** Oldest first. */
+    private final Map<ByteKey, Entry> entries = new LinkedHashMap<>();
+
+    private long untrackedSince;
+    private int bytes;
+
+    /** Two writers can use one version number for different changes, so the operation is part of a version's identity. */
+    private record Entry(long version, long operation, long storedAt) {}
+
+    VersionAges(long openedAt) {
+        this.untrackedSince = openedAt;
+    }
+
+    /** Records that the replica has stored a record. A version that is stored again in a later term keeps its age. */
+    void stored(byte[] key, RegisterRecord record, long now) {
+        ByteKey name = new ByteKey(key);
+        Entry previous = entries.get(name);
+        if (previous != null) {
+            if (previous.version() == record.version() && previous.operation() == record.operation()) {
+                return;
+            }
+            entries.remove(name);
+            bytes -= weight(name);
+        }
+        if (!record.isRemoved()) {
+            entries.put(name, new Entry(record.version(), record.operation(), now));
+            bytes += weight(name);
+            evict();
+        }
+    }
+
+    private void evict() {
+        Iterator<Map.Entry<ByteKey, Entry>> oldestFirst = entries.entrySet().iterator();
+        while (bytes > MAX_BYTES) {
+            Map.Entry<ByteKey, Entry> oldest = oldestFirst.next();
+            untrackedSince = oldest.getValue().storedAt();
+            bytes -= weight(oldest.getKey());
+            oldestFirst.remove();
+        }
+    }
+
+    private static int weight(ByteKey key) {
+        return ENTRY_BYTES + key.bytes().length;
+    }
+
+    /** Returns a lower bound of the time for which the replica has had its value of a register. The register must have a value. */
+    long ageNanos(byte[] key, long now) {
+        Entry entry = entries.get(new ByteKey(key));
+        return now - (entry == null ? untrackedSince : entry.storedAt());
+    }
+}

@@ -1,0 +1,46 @@
+package io.whorl.testkit.simulation;
+
+import io.whorl.core.register.RegisterResult;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Checks that no register is reported as older than it is. A lock is taken over because of its age, so too high an age means two owners. */
+final class ExploredAges {
+    private final Map<Long, Long> firstSent = new HashMap<>();
+    private final List<Observation> reads = new ArrayList<>();
+    private final List<Observation> commits = new ArrayList<>();
+    private final List<String> violations = new ArrayList<>();
+
+    /** A register's version, with the start of the read that returned it, or the time since which a majority is said to have had it. */
+    private record Observation(int key, long version, long time) {}
+
+    void sent(long operation, long now) {
+        firstSent.putIfAbsent(operation, now);
+    }
+
+    void read(int key, RegisterResult result, long began) {
+        reads.add(new Observation(key, result.version(), began));
+    }
+
+    /** @param writtenBy the operation that wrote the result's value */
+    void reported(int key, RegisterResult result, long writtenBy, long now) {
+        long age = now - firstSent.getOrDefault(writtenBy, 0L);
+        if (result.age().storedNanos() > age) {
+            violations.add("operation " + writtenBy + " was sent " + age + " ns ago, but has " + result.age());
+        }
+        commits.add(new Observation(key, result.version(), now - result.age().committedNanos()));
+    }
+
+    List<String> violations() {
+        List<String> all = new ArrayList<>(violations);
+        for (Observation commit : commits) {
+            reads.stream()
+                    .filter(read -> read.key() == commit.key() && read.time() > commit.time())
+                    .filter(read -> read.version() < commit.version())
+                    .forEach(read -> all.add("the read " + read + " missed the commit " + commit));
+        }
+        return all;
+    }
+}
