@@ -16,7 +16,7 @@ public interface Lock extends AutoCloseable {
     /** Whether nobody else can have the lock now, as far as this process knows. */
     boolean isHeld();
 
-    /** Completes, on the callback executor, when the lock is lost before it is closed; never after that. */
+    /** Completes, on the callback executor, when the lock is lost or its node or client is closed; never after the lock is closed. */
     CompletionStage<Void> lost();
 
     /** Gives the lock back, waiting for that up to the request timeout. If it could not be done, others get it when its lease is over. */

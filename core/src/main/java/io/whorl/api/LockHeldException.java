@@ -1,6 +1,6 @@
 package io.whorl.api;
 
-/** Thrown when somebody else held a lock for as long as the caller would wait. Nothing was done. */
+/** Thrown when a lock was taken for as long as the caller would wait; the message says whether this process holds it. Nothing was done. */
 public final class LockHeldException extends WhorlException {
     private static final long serialVersionUID = 1L;
 

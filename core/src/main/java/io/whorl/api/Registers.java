@@ -34,7 +34,8 @@ public interface Registers<K, V> {
     Change<V> remove(K key, long version);
 
     /**
-     * Puts what a function makes of the present value; if others were faster, it is called again with what they put.
+     * Puts what a function makes of the present value; if others were faster, it is called again with what they put. Updates of one
+     * register on the same node or client take turns.
      *
      * @param function gets the present value, empty if there is none; must not return null, nor wait for this node
      * @return what was put

@@ -90,9 +90,14 @@ public class TestCluster implements AutoCloseable {
             throw new IllegalStateException("the cluster is not running; a client needs nodes to connect with");
         }
         if (client == null) {
-            client = ConnectedClient.open(plan.clientSettings(addressesBut(size())), surroundings::clientTransport);
+            client = newClient();
         }
         return client;
+    }
+
+    /** Connects another client, which the caller must close. */
+    ConnectedClient newClient() {
+        return ConnectedClient.open(plan.clientSettings(addressesBut(size())), surroundings::clientTransport);
     }
 
     /** Whether a node runs: neither crashed, nor stopped, nor stopped by itself. */

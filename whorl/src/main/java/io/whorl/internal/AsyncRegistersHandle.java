@@ -5,12 +5,10 @@ import io.whorl.api.Change;
 import io.whorl.api.Held;
 import io.whorl.api.Registers;
 import io.whorl.api.RequestKind;
-import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.WhorlException;
 import io.whorl.core.message.RegisterMessage.Wish;
 import io.whorl.core.register.RegisterResult;
 import io.whorl.core.register.RegisterWish;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -49,7 +47,7 @@ final class AsyncRegistersHandle<K, V> implements AsyncRegisters<K, V> {
     }
 
     private <T> CompletableFuture<T> ask(RequestKind kind, Supplier<RegisterWish> wished, Reading<T> reading) {
-        try {
+        return started(kind, () -> {
             RegisterWish wish = wished.get();
             return calls.requests()
                     .<RegisterResult, T>future(
@@ -57,36 +55,26 @@ final class AsyncRegistersHandle<K, V> implements AsyncRegisters<K, V> {
                             (node, callback) -> calls.send(node, wish, callback),
                             result -> reading.of(wish, result))
                     .exceptionallyCompose(thrown -> CompletableFuture.failedFuture(
-                            thrown instanceof RequestTimedOutException e && wish.wish() != Wish.GET
-                                    ? RegistersHandle.repeatable(e, calls.named(wish))
-                                    : thrown));
+                            thrown instanceof WhorlException e ? calls.repeatable(e, wish) : thrown));
+        });
+    }
+
+    /** Starts a call, and counts it in the metrics if it fails before it has a future. */
+    private <T> CompletableFuture<T> started(RequestKind kind, Supplier<CompletableFuture<T>> start) {
+        try {
+            return start.get();
         } catch (WhorlException e) {
             calls.requests().failed(kind, e);
             return CompletableFuture.failedFuture(e);
+        } catch (RuntimeException | Error e) {
+            calls.requests().failed(kind, e);
+            throw e;
         }
     }
 
     @Override
     public CompletableFuture<Held<V>> update(K key, Function<? super Optional<V>, ? extends V> function) {
-        Objects.requireNonNull(function, "function");
-        long deadline = System.nanoTime() + calls.timeoutNanos();
-        return get(key).thenCompose(current -> update(key, function, current, deadline));
-    }
-
-    private CompletableFuture<Held<V>> update(
-            K key, Function<? super Optional<V>, ? extends V> function, Optional<Held<V>> current, long deadline) {
-        V next = function.apply(current.map(Held::value));
-        long left = deadline - System.nanoTime();
-        if (left <= 0) {
-            return CompletableFuture.failedFuture(RegistersHandle.tooLate());
-        }
-        AsyncRegistersHandle<K, V> rest =
-                new AsyncRegistersHandle<>(calls.with(null).within(left));
-        CompletableFuture<Change<V>> change =
-                current.isPresent() ? rest.replace(key, current.get().version(), next) : rest.putIfAbsent(key, next);
-        return change.thenCompose(made -> made.applied()
-                ? CompletableFuture.completedFuture(made.current().orElseThrow())
-                : update(key, function, made.current(), deadline));
+        return started(RequestKind.UPDATE, () -> new RegisterUpdate<>(calls, key, function).start());
     }
 
     @Override

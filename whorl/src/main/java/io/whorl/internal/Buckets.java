@@ -8,7 +8,6 @@ import io.whorl.api.Counters;
 import io.whorl.api.Locks;
 import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.ReadOptions;
-import io.whorl.api.Registers;
 import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.WhorlException;
 import io.whorl.api.WriteOptions;
@@ -55,7 +54,7 @@ final class Buckets {
         return new CountersHandle<>(view(name, keys, Codec.int64(), true));
     }
 
-    <K, V> Registers<K, V> registers(String name, Codec<K> keys, Codec<V> values) {
+    <K, V> RegistersHandle<K, V> registers(String name, Codec<K> keys, Codec<V> values) {
         Objects.requireNonNull(keys, "keys");
         Objects.requireNonNull(values, "values");
         requireName(name);
@@ -78,7 +77,7 @@ final class Buckets {
     }
 
     Locks locks(String name) {
-        return new LocksHandle(requests, registers(name, Codec.utf8(), Holder.codec()));
+        return new LocksHandle(registers(name, Codec.utf8(), Holder.codec()).calls());
     }
 
     private <K, V> BucketView<K, V> view(String name, Codec<K> keys, Codec<V> values, boolean counters) {

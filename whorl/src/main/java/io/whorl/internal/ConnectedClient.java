@@ -257,6 +257,7 @@ public final class ConnectedClient implements WhorlClient {
             return;
         }
         inFlight.awaitEmpty(drainNanos);
+        requests.releaseLocks();
         requests.abandonLater();
         transport.close();
         lanes.close();

@@ -6,19 +6,35 @@ import java.time.Duration;
 import java.util.UUID;
 
 /**
- * Who has a lock: one call of acquire, and no other.
+ * The value of a lock's register: its owner, which is one call of {@code acquire}.
  *
  * @param leaseNanos for how long it stays taken after it was last renewed
  * @param id a random number
+ * @param process a random number that identifies the owner's JVM; 0 if the owner's release does not write one
  */
-record Holder(long leaseNanos, UUID id) {
-    private static final int BYTES = 3 * Long.BYTES;
+record Holder(long leaseNanos, UUID id, long process) {
+    private static final int BYTES = 4 * Long.BYTES;
+
+    /** Never 0, because the variant bits of a random UUID are set. */
+    private static final long THIS_PROCESS = UUID.randomUUID().getLeastSignificantBits();
 
     static Holder another(Duration lease) {
-        return new Holder(lease.toNanos(), UUID.randomUUID());
+        return new Holder(lease.toNanos(), UUID.randomUUID(), THIS_PROCESS);
     }
 
-    /** Three numbers of eight bytes: the lease in nanoseconds, and the id's halves. */
+    boolean isInThisProcess() {
+        return process == THIS_PROCESS;
+    }
+
+    /**
+     * Returns true if the owner counts its lease only from the sending of the request that wrote the current version. An owner without a
+     * process number may find the value that its earlier, timed-out request wrote, and count from the later attempt.
+     */
+    boolean countsLeaseFromWrite() {
+        return process != 0;
+    }
+
+    /** Four numbers of eight bytes: the lease in nanoseconds, the id's halves, and the process. Older releases write and read the first three. */
     static Codec<Holder> codec() {
         return new Codec<>() {
             @Override
@@ -27,13 +43,16 @@ record Holder(long leaseNanos, UUID id) {
                         .putLong(holder.leaseNanos)
                         .putLong(holder.id.getMostSignificantBits())
                         .putLong(holder.id.getLeastSignificantBits())
+                        .putLong(holder.process)
                         .array();
             }
 
             @Override
             public Holder decode(byte[] bytes) {
                 ByteBuffer in = ByteBuffer.wrap(bytes);
-                return new Holder(in.getLong(), new UUID(in.getLong(), in.getLong()));
+                long leaseNanos = in.getLong();
+                UUID id = new UUID(in.getLong(), in.getLong());
+                return new Holder(leaseNanos, id, in.hasRemaining() ? in.getLong() : 0);
             }
         };
     }

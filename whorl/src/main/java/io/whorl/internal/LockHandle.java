@@ -6,33 +6,43 @@ import io.whorl.api.Lock;
 import io.whorl.api.Registers;
 import io.whorl.api.WhorlException;
 import io.whorl.core.register.Tenure;
+import io.whorl.core.spi.Lane;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A lock that was acquired, and renews itself. {@link Tenure} says for how long it is held. */
 final class LockHandle implements Lock {
-    private static final Logger LOG = LoggerFactory.getLogger(LockHandle.class);
-
+    private final RegisterCalls<String, Holder> calls;
     private final Requests requests;
     private final Registers<String, Holder> registers;
     private final String key;
     private final Holder me;
     private final Tenure tenure;
+    private final String acquiredBy = Thread.currentThread().getName();
     private final CompletableFuture<Void> lost = new CompletableFuture<>();
+    private Lane.Timer nextRenewal = () -> {};
+    private long renewals;
     private boolean over;
 
-    /** @param acquired when the request was sent that acquired it */
-    LockHandle(Requests requests, Registers<String, Holder> registers, String key, Held<Holder> held, long acquired) {
-        this.requests = requests;
-        this.registers = registers;
+    /**
+     * Creates a lock that is not renewed before {@link #renewLater} is called.
+     *
+     * @param acquired when the request was sent that acquired it
+     */
+    LockHandle(RegisterCalls<String, Holder> calls, String key, Held<Holder> held, long acquired) {
+        this.calls = calls;
+        this.requests = calls.requests();
+        this.registers = new RegistersHandle<>(calls);
         this.key = key;
         this.me = held.value();
         this.tenure = new Tenure(held.version(), me.leaseNanos(), acquired);
-        renewLater();
+    }
+
+    /** Returns the name of the thread that acquired the lock. */
+    String acquiredBy() {
+        return acquiredBy;
     }
 
     @Override
@@ -50,8 +60,20 @@ final class LockHandle implements Lock {
         return lost.minimalCompletionStage();
     }
 
-    private void renewLater() {
-        requests.later(pause(), this::renew, this::lose);
+    void renewLater() {
+        long number;
+        synchronized (this) {
+            number = ++renewals;
+        }
+        Lane.Timer timer = requests.later(pause(), this::renew, this::lose);
+        synchronized (this) {
+            if (!over) {
+                // A short timer may already have fired and scheduled its successor.
+                nextRenewal = number == renewals ? timer : nextRenewal;
+                return;
+            }
+        }
+        timer.cancel();
     }
 
     private synchronized long pause() {
@@ -123,39 +145,53 @@ final class LockHandle implements Lock {
         renewLater();
     }
 
-    private void lose() {
+    /** Ends the lock and cancels its renewal, whose timer would keep it on the heap. Returns false if it had already ended. */
+    private boolean end() {
+        Lane.Timer timer;
         synchronized (this) {
             if (over) {
-                return;
+                return false;
             }
             over = true;
+            timer = nextRenewal;
         }
+        timer.cancel();
+        return true;
+    }
+
+    private void lose() {
+        if (end()) {
+            requests.locks().remove(me);
+            reportLoss();
+        }
+    }
+
+    private void reportLoss() {
         requests.callbacks().run(() -> lost.complete(null));
+    }
+
+    /** Reports the lock as lost and starts its release, because its node or client is closing. Does not block. */
+    void surrender() {
+        if (end()) {
+            reportLoss();
+            release();
+        }
     }
 
     @Override
     public void close() {
-        synchronized (this) {
-            if (over) {
-                return;
-            }
-            over = true;
+        if (end()) {
+            LockRelease release = release();
+            requests.requireMayWait();
+            // Jobs are often ended by an interrupt; the next owner is not to wait a whole lease for that.
+            release.await(calls.timeoutNanos());
         }
-        // Jobs are often ended by an interrupt; the next holder is not to wait a whole lease for that.
-        boolean interrupted = Thread.interrupted();
-        try {
-            // A renewal under way may have changed the version.
-            Optional<Held<Holder>> current = registers.remove(key, version()).current();
-            if (current.isPresent() && current.get().value().equals(me)) {
-                registers.remove(key, current.get().version());
-            }
-        } catch (WhorlException e) {
-            // Nobody renews it any more: whoever waits for it gets it when its lease is over.
-            LOG.debug("Lock '{}' could not be given back", key, e);
-        } finally {
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
-        }
+    }
+
+    private LockRelease release() {
+        LockRelease release = new LockRelease(calls, key, me);
+        requests.locks().remove(me);
+        release.start(version());
+        return release;
     }
 }

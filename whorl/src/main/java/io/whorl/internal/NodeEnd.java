@@ -74,10 +74,10 @@ final class NodeEnd {
     /**
      * Refuses new requests of a node that is about to leave its cluster.
      *
-     * @param answered run on some thread once all requests under way have ended, perhaps more than once
+     * @param answered run on some thread once all requests in flight have ended and all locks are released, perhaps more than once
      */
     void leave(Runnable answered) {
-        inFlight.close(answered);
+        inFlight.close(() -> requests.locks().releaseAll().thenRun(answered));
     }
 
     /** Ends the node, unless somebody else does or did, in which case this returns at once. */
@@ -149,6 +149,8 @@ final class NodeEnd {
             LOG.warn("requests are still under way after {}; they fail, their outcome unknown", DurationText.of(drain));
         }
         if (inOrder) {
+            // After the drain, so that the writes that a lock protects end before the next owner starts.
+            requests.releaseLocks();
             await(parted, began + Math.max(LEAST_PARTING, drain.toNanos()));
         }
     }

@@ -3,6 +3,9 @@ package io.whorl.internal;
 import io.whorl.api.Change;
 import io.whorl.api.Held;
 import io.whorl.api.Operation;
+import io.whorl.api.RequestKind;
+import io.whorl.api.RequestTimedOutException;
+import io.whorl.api.WhorlException;
 import io.whorl.core.coordinate.RequestOptions;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.RegisterMessage.Wish;
@@ -14,6 +17,7 @@ import io.whorl.core.ring.KeyHash;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.Supplier;
 
 /**
  * What both kinds of handles on registers do: they turn calls into wishes, and results into what callers see.
@@ -72,8 +76,43 @@ record RegisterCalls<K, V>(
         node.register(bucket, wish, RequestOptions.of(0, timeoutNanos), callback);
     }
 
+    /** Runs a blocking call and counts it once in the metrics, whichever of its steps fails. */
+    <T> T measured(RequestKind kind, Supplier<T> call) {
+        long began = System.nanoTime();
+        T result;
+        try {
+            result = call.get();
+        } catch (RuntimeException | Error e) {
+            requests.failed(kind, e);
+            throw e;
+        }
+        requests.succeeded(kind, began);
+        return result;
+    }
+
+    /** Sends a request and waits for its result. */
+    RegisterResult await(RegisterWish wish) {
+        try {
+            return requests.await("register", timeoutNanos, (node, callback) -> send(node, wish, callback));
+        } catch (RequestTimedOutException e) {
+            throw repeatable(e, wish);
+        }
+    }
+
+    /** Adds to the timeout of a change what the caller needs to repeat it; returns any other exception as it is. */
+    WhorlException repeatable(WhorlException failure, RegisterWish wish) {
+        if (failure instanceof RequestTimedOutException e && wish.wish() != Wish.GET) {
+            return new RequestTimedOutException(
+                    e.acknowledged(),
+                    e.required(),
+                    e.getMessage() + "; to be sure repeat it, with(operation())",
+                    named(wish));
+        }
+        return failure;
+    }
+
     /** What names a change, for who has to repeat it. */
-    Operation named(RegisterWish wish) {
+    private Operation named(RegisterWish wish) {
         return new Operation(
                 wish.operation(),
                 wish.wish() == Wish.PUT_IF_ABSENT ? wish.expected() : told.get(partition(wish.key())));

@@ -9,10 +9,12 @@ import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.node.Gateway;
 import io.whorl.core.ring.ClusterState;
+import io.whorl.core.spi.Lane;
 import io.whorl.internal.lane.LaneGroup;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -24,6 +26,12 @@ import java.util.function.Supplier;
  * executor, never on a lane.
  */
 final class Requests {
+    /** How often a thread that waits for background work checks whether the node has ended. */
+    private static final long END_CHECK_NANOS = 50_000_000L;
+
+    /** How long closing waits for locks to be released. It takes that long only if replicas are silent. */
+    private static final long RELEASE_LOCKS_NANOS = 5_000_000_000L;
+
     private final Gateway node;
     private final LaneGroup lanes;
     private final Callbacks callbacks;
@@ -32,6 +40,7 @@ final class Requests {
     private final Set<Runnable> abandonments = ConcurrentHashMap.newKeySet();
     private final Set<Unwaited<?>> unanswered = ConcurrentHashMap.newKeySet();
     private final UpdateQueues updates = new UpdateQueues(this);
+    private final LocalLocks locks = new LocalLocks();
     private volatile boolean crashed;
     private volatile boolean abandoning;
     private volatile boolean ended;
@@ -56,6 +65,11 @@ final class Requests {
     /** Where updates of one key wait for each other. */
     UpdateQueues updates() {
         return updates;
+    }
+
+    /** Returns the locks of this node or client. */
+    LocalLocks locks() {
+        return locks;
     }
 
     /** From now on nothing that the node reports counts: what comes is reported as unknown. */
@@ -193,10 +207,11 @@ final class Requests {
      * Runs something on the callback executor after a while; or, if the node ends before, what stands in its place.
      *
      * @param abandoned what is done instead
+     * @return cancels both, and drops the references to them
      */
-    void later(long nanos, Runnable task, Runnable abandoned) {
+    Lane.Timer later(long nanos, Runnable task, Runnable abandoned) {
         abandonments.add(abandoned);
-        lanes.cluster().schedule(nanos, () -> {
+        Lane.Timer timer = lanes.cluster().schedule(nanos, () -> {
             if (abandonments.remove(abandoned)) {
                 callbacks.run(task);
             }
@@ -204,6 +219,35 @@ final class Requests {
         if (abandoning) {
             abandonLater();
         }
+        return () -> {
+            abandonments.remove(abandoned);
+            timer.cancel();
+        };
+    }
+
+    /** Runs a task on the timer lane, unless the node ends first. The task must not block, throw, or call the application's code. */
+    void onTimer(long delayNanos, Runnable task) {
+        lanes.cluster().schedule(delayNanos, task);
+    }
+
+    /** Waits until the work is done, the time is up, or the node has ended. An interrupt does not end the wait, and stays set. */
+    void awaitUninterruptibly(CompletableFuture<?> work, long nanos) {
+        long deadline = System.nanoTime() + nanos;
+        Thread caller = Thread.currentThread();
+        work.thenRun(() -> UpdateQueues.wake(caller));
+        boolean interrupted = false;
+        while (!work.isDone() && !ended && deadline - System.nanoTime() > 0) {
+            interrupted |= Thread.interrupted();
+            LockSupport.parkNanos(this, Math.min(deadline - System.nanoTime(), END_CHECK_NANOS));
+        }
+        if (interrupted) {
+            caller.interrupt();
+        }
+    }
+
+    /** Releases the locks of a node or client that is closing, and waits a limited time for that. */
+    void releaseLocks() {
+        awaitUninterruptibly(locks.releaseAll(), RELEASE_LOCKS_NANOS);
     }
 
     /** The node has ended: what it has not answered it never will. Called once nothing runs on its lanes any more. */

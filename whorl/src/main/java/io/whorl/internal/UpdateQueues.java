@@ -18,7 +18,7 @@ import java.util.concurrent.locks.LockSupport;
  * time each node has its share, and the key changes as fast.
  *
  * <p>Nobody waits for a function that takes long, or that updates the same key itself: whenever no update of the key has ended for a
- * while, one more goes on.
+ * while, one more goes on. Time for which an update {@linkplain Turn#requestSent waits for the cluster} does not count.
  */
 final class UpdateQueues {
     /** After so long without an end one more goes on. */
@@ -39,6 +39,7 @@ final class UpdateQueues {
         private final Name name;
         private final Queue<Turn> waiting = new ArrayDeque<>();
         private int underWay;
+        private int requestsInFlight;
         private long moved = System.nanoTime();
         private boolean watched;
 
@@ -117,7 +118,7 @@ final class UpdateQueues {
         Turn first = null;
         synchronized (lines) {
             long now = System.nanoTime();
-            if (!line.waiting.isEmpty() && now - line.moved >= PATIENCE) {
+            if (!line.waiting.isEmpty() && line.requestsInFlight == 0 && now - line.moved >= PATIENCE) {
                 first = line.next();
                 line.moved = now;
             }
@@ -167,6 +168,21 @@ final class UpdateQueues {
                     // Not left to the callback executor alone: the functions that are waited for may keep it busy.
                     hurry(line);
                 }
+            }
+        }
+
+        /** Keeps the next update waiting until {@link #requestEnded}. A slow cluster is no reason to start an update that would only conflict. */
+        void requestSent() {
+            synchronized (lines) {
+                line.requestsInFlight++;
+            }
+        }
+
+        /** Must follow each {@link #requestSent}; callable on any thread. */
+        void requestEnded() {
+            synchronized (lines) {
+                line.requestsInFlight--;
+                line.moved = System.nanoTime();
             }
         }
 

@@ -1,0 +1,243 @@
+package io.whorl.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.whorl.WhorlClient;
+import io.whorl.api.Codec;
+import io.whorl.api.Lock;
+import io.whorl.api.LockHeldException;
+import io.whorl.api.Locks;
+import io.whorl.api.Registers;
+import io.whorl.api.RequestInterruptedException;
+import java.lang.ref.WeakReference;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What happens to a lock when its owner dies, is interrupted, or closes its node or client. */
+class LocksTest {
+    private static final Duration SHORT_LEASE = Duration.ofMillis(500);
+    private static final Duration LONG_LEASE = Duration.ofHours(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    private static TestCluster cluster;
+
+    @BeforeAll
+    static void start() {
+        cluster = TestCluster.builder(3).requestTimeout(TIMEOUT).start();
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    @BeforeEach
+    void restore() {
+        cluster.heal();
+        for (int node = 0; node < 3; node++) {
+            if (!cluster.isRunning(node)) {
+                cluster.restart(node);
+            }
+        }
+    }
+
+    private static Locks locks(int node) {
+        return cluster.node(node).locks("jobs");
+    }
+
+    private static Registers<String, byte[]> registers(int node) {
+        return cluster.node(node).registers("jobs", Codec.utf8(), Codec.bytes());
+    }
+
+    private static boolean tryOnce(Locks locks, String key, Duration lease) {
+        try {
+            locks.acquire(key, lease, Duration.ZERO).close();
+            return true;
+        } catch (LockHeldException e) {
+            return false;
+        }
+    }
+
+    private static boolean newClientTriesOnce(String key) {
+        try (WhorlClient client = cluster.newClient()) {
+            return tryOnce(client.locks("jobs"), key, LONG_LEASE);
+        }
+    }
+
+    private static void await(BooleanSupplier condition) {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        while (!condition.getAsBoolean()) {
+            assertThat(deadline - System.nanoTime()).as("time left to wait").isPositive();
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
+        }
+    }
+
+    @Test
+    void a_new_client_that_tries_once_gets_a_dead_owners_lock_whichever_node_was_the_writer() {
+        int keys = 8;
+        for (int key = 0; key < keys; key++) {
+            locks(0).acquire("dead-" + key, SHORT_LEASE, TIMEOUT);
+        }
+
+        cluster.crash(0);
+
+        for (int key = 0; key < keys; key++) {
+            String name = "dead-" + key;
+            await(() -> newClientTriesOnce(name));
+        }
+    }
+
+    @Test
+    void the_owners_lease_counts_and_not_the_callers() {
+        locks(0).acquire("long", LONG_LEASE, TIMEOUT);
+        cluster.crash(0);
+
+        assertThatThrownBy(() -> locks(1).acquire("long", Duration.ofMillis(100), SHORT_LEASE))
+                .isInstanceOf(LockHeldException.class);
+    }
+
+    @Test
+    void the_lock_of_a_dead_owner_of_an_older_release_becomes_free() {
+        byte[] owner = ByteBuffer.allocate(3 * Long.BYTES)
+                .putLong(SHORT_LEASE.toNanos())
+                .putLong(1)
+                .putLong(2)
+                .array();
+        registers(0).putIfAbsent("old", owner);
+
+        await(() -> newClientTriesOnce("old"));
+    }
+
+    @Test
+    void an_acquire_that_is_interrupted_during_its_write_leaves_no_lock() throws Exception {
+        Locks locks = locks(0);
+        cluster.slow(0, 1, Duration.ofMillis(100));
+        cluster.slow(0, 2, Duration.ofMillis(100));
+        long reads = reads();
+        long deletes = count("requests.delete.ok");
+        CompletableFuture<Lock> acquired = new CompletableFuture<>();
+        Thread caller = new Thread(() -> {
+            try {
+                acquired.complete(locks.acquire("interrupted", LONG_LEASE, TIMEOUT));
+            } catch (RequestInterruptedException e) {
+                acquired.complete(null);
+            }
+        });
+        caller.start();
+
+        await(() -> !caller.isAlive() || reads() > reads && caller.getState() == Thread.State.TIMED_WAITING);
+        caller.interrupt();
+        Lock tooLateToInterrupt = acquired.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        if (tooLateToInterrupt != null) {
+            tooLateToInterrupt.close();
+        }
+
+        await(() -> count("requests.delete.ok") > deletes
+                && registers(1).get("interrupted").isEmpty());
+    }
+
+    private static long reads() {
+        return count("requests.get.ok");
+    }
+
+    private static long count(String metric) {
+        long[] count = {0};
+        cluster.node(0)
+                .metrics()
+                .forEach((name, value) -> count[0] += name.equals(metric) ? ((Number) value).longValue() : 0);
+        return count[0];
+    }
+
+    @Test
+    void a_closed_lock_can_be_garbage_collected() {
+        WeakReference<Lock> lock = new WeakReference<>(locks(0).acquire("collected", LONG_LEASE, TIMEOUT));
+
+        lock.get().close();
+
+        await(() -> {
+            System.gc();
+            return lock.get() == null;
+        });
+    }
+
+    @Test
+    void a_closed_node_releases_its_locks_and_reports_them_lost() throws Exception {
+        Lock first = locks(0).acquire("node-0", LONG_LEASE, TIMEOUT);
+        for (int key = 1; key < 20; key++) {
+            locks(0).acquire("node-" + key, LONG_LEASE, TIMEOUT);
+        }
+
+        cluster.stop(0);
+
+        assertThat(first.isHeld()).isFalse();
+        first.lost().toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        first.close();
+        for (int key = 0; key < 20; key++) {
+            assertThat(tryOnce(locks(1), "node-" + key, LONG_LEASE)).isTrue();
+        }
+    }
+
+    @Test
+    void a_node_that_leaves_releases_its_locks() {
+        try (TestCluster shrinking = TestCluster.builder(4).partitions(8).start()) {
+            shrinking.node(3).locks("jobs").acquire("leaving", LONG_LEASE, TIMEOUT);
+
+            shrinking.leave(3);
+
+            assertThat(tryOnce(shrinking.node(0).locks("jobs"), "leaving", LONG_LEASE))
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void a_closed_client_releases_its_locks() {
+        Lock lock;
+        try (WhorlClient client = cluster.newClient()) {
+            lock = client.locks("jobs").acquire("client", LONG_LEASE, TIMEOUT);
+        }
+
+        assertThat(lock.isHeld()).isFalse();
+        assertThat(tryOnce(locks(1), "client", LONG_LEASE)).isTrue();
+    }
+
+    @Test
+    void a_lock_that_is_closed_without_a_quorum_is_released_when_the_quorum_returns() {
+        Lock lock = locks(0).acquire("cut-off", LONG_LEASE, TIMEOUT);
+        cluster.isolate(0);
+        lock.close();
+
+        cluster.heal();
+
+        await(() -> tryOnce(locks(1), "cut-off", LONG_LEASE));
+    }
+
+    @Test
+    void the_exception_says_who_holds_the_lock() {
+        Lock lock = locks(0).acquire("mine", LONG_LEASE, TIMEOUT);
+        byte[] foreign = ByteBuffer.allocate(4 * Long.BYTES)
+                .putLong(LONG_LEASE.toNanos())
+                .putLong(1)
+                .putLong(2)
+                .putLong(3)
+                .array();
+        registers(0).putIfAbsent("foreign", foreign);
+
+        assertThatThrownBy(() -> locks(0).acquire("mine", LONG_LEASE, Duration.ZERO))
+                .isInstanceOf(LockHeldException.class)
+                .hasMessageContainingAll("this process", Thread.currentThread().getName(), "not reentrant");
+        assertThatThrownBy(() -> locks(1).acquire("mine", LONG_LEASE, Duration.ZERO))
+                .hasMessageContaining("the same JVM");
+        assertThatThrownBy(() -> locks(0).acquire("foreign", LONG_LEASE, Duration.ZERO))
+                .hasMessageContaining("another process");
+        lock.close();
+    }
+}
