@@ -117,7 +117,7 @@ public final class ConnectedClient implements WhorlClient {
         long deadline = System.nanoTime() + settings.startTimeout().toNanos();
         while (links.state().isEmpty()) {
             if (System.nanoTime() - deadline >= 0) {
-                throw new StartFailedException(noAnswer(), null);
+                throw new StartFailedException(whyNotConnected(), null);
             }
             links.seek();
             LockSupport.parkNanos(this, LOOK_NANOS);
@@ -137,15 +137,14 @@ public final class ConnectedClient implements WhorlClient {
         }
     }
 
-    private String noAnswer() {
-        return "no member of cluster '" + settings.clusterName() + "' answered within "
-                + DurationText.of(settings.startTimeout())
-                + " at the contact points " + settings.contactPoints()
-                + links.refusal()
-                        .map(why -> "; one refused: " + why)
-                        .orElse(
-                                ". Check that they are running, can be reached from here, and use TLS if this client does"
-                                        + " and only then; the log says what was met");
+    private String whyNotConnected() {
+        String cluster = "cluster '" + settings.clusterName() + "'";
+        String attempt = " within " + DurationText.of(settings.startTimeout()) + " at the contact points "
+                + settings.contactPoints();
+        return links.refusal()
+                .map(why -> "could not connect to " + cluster + attempt + ": " + why)
+                .orElse("no member of " + cluster + " answered" + attempt
+                        + ". Check that they are running and can be reached from here");
     }
 
     /** The connections, for tests that ask what no handle asks. */

@@ -131,7 +131,7 @@ class ClientConnectionsTest {
     void connecting_fails_with_what_the_members_say() {
         assertThatExceptionOfType(StartFailedException.class)
                 .isThrownBy(() -> open("other", Duration.ofMillis(300)))
-                .withMessageContaining("no member of cluster 'other' answered within 300 ms")
+                .withMessageContaining("could not connect to cluster 'other' within 300 ms")
                 .withMessageContaining("belongs to the cluster named");
     }
 
