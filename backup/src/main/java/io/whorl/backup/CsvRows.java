@@ -20,7 +20,7 @@ final class CsvRows {
     private final BufferedReader in;
     private final char separator;
     private final boolean spaced;
-    private final StringBuilder cell = new StringBuilder();
+    private final CellBuffer cell = new CellBuffer();
     private String rowEnd;
     private long line = 1;
     private int next;
@@ -85,7 +85,7 @@ final class CsvRows {
     }
 
     private String plain() throws IOException {
-        cell.setLength(0);
+        cell.clear();
         while (next != END && next != separator && next != '\n' && next != '\r') {
             if (cell.length() >= MAX_CELL_LENGTH) {
                 throw new MalformedRowException(
@@ -99,7 +99,7 @@ final class CsvRows {
 
     private String quoted() throws IOException {
         long first = line;
-        cell.setLength(0);
+        cell.clear();
         next = in.read();
         while (true) {
             if (next == END) {

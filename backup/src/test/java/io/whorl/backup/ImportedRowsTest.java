@@ -139,4 +139,12 @@ class ImportedRowsTest {
         assertThatThrownBy(() -> Import.from(directory).format(TextFormat.CSV).into(node, "carts"))
                 .hasMessageContaining("not a regular file");
     }
+
+    @Test
+    void a_long_cell_is_imported_whole() throws IOException {
+        String value = "line \uD83D\uDE00\n".repeat(20_000) + "end";
+        of("key,value\nalice,\"" + value + "\"\nbob,pen\n").into(node, "carts");
+        assertThat(carts.get("alice")).contains(value);
+        assertThat(carts.get("bob")).contains("pen");
+    }
 }
