@@ -137,7 +137,7 @@ final class LockAcquisition {
     }
 
     private Optional<LockHandle> attempt() {
-        RegisterWish get = calls.get(key);
+        RegisterWish get = calls.get(key).needingAge();
         RegisterResult read = calls.measured(RequestKind.GET, () -> calls.await(get));
         Optional<Held<Holder>> current = calls.held(get, read);
         rival = rival(current);

@@ -10,6 +10,7 @@ import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.KeyedWrite;
+import io.whorl.core.message.RegisterAge;
 import io.whorl.core.message.Write;
 import io.whorl.core.meter.Meters;
 import io.whorl.core.node.Gateway;
@@ -108,11 +109,40 @@ final class RemoteGateway implements Gateway {
     @Override
     public void register(
             BucketDefinition bucket, RegisterWish wish, RequestOptions how, Callback<RegisterResult> callback) {
-        ask(
-                new DataCall.UseRegister(bucket.number(), wish, how),
-                holders(bucket, wish.key()),
-                how.timeoutNanos(),
-                callback);
+        DataCall.UseRegister call = new DataCall.UseRegister(bucket.number(), wish, how);
+        List<NodeId> replicas = holders(bucket, wish.key());
+        if (wish.needsAge()) {
+            List<NodeId> connected =
+                    replicas.stream().filter(links::isConnected).toList();
+            readWithAge(call, connected, System.nanoTime() + how.timeoutNanos(), callback);
+        } else {
+            ask(call, replicas, how.timeoutNanos(), callback);
+        }
+    }
+
+    /** A member of an older release returns a register without its age; the next replica is asked then. */
+    private void readWithAge(
+            DataCall.UseRegister call, List<NodeId> replicas, long deadline, Callback<RegisterResult> callback) {
+        ask(call, replicas, Math.max(1, deadline - System.nanoTime()), new Callback<>() {
+            @Override
+            public void succeeded(RegisterResult result) {
+                if (result.value() != null && result.age().equals(RegisterAge.UNKNOWN) && replicas.size() > 1) {
+                    readWithAge(call, replicas.subList(1, replicas.size()), deadline, callback);
+                } else {
+                    callback.succeeded(result);
+                }
+            }
+
+            @Override
+            public void failed(Failure failure) {
+                callback.failed(failure);
+            }
+
+            @Override
+            public boolean isAwaited() {
+                return callback.isAwaited();
+            }
+        });
     }
 
     @Override

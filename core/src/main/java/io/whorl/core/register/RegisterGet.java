@@ -44,6 +44,9 @@ final class RegisterGet {
         for (Told told : poll.answers().values()) {
             RegisterRecord record = told.record();
             if (poll.isMajority(record)) {
+                if (awaitsAge(poll, record)) {
+                    return false;
+                }
                 ended = true;
                 callback.succeeded(
                         record == null
@@ -57,6 +60,16 @@ final class RegisterGet {
             return true;
         }
         return false;
+    }
+
+    /** If a replica of an older release is among the first to answer, the remaining replicas get a short time to report the age. */
+    private boolean awaitsAge(Poll poll, RegisterRecord record) {
+        return order.expected() == RegisterWish.NEEDS_AGE
+                && record != null
+                && !record.isRemoved()
+                && poll.age(record).committedNanos() == 0
+                && poll.repeats() == 0
+                && poll.silent().stream().anyMatch(lane::isResponsive);
     }
 
     private void askWriter() {

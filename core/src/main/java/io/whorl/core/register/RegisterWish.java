@@ -15,6 +15,18 @@ import io.whorl.core.ring.ReplicaId;
  * @param again whether it may have been sent before
  */
 public record RegisterWish(byte[] key, Wish wish, long expected, long operation, byte[] value, boolean again) {
+    /** The {@code expected} of a get that needs the register's age. Older releases ignore it. */
+    public static final long NEEDS_AGE = 1;
+
+    /** Returns this get, marked to ask further nodes if the first ones run a release that reports no age. */
+    public RegisterWish needingAge() {
+        return new RegisterWish(key, wish, NEEDS_AGE, operation, value, again);
+    }
+
+    /** Returns true if this is a get that was marked by {@link #needingAge}. */
+    public boolean needsAge() {
+        return wish == Wish.GET && expected == NEEDS_AGE;
+    }
 
     /** The same, after it may have been sent. */
     public RegisterWish repeated() {

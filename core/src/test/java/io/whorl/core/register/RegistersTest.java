@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.core.coordinate.RequestOptions;
+import io.whorl.core.message.Envelope;
 import io.whorl.core.message.RegisterMessage.Ask;
 import io.whorl.core.message.RegisterMessage.Task;
+import io.whorl.core.message.RegisterMessage.Told;
 import io.whorl.core.message.RegisterMessage.Wish;
 import io.whorl.core.replica.StoredRegisters;
 import io.whorl.core.ring.BucketDefinition;
@@ -80,6 +82,44 @@ class RegistersTest {
 
             assertThat(stored.record(KEY).version()).isEqualTo(version);
         }
+    }
+
+    @Test
+    void a_get_that_needs_the_age_waits_for_another_replica_when_one_reports_none() {
+        world.holds = message -> message.is(Told.class);
+        Answer<RegisterResult> answer = new Answer<>();
+        RegisterWish get = new RegisterWish(KEY, Wish.GET, 0, 1, null, false).needingAge();
+        nodes.get(0).node.register(bucket, get, RequestOptions.of(0, 5_000_000_000L), answer);
+        world.until(() -> world.held.size() == 2);
+        world.holds = message -> false;
+
+        world.deliver(withoutAge(world.held.remove(0)));
+        world.run(10);
+        assertThat(answer.ended()).isFalse();
+
+        world.release();
+        world.until(answer::ended);
+        assertThat(answer.result.age().committedNanos()).isGreaterThan(19_000 * World.MILLISECOND);
+    }
+
+    private static World.Sent withoutAge(World.Sent sent) {
+        Told m = (Told) sent.envelope().message();
+        Told old = new Told(
+                m.request(),
+                m.replica(),
+                m.verdict(),
+                m.promised(),
+                m.swept(),
+                m.high(),
+                m.record(),
+                m.listed(),
+                m.more(),
+                0);
+        return new World.Sent(
+                sent.from(),
+                sent.fromRun(),
+                sent.to(),
+                new Envelope(sent.envelope().toRun(), sent.envelope().epoch(), old));
     }
 
     @Test

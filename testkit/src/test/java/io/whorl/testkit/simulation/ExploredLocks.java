@@ -6,6 +6,7 @@ import io.whorl.core.message.RegisterMessage.Wish;
 import io.whorl.core.register.Claim;
 import io.whorl.core.register.RegisterOrder;
 import io.whorl.core.register.RegisterResult;
+import io.whorl.core.register.RegisterWish;
 import io.whorl.core.register.Tenure;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -142,7 +143,12 @@ final class ExploredLocks {
 
         void look() {
             long before = now();
-            ask(Wish.GET, 0, Kernel.SECOND, current -> take(current, before), this::lookLater);
+            ask(
+                    Wish.GET,
+                    oldRelease ? 0 : RegisterWish.NEEDS_AGE,
+                    Kernel.SECOND,
+                    current -> take(current, before),
+                    this::lookLater);
         }
 
         private void take(RegisterResult current, long before) {
