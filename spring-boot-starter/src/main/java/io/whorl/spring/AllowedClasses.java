@@ -1,5 +1,6 @@
 package io.whorl.spring;
 
+import java.lang.reflect.Proxy;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -38,6 +39,7 @@ final class AllowedClasses {
             "org.springframework.web");
 
     private static final Set<String> CLASSES = Set.of(
+            SerializedScopedProxy.class.getName(),
             SerializedUnpaged.class.getName(),
             // The calendar of Thai locales.
             "sun.util.BuddhistCalendar",
@@ -75,8 +77,10 @@ final class AllowedClasses {
         if (type.isArray()) {
             return contains(type.getComponentType());
         }
-        // An interface has no instances. A dynamic proxy for one also needs java.lang.reflect.
-        if (type.isPrimitive() || type.isInterface()) {
+        // An interface has no instances. A stream cannot create a dynamic proxy either, because its superclass is not
+        // allowed;
+        // but a scoped proxy may resolve to one.
+        if (type.isPrimitive() || type.isInterface() || Proxy.isProxyClass(type)) {
             return true;
         }
         String name = type.getPackageName();

@@ -9,6 +9,7 @@ import java.io.ObjectOutputStream;
 import java.io.ObjectStreamClass;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.core.ConfigurableObjectInputStream;
 import org.springframework.util.ClassUtils;
 
@@ -23,6 +24,7 @@ import org.springframework.util.ClassUtils;
 final class SerializedObjects implements Codec<Object> {
     private final AllowedClasses allowed;
     private final @Nullable ClassLoader classLoader;
+    private final @Nullable BeanFactory beans;
 
     SerializedObjects(Collection<String> packages) {
         this(packages, ClassUtils.getDefaultClassLoader());
@@ -33,8 +35,14 @@ final class SerializedObjects implements Codec<Object> {
      * @param classLoader the application's class loader; with devtools, the context class loader of a pooled thread has other classes of the same names
      */
     SerializedObjects(Collection<String> packages, @Nullable ClassLoader classLoader) {
+        this(packages, classLoader, null);
+    }
+
+    /** @param beans the source of scoped proxies; without it, values that refer to one are rejected */
+    SerializedObjects(Collection<String> packages, @Nullable ClassLoader classLoader, @Nullable BeanFactory beans) {
         this.allowed = new AllowedClasses(packages);
         this.classLoader = classLoader;
+        this.beans = beans;
     }
 
     @Override
@@ -71,7 +79,7 @@ final class SerializedObjects implements Codec<Object> {
 
     private Object read(byte[] bytes, String failure) {
         DeserializationFilter filter = null;
-        try (ObjectInputStream in = new ApplicationInputStream(bytes, classLoader)) {
+        try (ObjectInputStream in = new ApplicationInputStream(bytes)) {
             filter = new DeserializationFilter(allowed, in.getObjectInputFilter(), bytes.length);
             in.setObjectInputFilter(filter);
             return in.readObject();
@@ -83,9 +91,15 @@ final class SerializedObjects implements Codec<Object> {
     }
 
     /** Resolves classes with the application's class loader, and those that it lacks with the thread's. */
-    private static final class ApplicationInputStream extends ConfigurableObjectInputStream {
-        ApplicationInputStream(byte[] bytes, @Nullable ClassLoader classLoader) throws IOException {
-            super(new ByteArrayInputStream(bytes), classLoader);
+    private final class ApplicationInputStream extends ConfigurableObjectInputStream {
+        ApplicationInputStream(byte[] bytes) throws IOException {
+            super(new ByteArrayInputStream(bytes), SerializedObjects.this.classLoader);
+            enableResolveObject(true);
+        }
+
+        @Override
+        protected Object resolveObject(Object object) throws IOException {
+            return object instanceof SerializedScopedProxy proxy ? proxy.resolve(beans) : object;
         }
 
         @Override

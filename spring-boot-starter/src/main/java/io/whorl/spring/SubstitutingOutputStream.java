@@ -14,6 +14,7 @@ import java.util.Set;
  *   <li>Causes and suppressed exceptions become plain {@link RuntimeException}s with the original's class name, message and stack trace. Spring
  *       Security stores the exception of a failed login in the session, and its cause may come from any driver or library.
  *   <li>{@code Pageable.unpaged()} becomes a {@link SerializedUnpaged}, and is restored when it is read.
+ *   <li>A scoped proxy becomes a {@link SerializedScopedProxy}, and is restored too.
  * </ul>
  */
 final class SubstitutingOutputStream extends ObjectOutputStream {
@@ -30,7 +31,7 @@ final class SubstitutingOutputStream extends ObjectOutputStream {
             return SerializedUnpaged.of(object);
         }
         if (!(object instanceof Throwable exception)) {
-            return object;
+            return SerializedScopedProxy.of(object).map(Object.class::cast).orElse(object);
         }
         boolean isCause = causes.contains(exception);
         if (exception.getCause() != null) {

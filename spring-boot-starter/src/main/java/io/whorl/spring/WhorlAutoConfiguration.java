@@ -86,7 +86,7 @@ public class WhorlAutoConfiguration {
         if (AutoConfigurationPackages.has(beans)) {
             packages.addAll(AutoConfigurationPackages.get(beans));
         }
-        return new SerializedObjects(packages, beans.getBeanClassLoader());
+        return new SerializedObjects(packages, beans.getBeanClassLoader(), beans);
     }
 
     /** Where there is Micrometer, which comes with the actuator. */

@@ -9,6 +9,9 @@ import java.io.File;
 import java.io.IOException;
 import java.io.ObjectOutputStream;
 import java.io.Serializable;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.math.BigDecimal;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -41,6 +44,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.cache.interceptor.SimpleKey;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.annotation.Scope;
+import org.springframework.context.annotation.ScopedProxyMode;
 import org.springframework.core.OverridingClassLoader;
 import org.springframework.data.domain.PageImpl;
 import org.springframework.data.domain.PageRequest;
@@ -172,6 +177,48 @@ class SerializedObjectsTest {
                 .map(name -> roundTrip(session.getAttribute(name)))
                 .hasAtLeastOneElementOfType(DestructionCallbackBindingListener.class)
                 .hasAtLeastOneElementOfType(Basket.class);
+    }
+
+    @Scope(proxyMode = ScopedProxyMode.TARGET_CLASS)
+    static class Prices {}
+
+    @Scope(scopeName = "session", proxyMode = ScopedProxyMode.INTERFACES)
+    static class Checkout implements Runnable {
+        @Override
+        public void run() {}
+    }
+
+    @Test
+    void a_scoped_proxy_is_stored_as_a_reference_to_its_bean() throws IOException {
+        try (var one = new AnnotationConfigApplicationContext(Prices.class, Checkout.class);
+                var other = new AnnotationConfigApplicationContext(Prices.class, Checkout.class)) {
+            List<String> packages = List.of("io.whorl.spring");
+            SerializedObjects writer = new SerializedObjects(packages, one.getClassLoader(), one);
+            SerializedObjects reader = new SerializedObjects(packages, other.getClassLoader(), other);
+
+            Object[] found = (Object[])
+                    reader.decode(writer.encode(new Object[] {one.getBean(Prices.class), one.getBean(Runnable.class)}));
+
+            assertThat(found[0] == other.getBean(Prices.class)).isTrue();
+            assertThat(found[1] == other.getBean(Runnable.class)).isTrue();
+            byte[] forged = unchecked(new SerializedScopedProxy("environment"));
+            assertThatThrownBy(() -> reader.decode(forged)).hasMessageContaining("no scoped bean 'environment'");
+        }
+    }
+
+    private record Handler() implements InvocationHandler, Serializable {
+        @Override
+        public Object invoke(Object proxy, Method method, Object[] arguments) {
+            return null;
+        }
+    }
+
+    @Test
+    void a_stream_cannot_create_a_dynamic_proxy_even_for_an_allowed_handler() throws IOException {
+        byte[] bytes = unchecked(
+                Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Runnable.class}, new Handler()));
+        assertThatThrownBy(() -> objects.decode(bytes))
+                .hasMessageContaining("java.lang.reflect.Proxy is not in a package");
     }
 
     @Test

@@ -25,7 +25,6 @@ import reactor.core.publisher.Mono;
         })
 @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
 @ConditionalOnClass({Mono.class, ReactiveSessionRepository.class})
-@ConditionalOnBooleanProperty(name = "whorl.enabled", matchIfMissing = true)
 @ConditionalOnBooleanProperty("whorl.session.enabled")
 @ConditionalOnMissingBean(ReactiveSessionRepository.class)
 @Import(ConfiguredSessions.class)

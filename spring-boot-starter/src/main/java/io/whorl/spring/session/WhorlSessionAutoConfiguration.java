@@ -27,7 +27,6 @@ import org.springframework.session.web.http.SessionRepositoryFilter;
         beforeName = {WhorlSessionAutoConfiguration.OF_BOOT, WhorlSessionAutoConfiguration.OF_BOOT_3})
 @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
 @ConditionalOnClass(SessionRepositoryFilter.class)
-@ConditionalOnBooleanProperty(name = "whorl.enabled", matchIfMissing = true)
 @ConditionalOnBooleanProperty("whorl.session.enabled")
 @ConditionalOnMissingBean(SessionRepository.class)
 @Import({SpringHttpSessionConfiguration.class, ConfiguredSessions.class})
