@@ -25,6 +25,7 @@ public final class WhorlSessionRepository implements FindByIndexNameSessionRepos
     private static final int MAX_ID_LENGTH = 1_000;
 
     private final SessionBucket sessions;
+    private final UpdateCombiner updates;
     private final SessionLineage lineage;
     private final AccessTimes accessTimes;
     private final SessionsOfUsers users;
@@ -64,6 +65,7 @@ public final class WhorlSessionRepository implements FindByIndexNameSessionRepos
             Supplier<String> ids,
             @Nullable ApplicationEventPublisher publisher) {
         this.sessions = new SessionBucket(node, bucket);
+        this.updates = new UpdateCombiner(sessions);
         this.lineage = new SessionLineage(sessions);
         this.accessTimes = new AccessTimes(node, bucket);
         this.users = new SessionsOfUsers(node, bucket);
@@ -140,8 +142,7 @@ public final class WhorlSessionRepository implements FindByIndexNameSessionRepos
         if (!changes.needsFullWrite()) {
             return changes.baseline().map(Baseline::state);
         }
-        Optional<StoredSession> stored =
-                sessions.update(changes.id(), changes.state(), changes::applyTo).after();
+        Optional<StoredSession> stored = updates.apply(changes);
         stored.filter(state -> state.status() == StoredSession.Status.MOVED)
                 .ifPresent(marker -> lineage.forward(changes.id(), marker, changes.removals()));
         return stored.filter(StoredSession::isLive);

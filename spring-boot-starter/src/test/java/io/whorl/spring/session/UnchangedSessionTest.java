@@ -3,7 +3,9 @@ package io.whorl.spring.session;
 import static io.whorl.spring.session.TestSessions.TIMEOUT;
 import static io.whorl.spring.session.TestSessions.login;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whorl.api.ValueTooLargeException;
 import io.whorl.api.Versioned;
 import io.whorl.testkit.TestCluster;
 import java.time.Duration;
@@ -89,7 +91,7 @@ class UnchangedSessionTest {
 
     @Test
     void parallel_changes_are_all_kept_in_one_copy() {
-        List<WhorlSession> requests = IntStream.range(0, 24)
+        List<WhorlSession> requests = IntStream.range(0, 96)
                 .mapToObj(i -> instances.get(i % 3).findById(id))
                 .toList();
         IntStream.range(0, requests.size())
@@ -102,7 +104,21 @@ class UnchangedSessionTest {
                 .toList()
                 .forEach(CompletableFuture::join);
         assertThat(stored().values()).hasSize(1);
-        assertThat(instances.get(0).findById(id).getAttributeNames()).hasSize(26);
+        assertThat(instances.get(0).findById(id).getAttributeNames()).hasSize(98);
+    }
+
+    @Test
+    void an_attribute_that_is_too_large_fails_only_its_own_request() {
+        WhorlSessionRepository sessions = instances.get(0);
+        List<CompletableFuture<Void>> saves = new ArrayList<>();
+        for (int i = 0; i < 12; i++) {
+            WhorlSession request = sessions.findById(id);
+            request.setAttribute("tab " + i, i == 5 ? "x".repeat(1 << 20) : "open");
+            saves.add(CompletableFuture.runAsync(() -> sessions.save(request), task -> new Thread(task).start()));
+        }
+        assertThatThrownBy(saves.remove(5)::join).hasCauseInstanceOf(ValueTooLargeException.class);
+        saves.forEach(CompletableFuture::join);
+        assertThat(sessions.findById(id).getAttributeNames()).hasSize(13);
     }
 
     @Test

@@ -1,0 +1,98 @@
+package io.whorl.spring.session;
+
+import io.whorl.spring.session.SessionBucket.Update;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+
+/**
+ * Combines the saves of one session that arrive while another one is in flight into a single update. Updates of a key take turns, and each writes the
+ * whole session, so dozens of parallel requests would otherwise time out in the queue.
+ *
+ * <p>The first thread of a batch is its leader. It waits for the previous batch, closes its own, and runs it for all members.
+ */
+final class UpdateCombiner {
+    private final SessionBucket bucket;
+
+    /** The latest batch of each id that has an update in flight. */
+    private final ConcurrentMap<String, Batch> batches = new ConcurrentHashMap<>();
+
+    UpdateCombiner(SessionBucket bucket) {
+        this.bucket = bucket;
+    }
+
+    private static final class Batch {
+        private final List<SessionChanges> members = new ArrayList<>();
+
+        /** Completes with an empty result if the update has failed. */
+        private final CompletableFuture<Optional<Update>> result = new CompletableFuture<>();
+
+        private boolean closed;
+
+        /** Returns false if the batch has already started. */
+        synchronized boolean add(SessionChanges changes) {
+            return !closed && members.add(changes);
+        }
+
+        synchronized List<SessionChanges> close() {
+            closed = true;
+            return members;
+        }
+    }
+
+    /** Applies a request's changes, and returns the stored state afterwards. */
+    Optional<StoredSession> apply(SessionChanges changes) {
+        Batch own = new Batch();
+        own.add(changes);
+        while (true) {
+            Batch latest = batches.putIfAbsent(changes.id(), own);
+            if (latest == null) {
+                return lead(own, changes);
+            }
+            if (latest.add(changes)) {
+                return latest.result
+                        .join()
+                        .orElseGet(() -> run(List.of(changes)))
+                        .after();
+            }
+            if (batches.replace(changes.id(), latest, own)) {
+                latest.result.join();
+                return lead(own, changes);
+            }
+        }
+    }
+
+    private Optional<StoredSession> lead(Batch batch, SessionChanges changes) {
+        List<SessionChanges> members = batch.close();
+        try {
+            Update update = run(members);
+            batch.result.complete(Optional.of(update));
+            return update.after();
+        } catch (RuntimeException e) {
+            if (members.size() == 1) {
+                throw e;
+            }
+            // One member may be the cause, with an attribute that is too large. Saves are idempotent, so each member
+            // retries alone.
+        } finally {
+            batch.result.complete(Optional.empty());
+            batches.remove(changes.id(), batch);
+        }
+        return run(List.of(changes)).after();
+    }
+
+    private Update run(List<SessionChanges> members) {
+        SessionChanges first = members.get(0);
+        return bucket.update(first.id(), first.state(), stored -> {
+            Optional<StoredSession> state = stored;
+            for (SessionChanges member : members) {
+                Optional<StoredSession> changed = member.applyTo(state);
+                state = changed.isPresent() ? changed : state;
+            }
+            return state;
+        });
+    }
+}
