@@ -42,6 +42,9 @@ import org.rocksdb.util.Environment;
  * accidents; against others who write, the folder's permissions do. The file appears under its name by an atomic move, so
  * processes that start at the same time do not disturb each other.
  *
+ * <p>Kubernetes grants the pod's group access to everything on a volume at each mount ({@code fsGroup}). So a folder of this user with wider
+ * permissions is made private again, and a library that others could have written is extracted again.
+ *
  * <p>If the application loaded RocksDB before, that library is used. On Java 24 and newer, the JVM prints a warning about
  * native access unless it is started with {@code --enable-native-access=ALL-UNNAMED}; nothing needs to be done about it.
  */
@@ -50,6 +53,8 @@ public final class NativeLibrary {
     public static final String DIRECTORY_PROPERTY = "io.whorl.nativeDirectory";
 
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rwx------");
+    private static final Set<PosixFilePermission> OWNER_WRITES = PosixFilePermissions.fromString("rwxr-xr-x");
+    private static final Pattern SYSTEM_LIBRARY = Pattern.compile("(libstdc\\+\\+|libgcc_s)\\.so[.0-9]*");
     private static final Pattern JAR_VERSION = Pattern.compile("rocksdbjni-([0-9][0-9A-Za-z.]*)\\.jar");
     private static final String OWN_PREFIX = "whorl-native-";
     private static final String DRAFT_PREFIX = "extracting-";
@@ -92,8 +97,22 @@ public final class NativeLibrary {
             refused = e;
             throw notAllowed(e);
         } catch (UnsatisfiedLinkError e) {
-            throw unusable("cannot be loaded from " + file + ": " + e.getMessage(), e);
+            throw notLoadable(file, e);
         }
+    }
+
+    /** The dynamic linker names a missing or outdated system library in its message; the directory is not the cause then. */
+    static StorageException notLoadable(Path file, UnsatisfiedLinkError error) {
+        Matcher library = SYSTEM_LIBRARY.matcher(String.valueOf(error.getMessage()));
+        if (!library.find()) {
+            return unusable("cannot be loaded from " + file + ": " + error.getMessage(), error);
+        }
+        return new StorageException(
+                Kind.UNUSABLE,
+                "RocksDB's native library needs the system library " + library.group()
+                        + ", which is missing or too old. Install it (Alpine: apk add libstdc++; Debian and Ubuntu: apt-get install"
+                        + " libstdc++6), or keep the data in memory. The linker reported: " + error.getMessage(),
+                error);
     }
 
     /** Older ones, which an application may bring, crash the JVM or fail with messages that name another cause. */
@@ -156,7 +175,7 @@ public final class NativeLibrary {
                 Locale.ROOT, "rocksdbjni-%s-%08x", version.find() ? version.group(1) : "unversioned", checksum));
         ownDirectory(folder);
         Path file = folder.resolve(fileName());
-        if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) && checksumOf(file) == checksum) {
+        if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) && isPrivate(file) && checksumOf(file) == checksum) {
             return file;
         }
         removeAbandonedDrafts(folder);
@@ -164,6 +183,9 @@ public final class NativeLibrary {
         try {
             try (InputStream in = resource.openStream()) {
                 Files.copy(in, draft, StandardCopyOption.REPLACE_EXISTING);
+            }
+            if (isPosix(draft)) {
+                Files.setPosixFilePermissions(draft, OWNER_ONLY);
             }
             long found = checksumOf(draft);
             if (found != checksum) {
@@ -181,6 +203,17 @@ public final class NativeLibrary {
         }
     }
 
+    /** Returns true if only the owner of the file's folder can have written it. The checksum guards against accidents only. */
+    private static boolean isPrivate(Path file) throws IOException {
+        return !isPosix(file)
+                || Files.getOwner(file).equals(Files.getOwner(file.getParent()))
+                        && OWNER_WRITES.containsAll(Files.getPosixFilePermissions(file));
+    }
+
+    private static boolean isPosix(Path path) {
+        return path.getFileSystem().supportedFileAttributeViews().contains("posix");
+    }
+
     private static Path baseDirectory() {
         String named = System.getProperty(DIRECTORY_PROPERTY);
         return named != null
@@ -191,7 +224,7 @@ public final class NativeLibrary {
 
     /** The directory itself; or a folder of this user's own in it if others can write to it, as to a volume that Kubernetes mounts. */
     private static Path within(Path base) throws IOException {
-        boolean shared = base.getFileSystem().supportedFileAttributeViews().contains("posix")
+        boolean shared = isPosix(base)
                 && Files.isDirectory(base)
                 && !OWNER_ONLY.containsAll(Files.getPosixFilePermissions(base));
         return shared ? base.resolve(OWN_PREFIX + userName()) : base;
@@ -214,7 +247,7 @@ public final class NativeLibrary {
 
     /** Creates a directory for this user alone; one that is there must be that, or another user could swap the library. */
     private static void ownDirectory(Path directory) throws IOException {
-        boolean posix = directory.getFileSystem().supportedFileAttributeViews().contains("posix");
+        boolean posix = isPosix(directory);
         if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
             if (directory.getParent() != null) {
                 Files.createDirectories(directory.getParent());
@@ -241,6 +274,10 @@ public final class NativeLibrary {
         } finally {
             Files.delete(probe);
         }
+        if (ours && !OWNER_ONLY.containsAll(Files.getPosixFilePermissions(directory, LinkOption.NOFOLLOW_LINKS))) {
+            Files.setPosixFilePermissions(directory, OWNER_ONLY);
+        }
+        // Some file systems ignore that call.
         Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(directory, LinkOption.NOFOLLOW_LINKS);
         if (!ours || !OWNER_ONLY.containsAll(permissions)) {
             throw new IOException(directory + " must belong to this user and have the permissions "

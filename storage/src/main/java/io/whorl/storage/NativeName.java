@@ -15,7 +15,8 @@ import java.util.Set;
  * What a directory is called when RocksDB is asked to open it.
  *
  * <p>Java writes names in the encoding of the process's locale, RocksDB always in UTF-8. Where the two differ, as for an accent under ISO-8859-1, RocksDB would
- * make another directory. Then the directory is held open, and named by its descriptor: {@code /proc/self/fd/} and a number.
+ * make another directory. The same happens in every locale to characters beyond U+FFFF, such as emoji, because JNI passes them to RocksDB in
+ * modified UTF-8. Then the directory is held open, and named by its descriptor: {@code /proc/self/fd/} and a number.
  */
 final class NativeName implements AutoCloseable {
     private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
@@ -49,6 +50,13 @@ final class NativeName implements AutoCloseable {
             // Another thread has opened the directory, too.
             held.close();
         }
+        if (hasSupplementaryCharacter(directory)) {
+            throw new StorageException(
+                    Kind.UNUSABLE,
+                    "the data directory " + directory
+                            + " has a name that RocksDB cannot use on this system: it contains a"
+                            + " character beyond U+FFFF, such as an emoji. Choose a path without such characters");
+        }
         throw new StorageException(
                 Kind.UNUSABLE,
                 "the data directory " + directory
@@ -59,12 +67,19 @@ final class NativeName implements AutoCloseable {
 
     /** A URI has the name's bytes, and tells them as UTF-8. */
     static boolean isReadAsNamed(Path directory) {
+        if (hasSupplementaryCharacter(directory)) {
+            return false;
+        }
         if (!directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
             return true;
         }
         String read = directory.toUri().getPath();
         String named = directory.toString();
         return read.equals(named) || read.equals(named + "/");
+    }
+
+    private static boolean hasSupplementaryCharacter(Path directory) {
+        return directory.toString().codePoints().anyMatch(Character::isSupplementaryCodePoint);
     }
 
     /** The descriptors of this process by which the directory is open. */

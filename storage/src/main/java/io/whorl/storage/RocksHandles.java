@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
-import java.util.Properties;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
@@ -91,12 +90,9 @@ final class RocksHandles implements AutoCloseable {
     }
 
     private static DBOptions dbOptions(RocksOptions options, RocksMemory.Share share, boolean create) {
-        // Has no setter in Java. Each log then names the end of the one before, so that a log that is missing, or that
-        // lost
-        // its end in a loss of power, ends the recovery there, as a damaged record does: what is recovered is a prefix.
-        Properties byName = new Properties();
-        byName.setProperty("track_and_verify_wals", "true");
-        DBOptions db = DBOptions.getDBOptionsFromProps(byName);
+        // Each log names the end of the one before. A log that is missing, or lost its end in a power loss, then
+        // ends the recovery as a damaged record does, so that what is recovered is a prefix.
+        DBOptions db = WalCompatibility.chainingOptions();
         if (db == null) {
             // An application may bring an older one, from 9.7 on.
             LOG.warn(

@@ -133,6 +133,7 @@ public final class RocksStorageEngine implements StorageEngine {
         Deque<AutoCloseable> opened = new ArrayDeque<>();
         boolean complete = false;
         try {
+            WalCompatibility.check(data.database());
             DirectoryLock lock = DirectoryLock.take(absolute);
             opened.push(lock);
             NativeName name = NativeName.of(absolute);

@@ -134,6 +134,22 @@ class DataDirectoryTest {
     }
 
     @Test
+    @EnabledOnOs(OS.LINUX)
+    void a_name_with_a_character_beyond_the_basic_plane_is_the_same_directory_for_both() throws Exception {
+        Process process = StorageProcess.start(
+                List.of("env", "LC_ALL=C.UTF-8"),
+                List.of(),
+                "emoji",
+                Files.createDirectory(temporary.resolve("below")));
+        try (BufferedReader lines = process.inputReader()) {
+            assertThat(lines.readLine()).isEqualTo("1 true false");
+            assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    @Test
     void a_newer_format_is_refused_with_both_versions_named() throws Exception {
         open().close();
         Files.writeString(directory.resolve("FORMAT"), "whorl-storage-format 7\n");

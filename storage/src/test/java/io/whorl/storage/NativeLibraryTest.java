@@ -126,11 +126,41 @@ class NativeLibraryTest {
 
         Path folder = base.relativize(NativeLibrary.extract(base)).getName(0);
         assertThat(folder.toString()).startsWith("whorl-native-");
+    }
 
-        Files.setPosixFilePermissions(base.resolve(folder), PosixFilePermissions.fromString("rwxrwx---"));
-        assertThatThrownBy(() -> NativeLibrary.extract(base))
-                .isInstanceOf(IOException.class)
-                .hasMessageContaining("rwx------")
+    @Test
+    void after_a_remount_has_widened_the_permissions_the_folders_are_private_again_and_the_library_is_replaced()
+            throws Exception {
+        assumeThat(base.getFileSystem().supportedFileAttributeViews()).contains("posix");
+        NativeLibrary.extract(base);
+        for (int mount = 0; mount < 2; mount++) {
+            try (var all = Files.walk(base)) {
+                for (Path each : all.toList()) {
+                    Files.setPosixFilePermissions(each, PosixFilePermissions.fromString("rwxrwx---"));
+                    Files.setLastModifiedTime(each, LONG_AGO);
+                }
+            }
+
+            Path file = NativeLibrary.extract(base);
+
+            assertThat(Files.getLastModifiedTime(file)).isNotEqualTo(LONG_AGO);
+            for (Path each = file; !each.equals(base); each = each.getParent()) {
+                assertThat(Files.getPosixFilePermissions(each)).isEqualTo(PosixFilePermissions.fromString("rwx------"));
+            }
+        }
+    }
+
+    @Test
+    void a_missing_system_library_is_named_as_the_cause_instead_of_the_directory() {
+        for (String linker : List.of(
+                "Error loading shared library libstdc++.so.6: No such file or directory (needed by /tmp/lib.so)",
+                "libstdc++.so.6: cannot open shared object file: No such file or directory")) {
+            assertThat(NativeLibrary.notLoadable(base, new UnsatisfiedLinkError("/tmp/lib.so: " + linker)))
+                    .hasMessageContaining("needs the system library libstdc++.so.6,")
+                    .hasMessageContaining("apk add libstdc++")
+                    .hasMessageNotContaining(NativeLibrary.DIRECTORY_PROPERTY);
+        }
+        assertThat(NativeLibrary.notLoadable(base, new UnsatisfiedLinkError("failed to map segment")))
                 .hasMessageContaining(NativeLibrary.DIRECTORY_PROPERTY);
     }
 

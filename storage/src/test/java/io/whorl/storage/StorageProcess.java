@@ -78,7 +78,8 @@ final class StorageProcess {
             case "write" -> write(directory, out);
             case "hold" -> hold(directory, out);
             case "fill" -> fill(directory, out);
-            case "accent" -> accent(directory, out);
+            case "accent" -> unusualName(directory, "donn\u00e9es", out);
+            case "emoji" -> unusualName(directory, Character.toString(0x1F4BE), out);
             default -> throw new IllegalArgumentException(arguments[0]);
         }
     }
@@ -108,9 +109,9 @@ final class StorageProcess {
         }
     }
 
-    /** Opens a directory below, whose name has an accent, and tells how many there are then, and what it found there the second time. */
-    private static void accent(Path directory, PrintStream out) throws IOException {
-        Path named = directory.resolve("donn\u00e9es");
+    /** Opens a directory below, whose name is not ASCII, and tells how many there are then, and what it found there the second time. */
+    private static void unusualName(Path directory, String name, PrintStream out) throws IOException {
+        Path named = directory.resolve(name);
         try (StorageEngine engine = open(named)) {
             engine.apply(batch(1));
         }

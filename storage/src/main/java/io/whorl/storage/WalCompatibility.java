@@ -1,0 +1,91 @@
+package io.whorl.storage;
+
+import io.whorl.core.spi.StorageException;
+import io.whorl.core.spi.StorageException.Kind;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Properties;
+import org.rocksdb.DBOptions;
+import org.rocksdb.RocksDB;
+
+/**
+ * Keeps an old RocksDB away from write-ahead logs that it would destroy.
+ *
+ * <p>With the option {@value #OPTION}, each log that follows another begins with a record that describes its predecessor. RocksDB 9.7 to 9.10 lack the option.
+ * They can take that record for damage, end the recovery there, and delete the logs with all writes in them.
+ */
+final class WalCompatibility {
+    private static final String OPTION = "track_and_verify_wals";
+
+    /** A log record begins with a checksum (4 bytes), a length (2) and its type (1). */
+    private static final int TYPE_OFFSET = 6;
+
+    /** RocksDB's {@code kPredecessorWALInfoType}, in {@code db/log_format.h}. */
+    private static final int PREDECESSOR_RECORD = 130;
+
+    private WalCompatibility() {}
+
+    /** Returns new options with chained logs, or null if the loaded RocksDB cannot chain them. The caller closes the options. */
+    static DBOptions chainingOptions() {
+        // The option has no setter in Java.
+        Properties byName = new Properties();
+        byName.setProperty(OPTION, "true");
+        return DBOptions.getDBOptionsFromProps(byName);
+    }
+
+    /**
+     * Checks that the loaded RocksDB can open a database. Only reads.
+     *
+     * @throws StorageException of kind {@code UNUSABLE} if the database has chained logs and this RocksDB does not know them
+     */
+    static void check(Path database) throws IOException {
+        try (DBOptions options = chainingOptions()) {
+            if (options == null) {
+                requireUnchained(database, RocksDB.rocksdbVersion());
+            }
+        }
+    }
+
+    static void requireUnchained(Path database, RocksDB.Version loaded) throws IOException {
+        if (!Files.isDirectory(database)) {
+            return;
+        }
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(database)) {
+            for (Path file : files) {
+                if (showsChaining(file)) {
+                    throw new StorageException(
+                            Kind.UNUSABLE,
+                            "the data directory " + database.getParent()
+                                    + " was written by a newer RocksDB than the rocksdbjni " + loaded
+                                    + " that the application brings, which would destroy its latest writes. No file was changed."
+                                    + " Use rocksdbjni 10.10 or newer in the application's build");
+                }
+            }
+        }
+    }
+
+    /** The logs count too, since RocksDB opens a database whose options file is missing. */
+    private static boolean showsChaining(Path file) throws IOException {
+        String name = file.getFileName().toString();
+        try {
+            if (name.startsWith("OPTIONS-")) {
+                return Files.readString(file, StandardCharsets.ISO_8859_1).contains(OPTION + "=true");
+            }
+            return name.endsWith(".log") && firstRecordType(file) == PREDECESSOR_RECORD;
+        } catch (NoSuchFileException e) {
+            return false; // Another node has the directory open, which the directory lock reports.
+        }
+    }
+
+    private static int firstRecordType(Path log) throws IOException {
+        try (InputStream in = Files.newInputStream(log)) {
+            byte[] header = in.readNBytes(TYPE_OFFSET + 1);
+            return header.length > TYPE_OFFSET ? Byte.toUnsignedInt(header[TYPE_OFFSET]) : -1;
+        }
+    }
+}
