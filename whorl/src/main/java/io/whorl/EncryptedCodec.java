@@ -15,7 +15,11 @@ import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Encrypts values with AES-256-GCM before they leave the application, so that they are unreadable on every disk, in backups and on the
- * network, and a changed byte is noticed. The keys of a bucket stay readable, since they say where an entry lies.
+ * network, and a changed byte is noticed. The keys of a bucket stay readable, since they say where an entry lies. This codec is
+ * rejected for keys, parts of composite keys and elements of sets.
+ *
+ * <p>A value is not bound to its key or bucket. An attacker who can write to the cluster or its disks can copy an encrypted value to another
+ * key, or put an older one back, and it decrypts without an error. If that matters, include the key in the value and compare it after reading.
  *
  * <p>To change the secret, first give all nodes the new one beside the old, then write with the new one. The old one is needed until every
  * value has been written again. A secret is good for 2³² values.
@@ -101,6 +105,12 @@ public final class EncryptedCodec<T> implements Codec<T> {
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("this JDK cannot decrypt AES-256-GCM", e);
         }
+    }
+
+    /** Returns false: every encryption uses a new random nonce. */
+    @Override
+    public boolean isDeterministic() {
+        return false;
     }
 
     /** The header is protected too, though everybody may read it. */

@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.api.CodecException;
+import io.whorl.api.CompositeKey;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
 class EncryptedCodecTest {
@@ -75,6 +78,31 @@ class EncryptedCodecTest {
             assertThatThrownBy(() -> node.bucket("cards", codec, codec))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("keys cannot be encrypted");
+        }
+    }
+
+    @Test
+    void it_is_rejected_wherever_its_bytes_would_be_part_of_a_key() {
+        Codec<String> plain = Codec.utf8();
+        Codec<String> secret = EncryptedCodec.of(plain, 1, Map.of(1, OLD));
+        try (Whorl node = Whorl.builder().start()) {
+            List<ThrowingCallable> uses = List.of(
+                    () -> node.sets("a", plain, secret),
+                    () -> node.sets("b", secret, plain),
+                    () -> node.bucket("c", Codec.composite(secret, plain), plain),
+                    () -> node.bucket("d", Codec.composite(plain, Codec.composite(plain, secret)), plain),
+                    () -> node.counters("e", Codec.composite(plain, secret)),
+                    () -> node.registers("f", Codec.composite(plain, secret), plain));
+            for (ThrowingCallable use : uses) {
+                assertThatThrownBy(use)
+                        .isInstanceOf(IllegalArgumentException.class)
+                        .hasMessageContaining("keys cannot be encrypted");
+            }
+
+            Bucket<String, CompositeKey<String, String>> pairs =
+                    node.bucket("g", plain, Codec.composite(plain, secret));
+            pairs.put("k", CompositeKey.of("alice", "4111"));
+            assertThat(pairs.get("k")).contains(CompositeKey.of("alice", "4111"));
         }
     }
 }

@@ -37,6 +37,15 @@ public interface Codec<T> {
     }
 
     /**
+     * Whether equal values always give equal bytes. A codec that returns false, such as an encrypting one, is rejected with an
+     * {@link IllegalArgumentException} for keys, parts of keys and elements of sets, since those are looked up by their bytes. A codec that
+     * wraps another should return the other's answer.
+     */
+    default boolean isDeterministic() {
+        return true;
+    }
+
+    /**
      * Keys of two parts. In a bucket with this codec all keys with one partition part lie together, sorted by the bytes of their sort parts, and {@link Scan}
      * reads a stretch of them in order.
      */

@@ -46,6 +46,11 @@ record CompositeCodec<P, S>(Codec<P> partitions, Codec<S> sorts) implements Code
     }
 
     @Override
+    public boolean isDeterministic() {
+        return partitions.isDeterministic() && sorts.isDeterministic();
+    }
+
+    @Override
     public boolean isComposite() {
         return true;
     }

@@ -1,6 +1,5 @@
 package io.whorl.internal;
 
-import io.whorl.EncryptedCodec;
 import io.whorl.api.Codec;
 import io.whorl.api.CodecException;
 import io.whorl.api.KeyTooLargeException;
@@ -25,10 +24,15 @@ record Encoding<K, V>(Codec<K> keys, Codec<V> values, int maxValueSize) {
 
     /** Refuses keys that would never be found again. */
     Encoding {
-        if (keys instanceof EncryptedCodec) {
+        requireDeterministic(keys);
+    }
+
+    /** Rejects a key codec whose keys would never be found again. */
+    static void requireDeterministic(Codec<?> keys) {
+        if (!keys.isDeterministic()) {
             throw new IllegalArgumentException(
-                    "keys cannot be encrypted: an EncryptedCodec makes other bytes of a key each"
-                            + " time; give the bucket one for its values alone");
+                    "keys cannot be encrypted, nor can parts of keys or elements of sets: they are"
+                            + " looked up by their bytes, and this codec gives different bytes each time. Use it for values only");
         }
     }
 
