@@ -24,6 +24,8 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 final class Pager {
     private static final int MOST_AT_ONCE = 16;
     private static final int MOST_KEYS = 16_000;
+    /** If expired or deleted keys filled an answer, the next request asks for this many times more, so that skipping them takes linear time. */
+    private static final int GROWTH = 3;
     /** With so many bytes of values a page is full, however few keys it has: a thousand large ones fit into no heap. */
     private static final long MOST_BYTES = 4 << 20;
 
@@ -112,7 +114,7 @@ final class Pager {
         private final AtomicReferenceArray<Scan.Found> answers;
         private final AtomicReference<Failure> failure = new AtomicReference<>();
         private final AtomicInteger left;
-        private final int most = limit - found.size() + spare;
+        private final int most = Math.min(MOST_KEYS, limit - found.size() + spare);
 
         Batch(int count) {
             this.answers = new AtomicReferenceArray<>(count);
@@ -175,11 +177,12 @@ final class Pager {
                         return;
                     }
                     found.subList(before, found.size()).clear();
-                    spare = most;
+                    spare = GROWTH * most;
                     goOn(new Place(first + i, i == 0 ? place.from : stretch.from), 1);
                     return;
                 }
-                spare = 0;
+                boolean wasFull = answer.upTo() != null && answer.entries().size() >= most;
+                spare = wasFull ? GROWTH * most : 0;
                 bytes += bytes(answer);
                 if (answer.upTo() != null) {
                     goOn(new Place(first + i, after(answer.upTo())), 1);

@@ -1,0 +1,44 @@
+package io.whorl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.whorl.api.Bucket;
+import io.whorl.api.Codec;
+import io.whorl.api.CompositeKey;
+import io.whorl.api.WriteOptions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** A small page gets past many expired keys that are still stored. */
+class ScanOverExpiredKeysTest {
+    private static final int EXPIRED = 10_000;
+
+    @Test
+    void the_first_page_of_one_key_has_the_live_key_of_a_partition_part() {
+        assertFirstPageHasTheLiveKey(
+                Codec.composite(Codec.utf8(), Codec.sortedInt64()), i -> CompositeKey.of("mail", (long) i));
+    }
+
+    @Test
+    void the_first_page_of_one_key_has_the_live_key_of_a_plain_bucket() {
+        assertFirstPageHasTheLiveKey(Codec.sortedInt64(), i -> (long) i);
+    }
+
+    private static <K> void assertFirstPageHasTheLiveKey(Codec<K> codec, IntFunction<K> keys) {
+        try (Whorl node = Whorl.builder().partitions(8).start()) {
+            Bucket<K, String> jobs = node.bucket("jobs", codec, Codec.utf8());
+            Bucket<K, String> brief = jobs.with(WriteOptions.defaults().expireAfter(Duration.ofMillis(1)));
+            brief.putAll(IntStream.range(0, EXPIRED).boxed().collect(Collectors.toMap(keys::apply, i -> "old")));
+            jobs.put(keys.apply(EXPIRED), "new");
+            await().until(() -> jobs.scan().count() == 1);
+
+            assertThat(jobs.scan().limit(1).page().entries()).isEqualTo(List.of(Map.entry(keys.apply(EXPIRED), "new")));
+        }
+    }
+}
