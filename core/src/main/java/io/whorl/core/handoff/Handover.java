@@ -126,6 +126,7 @@ public final class Handover {
     public void returned(NodeId target) {
         Target known = targets.get(target);
         if (known != null) {
+            hints.budget().returned(target);
             known.returned();
         }
     }
@@ -234,11 +235,14 @@ public final class Handover {
             }
             long finished = hints.budget().finished(target);
             if (finished > 0) {
-                LOG.info(
-                        "Node {} handed over {} hints to node {}; none is left",
-                        lane.self(),
-                        finished,
-                        lane.state().named(target));
+                long toLog = hints.budget().toLog(target, finished, lane.lane().nanoTime());
+                if (toLog > 0) {
+                    LOG.info(
+                            "Node {} handed over {} hints to node {}; none is left",
+                            lane.self(),
+                            toLog,
+                            lane.state().named(target));
+                }
                 lane.happened(new NodeEvent.HintsHandedOver(target.toString(), finished));
             }
             if (isOpen) {

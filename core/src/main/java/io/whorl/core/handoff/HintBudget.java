@@ -7,12 +7,15 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * How many bytes of hints a node keeps, for each target and in all, and how many it may. Shared by the node's lanes; every method
  * may be called on any thread.
  */
 public final class HintBudget {
+    private static final long LOG_INTERVAL_NANOS = 60_000_000_000L;
+
     private final long mostPerTarget;
     private final long most;
     private final AtomicLong bytes = new AtomicLong();
@@ -33,6 +36,9 @@ public final class HintBudget {
         final AtomicLong unreadable = new AtomicLong();
         final AtomicLong handedOver = new AtomicLong();
         final AtomicBoolean refusing = new AtomicBoolean();
+        final AtomicLong unlogged = new AtomicLong();
+        /** When the last handoff was logged; null if none was since the target came back. */
+        final AtomicReference<Long> loggedAt = new AtomicReference<>();
     }
 
     /** A budget with these bounds, nothing of it taken. */
@@ -77,7 +83,6 @@ public final class HintBudget {
     void handedOver(NodeId target, long size) {
         Share share = share(target);
         shrink(target, size);
-        share.refusing.set(false);
         share.handedOver.incrementAndGet();
         share.count.decrementAndGet();
     }
@@ -96,6 +101,28 @@ public final class HintBudget {
         return share.count.get() == 0 ? share.handedOver.getAndSet(0) : 0;
     }
 
+    /**
+     * Limits the log to one finished handoff per target and minute. In a partial network partition a node keeps hints for a target that
+     * it can reach itself, and finishes a handoff for nearly every write. The warning about full hints is repeated no more often either.
+     *
+     * @return how many hints to report now, including those of handoffs that were not logged; 0 for no log line
+     */
+    long toLog(NodeId target, long finished, long now) {
+        Share share = share(target);
+        share.unlogged.addAndGet(finished);
+        Long last = share.loggedAt.get();
+        if (last != null && now - last < LOG_INTERVAL_NANOS || !share.loggedAt.compareAndSet(last, now)) {
+            return 0;
+        }
+        share.refusing.set(false);
+        return share.unlogged.getAndSet(0);
+    }
+
+    /** The target is back after an outage, whose handoff is always logged. */
+    void returned(NodeId target) {
+        share(target).loggedAt.set(null);
+    }
+
     /** A hint turned out to be unreadable: it keeps its bytes, and is not handed over. */
     void unreadable(NodeId target) {
         share(target).count.decrementAndGet();
@@ -108,7 +135,7 @@ public final class HintBudget {
         share(target).unreadable.decrementAndGet();
     }
 
-    /** Whether this is the first refusal since something was handed over, which is when an operator is told. */
+    /** Whether this is the first rejection since a handoff was logged, in which case the operator is warned. */
     boolean isFirstRefusal(NodeId target) {
         return share(target).refusing.compareAndSet(false, true);
     }

@@ -1,0 +1,43 @@
+package io.whorl.core.handoff;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.core.ring.NodeId;
+import org.junit.jupiter.api.Test;
+
+/** A steady trickle of hints does not flood the log. */
+class HandoffLogTest {
+    private static final long SECOND = 1_000_000_000L;
+    private static final NodeId TARGET = new NodeId(1);
+
+    private final HintBudget budget = new HintBudget(HintOptions.DEFAULT);
+
+    @Test
+    void one_line_per_target_and_minute_reports_all_hints() {
+        assertThat(budget.toLog(TARGET, 1, 0)).isEqualTo(1);
+        for (int second = 1; second < 60; second++) {
+            assertThat(budget.toLog(TARGET, 1, second * SECOND)).isZero();
+        }
+        assertThat(budget.toLog(new NodeId(2), 5, 59 * SECOND)).isEqualTo(5);
+        assertThat(budget.toLog(TARGET, 1, 60 * SECOND)).isEqualTo(60);
+    }
+
+    @Test
+    void the_handoff_after_an_outage_is_logged_at_once() {
+        budget.toLog(TARGET, 1, 0);
+        budget.returned(TARGET);
+
+        assertThat(budget.toLog(TARGET, 20, SECOND)).isEqualTo(20);
+    }
+
+    @Test
+    void the_warning_about_full_hints_is_not_repeated_for_each_hint_that_leaves() {
+        budget.added(TARGET);
+        assertThat(budget.isFirstRefusal(TARGET)).isTrue();
+        budget.handedOver(TARGET, 0);
+        assertThat(budget.isFirstRefusal(TARGET)).isFalse();
+
+        budget.toLog(TARGET, budget.finished(TARGET), 0);
+        assertThat(budget.isFirstRefusal(TARGET)).isTrue();
+    }
+}
