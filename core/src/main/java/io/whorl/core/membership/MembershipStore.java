@@ -128,7 +128,8 @@ public final class MembershipStore {
     private static void put(WriteBatch batch, ClusterState state) {
         batch.put(Space.META, STATE, Sealed.seal(FORMAT, state.encode()));
         if (state.level() > Level.FIRST) {
-            String version = Level.version(state.level());
+            // Released versions put this text between "start version" and "or newer".
+            String version = "with cluster level " + state.level();
             batch.put(
                     Space.META,
                     NEEDED_VERSION,

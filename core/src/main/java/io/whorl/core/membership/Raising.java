@@ -46,7 +46,7 @@ final class Raising {
                 Outcome.NOT_APPLIED,
                 0,
                 0,
-                "this needs version " + Level.version(raise.level()) + " or newer on every member" + todo
+                "every member must run " + Level.version(raise.level()) + " for this" + todo
                         + ". Nothing was changed"));
     }
 }

@@ -112,6 +112,6 @@ public record Hello(
                 : Optional.of(
                         "node " + node + " at " + address + " is of an older version than the cluster '" + clusterName
                                 + "' needs, whose level is " + clusterLevel + " while the node supports " + level
-                                + " at most: start version " + Level.version(clusterLevel) + " or newer there");
+                                + " at most: start " + Level.version(clusterLevel) + " there");
     }
 }

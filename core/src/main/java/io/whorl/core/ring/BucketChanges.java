@@ -51,8 +51,7 @@ final class BucketChanges {
         return draft.level < Level.of(options)
                 ? Optional.of(Draft.refused(
                         Change.Why.NOT_POSSIBLE,
-                        "a bucket with " + options + " needs version " + Level.version(Level.of(options))
-                                + " on every member"))
+                        "a bucket with " + options + " needs " + Level.version(Level.of(options)) + " on every member"))
                 : Optional.empty();
     }
 

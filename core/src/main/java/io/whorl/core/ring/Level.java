@@ -47,19 +47,13 @@ public final class Level {
     }
 
     /**
-     * The first version that supports a level, for whoever has to upgrade.
+     * Describes the version that an operator has to upgrade to.
      *
-     * @param level one up to {@link #NEWEST}
-     * @return the version's name
+     * @param level a cluster level
+     * @return a noun phrase for messages
      */
     public static String version(int level) {
-        return switch (level) {
-            case FIRST -> "0.1";
-            case EXPIRY -> "0.2";
-            case STRUCTURES -> "0.3";
-            case REGISTERS -> "0.4";
-            default -> "0.5";
-        };
+        return "a version of Whorl that supports cluster level " + level;
     }
 
     /**

@@ -200,7 +200,7 @@ class BatchPutTest {
         assertThat(batch.failure.kind()).isEqualTo(Failure.Kind.CHANGE_REFUSED);
         assertThat(batch.failure.detail())
                 .contains("upgrade [" + members.get(2).id())
-                .contains("version " + Level.version(Level.STRUCTURES));
+                .contains("supports cluster level " + Level.STRUCTURES);
         assertThat(members.get(0).put(bucket, "k", "v").failure).isNull();
         assertThat(members.get(0).node.state().orElseThrow().level()).isEqualTo(Level.EXPIRY);
     }

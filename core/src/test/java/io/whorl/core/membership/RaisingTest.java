@@ -89,7 +89,7 @@ class RaisingTest {
         assertThat(failure.kind()).isEqualTo(Failure.Kind.CHANGE_REFUSED);
         assertThat(failure.detail())
                 .contains("upgrade [" + older.id())
-                .contains("n3:1", "version " + Level.version(Level.NEWEST));
+                .contains("n3:1", "supports cluster level " + Level.NEWEST);
         assertThat(world.sent.subList(sent, world.sent.size()))
                 .noneMatch(message -> message.toString().contains("RaiseLevel"));
 
@@ -140,8 +140,8 @@ class RaisingTest {
         world.run(30_000);
         assertThat(older.ready).isFalse();
         assertThat(world.refusals)
-                .anySatisfy(reason -> assertThat(reason)
-                        .contains("n3:1", "start version " + Level.version(Level.NEWEST) + " or newer there"));
+                .anySatisfy(reason ->
+                        assertThat(reason).contains("n3:1", "supports cluster level " + Level.NEWEST + " there"));
     }
 
     @Test
