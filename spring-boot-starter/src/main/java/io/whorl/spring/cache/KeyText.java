@@ -46,6 +46,9 @@ final class KeyText {
     /** Iterating over a collection from these packages may run a database query. */
     private static final List<String> LAZY_COLLECTIONS = List.of("org.hibernate.", "org.eclipse.persistence.");
 
+    /** Identity hash codes are pseudo-random from a fixed seed, so two JVMs can give the same code to different objects. */
+    private static final String THIS_JVM = UUID.randomUUID().toString();
+
     private static final ClassValue<KeyClass> CLASSES = new ClassValue<>() {
         @Override
         protected KeyClass computeValue(Class<?> type) {
@@ -180,7 +183,8 @@ final class KeyText {
                         + " readable fields; add them, use a record, or name another key in the annotation");
             }
             exact = false;
-            return join("identity", allFields ? List.of(name, "" + System.identityHashCode(value)) : List.of(name));
+            return join(
+                    "identity", allFields ? List.of(name, THIS_JVM + System.identityHashCode(value)) : List.of(name));
         }
         if (!type.isOpen()) {
             return join(name, List.of(value.toString()));
