@@ -98,6 +98,7 @@ class EncryptedCodecTest {
                         .isInstanceOf(IllegalArgumentException.class)
                         .hasMessageContaining("keys cannot be encrypted");
             }
+            assertThat(node.buckets()).isEmpty();
 
             Bucket<String, CompositeKey<String, String>> pairs =
                     node.bucket("g", plain, Codec.composite(plain, secret));

@@ -55,7 +55,7 @@ final class Buckets {
     }
 
     <K, V> RegistersHandle<K, V> registers(String name, Codec<K> keys, Codec<V> values) {
-        Objects.requireNonNull(keys, "keys");
+        Encoding.requireDeterministic(Objects.requireNonNull(keys, "keys"));
         Objects.requireNonNull(values, "values");
         requireName(name);
         long deadline = System.nanoTime() + requestTimeout.toNanos();
@@ -81,7 +81,7 @@ final class Buckets {
     }
 
     private <K, V> BucketView<K, V> view(String name, Codec<K> keys, Codec<V> values, boolean counters) {
-        Objects.requireNonNull(keys, "keys");
+        Encoding.requireDeterministic(Objects.requireNonNull(keys, "keys"));
         Objects.requireNonNull(values, "values");
         requireName(name);
         long deadline = System.nanoTime() + requestTimeout.toNanos();

@@ -31,7 +31,7 @@ final class CountersHandle<K> implements Counters<K> {
 
     @Override
     public BucketOptions options() {
-        return view.definition().options();
+        return view.requests().node().currentOptions(view.definition());
     }
 
     @Override

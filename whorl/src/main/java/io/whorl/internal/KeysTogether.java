@@ -42,8 +42,13 @@ final class KeysTogether<K, V> implements ManyKeys.Call<Map<K, V>> {
             BiFunction<KeyList<K>, IntFunction<Object>, Map<K, V>> values) {
         this.list = list;
         this.deadline = System.nanoTime() + timeoutNanos;
-        this.strict =
-                view.reading().quorums().orElse(view.definition().options().quorums()) == Quorums.STRICT;
+        this.strict = view.reading()
+                        .quorums()
+                        .orElse(view.requests()
+                                .node()
+                                .currentOptions(view.definition())
+                                .quorums())
+                == Quorums.STRICT;
         this.each = each;
         this.values = values;
         Scan.Range range = Scan.Range.of(list.sorted());

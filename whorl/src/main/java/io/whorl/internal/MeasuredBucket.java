@@ -14,6 +14,7 @@ import io.whorl.api.Resolver;
 import io.whorl.api.Scan;
 import io.whorl.api.Versioned;
 import io.whorl.api.WriteOptions;
+import io.whorl.core.ring.BucketDefinition;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -27,15 +28,17 @@ import java.util.function.Function;
  */
 final class MeasuredBucket<K, V> implements Bucket<K, V> {
     private final Bucket<K, V> bucket;
+    private final BucketDefinition definition;
     private final Requests requests;
 
-    private MeasuredBucket(Bucket<K, V> bucket, Requests requests) {
+    private MeasuredBucket(Bucket<K, V> bucket, BucketDefinition definition, Requests requests) {
         this.bucket = bucket;
+        this.definition = definition;
         this.requests = requests;
     }
 
     static <K, V> Bucket<K, V> of(BucketView<K, V> view) {
-        return new MeasuredBucket<>(new BucketHandle<>(view), view.requests());
+        return new MeasuredBucket<>(new BucketHandle<>(view), view.definition(), view.requests());
     }
 
     @Override
@@ -45,7 +48,7 @@ final class MeasuredBucket<K, V> implements Bucket<K, V> {
 
     @Override
     public BucketOptions options() {
-        return bucket.options();
+        return requests.node().currentOptions(definition);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.whorl.api.Metrics;
 import io.whorl.api.NodeStatus;
 import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.RequestTimedOutException;
+import io.whorl.api.WhorlException;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.ring.ClusterState;
@@ -167,6 +168,11 @@ final class RemoteNode implements NodeOperations {
     @Override
     public void changeBucket(String name, BucketOptions options) {
         ask(new NodeCall.ChangeBucket(required(name, "name"), required(options, "options")));
+        try {
+            requests.newestState("fetching the changed bucket", nanos);
+        } catch (WhorlException e) {
+            // The change is made. Open handles report the new options after the next answer of a member instead.
+        }
     }
 
     @Override

@@ -28,6 +28,13 @@ public interface Gateway {
     /** The newest cluster state that is known here; empty until there is one. */
     Optional<ClusterState> state();
 
+    /** Returns the bucket's options in the newest state known here; for a dropped bucket, those of the given definition. */
+    default BucketOptions currentOptions(BucketDefinition bucket) {
+        return state().flatMap(known -> known.bucket(bucket.number()))
+                .orElse(bucket)
+                .options();
+    }
+
     /** Finds out the newest cluster state that members within reach know; {@link #state} has it before the callback. */
     void findNewest(long timeoutNanos, Callback<ClusterState> callback);
 
