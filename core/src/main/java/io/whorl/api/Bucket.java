@@ -69,7 +69,10 @@ public interface Bucket<K, V> {
      */
     CausalContext put(K key, V value, CausalContext context);
 
-    /** Removes a key's values: at least everything that was acknowledged before this call began, if write quorums overlap. */
+    /**
+     * Removes a key's values: at least everything that a write quorum of the key's replicas acknowledged before this call began, if write
+     * quorums overlap. Fallback nodes do not know those values, so the call fails unless half of the replicas acknowledge it.
+     */
     CausalContext delete(K key);
 
     /**
@@ -146,8 +149,13 @@ public interface Bucket<K, V> {
     }
 
     /**
-     * Gives the present value of a key another expiry, and changes nothing else. It is an {@link #update} that writes what it has read, and fails as that
-     * does.
+     * Gives the current value of a key a new expiry, and changes nothing else. Each sibling keeps its value and its timestamp, and no
+     * resolver is called. A touch that races with {@link #delete(Object)} or {@link #put(Object, Object)} neither revives the deleted value
+     * nor hides the new one.
+     *
+     * <p>A touch is a write: a context that was fetched before it does not cover the touched value. It needs half of the key's replicas,
+     * whatever fallback nodes are available, and otherwise fails as {@link #update} does. After a failure some of the siblings may have the
+     * new expiry; it is safe to repeat the call.
      *
      * @param expireAfter from now on, 1 millisecond to 100 years
      * @return false if the key is absent, or has expired

@@ -31,8 +31,9 @@ public interface Counters<K> {
     long get(K key);
 
     /**
-     * Removes a counter. An add at the same time may stay, and with it all that was added before through the same node: delete when
-     * nobody adds.
+     * Removes a counter. An add that begins after this call has returned counts from zero, through whichever node. A concurrent add may
+     * survive, and with it all that was added through the same node before. The call needs half of the counter's replicas, whatever fallback
+     * nodes are available.
      *
      * @throws WhorlException if too few nodes have acknowledged it in time; its outcome says whether it may have been done
      */

@@ -1,7 +1,6 @@
 package io.whorl.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
 
@@ -9,7 +8,6 @@ import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.CausalContext;
 import io.whorl.api.Codec;
-import io.whorl.api.UnresolvedSiblingsException;
 import io.whorl.api.WriteOptions;
 import java.time.Duration;
 import java.time.Instant;
@@ -62,15 +60,13 @@ class ExpiryTest {
     }
 
     @Test
-    void touch_reduces_siblings_by_the_resolver_of_the_handle() {
+    void touch_keeps_all_siblings_in_their_order() {
         CausalContext nothing = sessions.fetch("c").context();
         sessions.put("c", "1", nothing);
         sessions.put("c", "2", nothing);
-        assertThatExceptionOfType(UnresolvedSiblingsException.class).isThrownBy(() -> sessions.touch("c", LONG));
-        assertThat(sessions.resolvedBy(all -> String.join("+", all)).touch("c", LONG))
-                .isTrue();
-        assertThat(sessions.get("c"))
-                .hasValueSatisfying(value -> assertThat(value).hasSize(3));
+        assertThat(sessions.touch("c", LONG)).isTrue();
+        assertThat(sessions.async().touch("c", LONG).join()).isTrue();
+        assertThat(sessions.fetch("c").values()).containsExactly("2", "1");
         assertThat(sessions.fetch("c").expiry()).isPresent();
     }
 

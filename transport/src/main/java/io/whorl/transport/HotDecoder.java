@@ -6,6 +6,7 @@ import io.whorl.core.message.ReplicaMessage.Acknowledge;
 import io.whorl.core.message.ReplicaMessage.Read;
 import io.whorl.core.message.ReplicaMessage.ReadAnswer;
 import io.whorl.core.message.ReplicaMessage.Replicate;
+import io.whorl.core.message.Report;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.version.DotSetCodec;
 import io.whorl.core.version.MalformedBytesException;
@@ -61,6 +62,7 @@ final class HotDecoder {
     private long number7;
     private long number8;
     private long number9;
+    private long number10;
     private int start3;
     private int end3;
     private int start4;
@@ -78,7 +80,8 @@ final class HotDecoder {
         at = from;
         end = to;
         hasReplica = false;
-        toRun = epoch = asOf = bucket = number1 = fixed3 = number5 = number6 = number7 = number8 = number9 = 0;
+        toRun = epoch =
+                asOf = bucket = number1 = fixed3 = number5 = number6 = number7 = number8 = number9 = number10 = 0;
         partition = start3 = end3 = start4 = end4 = start5 = end5 = start6 = end6 = start7 = end7 = 0;
         try {
             return envelope();
@@ -132,6 +135,7 @@ final class HotDecoder {
                 case 7 * HotEncoder.FIELD + HotEncoder.VARINT -> number7 = varint();
                 case 8 * HotEncoder.FIELD + HotEncoder.VARINT -> number8 = varint();
                 case 9 * HotEncoder.FIELD + HotEncoder.VARINT -> number9 = varint();
+                case 10 * HotEncoder.FIELD + HotEncoder.VARINT -> number10 = varint();
                 default -> part(tag);
             }
         }
@@ -205,7 +209,8 @@ final class HotDecoder {
                         DotSetCodec.decode(bytes, start6, end6),
                         DotSetCodec.decode(bytes, start7, end7),
                         number8,
-                        number9 != 0);
+                        number9 != 0,
+                        Report.of(number10));
             default ->
                 start3 == end3
                         ? new Acknowledge(number1, replica)

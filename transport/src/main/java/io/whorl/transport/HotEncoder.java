@@ -64,7 +64,8 @@ final class HotEncoder {
                 + partSize(bases)
                 + partSize(announced)
                 + varintSize(m.timeoutNanos())
-                + flagSize(m.beside());
+                + flagSize(m.beside())
+                + varintSize(m.report().ordinal());
         ByteWriter out = begin(envelope, REPLICATE, body, headroom);
         head(out, m.request(), m.replica());
         fixed64(out, 3, m.fingerprint());
@@ -74,6 +75,7 @@ final class HotEncoder {
         dots(out, 7, announced, m.announced());
         varint(out, 8, m.timeoutNanos());
         varint(out, 9, m.beside() ? 1 : 0);
+        varint(out, 10, m.report().ordinal());
         return end(out, envelope);
     }
 

@@ -15,6 +15,7 @@ import io.whorl.core.ring.ClusterState;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.DotSetCodec;
 import io.whorl.core.version.MalformedBytesException;
@@ -119,6 +120,9 @@ final class Parts {
         if (write.read() != null) {
             out.setRead(dots(write.read()));
         }
+        if (write.isTouch()) {
+            out.setTouched(dots(DotSet.of(write.touched())));
+        }
         return out.setUntrusted(write.untrusted()).setAdd(write.adds()).build();
     }
 
@@ -136,7 +140,16 @@ final class Parts {
                 wire.getExpiry(),
                 wire.hasRead() ? dots(wire.getRead()) : null,
                 wire.getUntrusted(),
-                wire.getAdd());
+                wire.getAdd(),
+                wire.hasTouched() ? touched(wire) : null);
+    }
+
+    private static Dot touched(Wire.Write wire) {
+        DotSet dots = dots(wire.getTouched());
+        if (dots.closed() != 0 || dots.size() != 1 || !wire.hasValue() || !wire.hasContext() || !wire.hasRead()) {
+            throw malformed("an incomplete touch", "one dot, a value, a context and the dots that were read");
+        }
+        return dots.dots().iterator().next();
     }
 
     static Iterable<Wire.Entry> entries(List<ReplicaMessage.Entry> entries) {

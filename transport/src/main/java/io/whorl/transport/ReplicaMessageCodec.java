@@ -16,6 +16,7 @@ import io.whorl.core.message.ReplicaMessage.Scan;
 import io.whorl.core.message.ReplicaMessage.ScanAnswer;
 import io.whorl.core.message.ReplicaMessage.Stream;
 import io.whorl.core.message.ReplicaMessage.StreamAnswer;
+import io.whorl.core.message.Report;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.transport.wire.Wire;
 
@@ -139,7 +140,8 @@ final class ReplicaMessageCodec {
                 .setBases(Parts.dots(m.bases()))
                 .setAnnounced(Parts.dots(m.announced()))
                 .setTimeoutNanos(m.timeoutNanos())
-                .setBeside(m.beside());
+                .setBeside(m.beside())
+                .setReport(m.report().ordinal());
     }
 
     private static Wire.Acknowledge.Builder acknowledge(Acknowledge m) {
@@ -247,7 +249,8 @@ final class ReplicaMessageCodec {
                 Parts.dots(m.getBases()),
                 Parts.dots(m.getAnnounced()),
                 m.getTimeoutNanos(),
-                m.getBeside());
+                m.getBeside(),
+                Report.of(m.getReport()));
     }
 
     private static Acknowledge decode(Wire.Acknowledge m) {

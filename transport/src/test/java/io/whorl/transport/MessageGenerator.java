@@ -27,6 +27,7 @@ import io.whorl.core.message.RegisterMessage;
 import io.whorl.core.message.RegisterRecord;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.Report;
 import io.whorl.core.message.Term;
 import io.whorl.core.message.Write;
 import io.whorl.core.ring.Address;
@@ -59,7 +60,16 @@ final class MessageGenerator {
             () -> new ReplicaMessage.Read(number(), replica(), number(), bytes(), flag(), flag(), positive()),
             () -> new ReplicaMessage.ReadAnswer(number(), replica(), record(), dots()),
             () -> new ReplicaMessage.Replicate(
-                    number(), replica(), number(), bytes(), record(), dots(), dots(), positive(), flag()),
+                    number(),
+                    replica(),
+                    number(),
+                    bytes(),
+                    record(),
+                    dots(),
+                    dots(),
+                    positive(),
+                    flag(),
+                    oneOf(Report.values())),
             this::acknowledge,
             () -> new ReplicaMessage.Refuse(number(), replica(), oneOf(Refusal.values()), text()),
             () -> new ReplicaMessage.Forward(
@@ -358,6 +368,9 @@ final class MessageGenerator {
     private Write write() {
         if (upTo(9) == 0) {
             return Write.adding(positive(), flag() ? 0 : positive());
+        }
+        if (upTo(9) == 0) {
+            return new Write(bytes(), dots(), positive(), dots(), flag(), false, dot());
         }
         return new Write(
                 flag() ? null : bytes(),

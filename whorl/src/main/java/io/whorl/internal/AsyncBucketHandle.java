@@ -83,11 +83,13 @@ final class AsyncBucketHandle<K, V> implements AsyncBucket<K, V> {
     @Override
     public CompletableFuture<V> update(K key, Function<? super Optional<V>, ? extends V> function) {
         Objects.requireNonNull(function, "function");
-        return counted(RequestKind.UPDATE, () -> {
-            AsyncUpdate<V> update = new AsyncUpdate<>(view, view.encoding().key(key), function);
-            update.start();
-            return update.future();
-        });
+        return counted(RequestKind.UPDATE, () -> start(key, new Update<>(view, function)));
+    }
+
+    private <R> CompletableFuture<R> start(K key, ReadModifyWrite<R> call) {
+        AsyncUpdate<R> update = new AsyncUpdate<>(view, view.encoding().key(key), call);
+        update.start();
+        return update.future();
     }
 
     @Override
@@ -109,17 +111,7 @@ final class AsyncBucketHandle<K, V> implements AsyncBucket<K, V> {
 
     @Override
     public CompletableFuture<Boolean> touch(K key, Duration expireAfter) {
-        CompletableFuture<Boolean> touched = new CompletableFuture<>();
-        new AsyncBucketHandle<>(view.touching(expireAfter))
-                .update(key, Absent::present)
-                .whenComplete((value, thrown) -> {
-                    if (thrown == null || thrown instanceof Absent) {
-                        touched.complete(thrown == null);
-                    } else {
-                        touched.completeExceptionally(thrown);
-                    }
-                });
-        return touched;
+        return counted(RequestKind.UPDATE, () -> start(key, new Touch(view, expireAfter)));
     }
 
     @Override

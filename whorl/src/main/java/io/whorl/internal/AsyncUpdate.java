@@ -10,14 +10,13 @@ import io.whorl.core.message.Write;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
 
-/** One update that nobody waits for: fetch, apply, put, and again if the key had changed or nothing came of it. Its steps run on the callback executor. */
+/** An asynchronous update or touch: fetch, apply, put, and again if the key had changed or nothing came of it. Its steps run on the callback executor. */
 final class AsyncUpdate<V> {
     private final CompletableFuture<V> future = new CompletableFuture<>();
-    private final BucketView<?, V> view;
+    private final BucketView<?, ?> view;
     private final byte[] key;
-    private final Update<V> update;
+    private final ReadModifyWrite<V> update;
     private final UpdatePace pace;
     private volatile UpdateQueues.Turn turn;
     private final AtomicBoolean left = new AtomicBoolean();
@@ -25,10 +24,10 @@ final class AsyncUpdate<V> {
     /** For the caller's thread alone. */
     private boolean isStarting = true;
 
-    AsyncUpdate(BucketView<?, V> view, byte[] key, Function<? super Optional<V>, ? extends V> function) {
+    AsyncUpdate(BucketView<?, ?> view, byte[] key, ReadModifyWrite<V> update) {
         this.view = view;
         this.key = key;
-        this.update = new Update<>(view, function);
+        this.update = update;
         this.pace = update.pace();
     }
 
@@ -124,7 +123,12 @@ final class AsyncUpdate<V> {
     }
 
     private void put() {
-        Write write = update.next();
+        Optional<Write> next = update.next();
+        if (next.isEmpty()) {
+            succeed(update.result());
+            return;
+        }
+        Write write = next.get();
         view.requests()
                 .<WriteResult>sendWithin(
                         (node, callback) ->
@@ -132,14 +136,13 @@ final class AsyncUpdate<V> {
                         new Callback<>() {
                             @Override
                             public void succeeded(WriteResult result) {
-                                if (result.changed().isEmpty()) {
-                                    succeed(update.value());
-                                } else {
-                                    step(() -> {
-                                        update.changed(result.changed().get());
+                                step(() -> {
+                                    if (update.answered(result)) {
+                                        succeed(update.result());
+                                    } else {
                                         goOn();
-                                    });
-                                }
+                                    }
+                                });
                             }
 
                             @Override

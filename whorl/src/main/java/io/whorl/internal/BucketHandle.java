@@ -18,7 +18,6 @@ import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Write;
 import io.whorl.core.node.Gateway;
-import io.whorl.core.version.Record;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -43,7 +42,7 @@ final class BucketHandle<K, V> implements Bucket<K, V> {
 
     @Override
     public BucketOptions options() {
-        return view.definition().options();
+        return view.options();
     }
 
     @Override
@@ -83,9 +82,11 @@ final class BucketHandle<K, V> implements Bucket<K, V> {
     @Override
     public V update(K key, Function<? super Optional<V>, ? extends V> function) {
         Objects.requireNonNull(function, "function");
-        byte[] bytes = view.encoding().key(key);
+        return run(view.encoding().key(key), new Update<>(view, function));
+    }
+
+    private <R> R run(byte[] bytes, ReadModifyWrite<R> update) {
         view.requests().requireMayWait();
-        Update<V> update = new Update<>(view, function);
         view.requests().enter();
         try {
             return updateInTurn(bytes, update);
@@ -94,7 +95,7 @@ final class BucketHandle<K, V> implements Bucket<K, V> {
         }
     }
 
-    private V updateInTurn(byte[] bytes, Update<V> update) {
+    private <R> R updateInTurn(byte[] bytes, ReadModifyWrite<R> update) {
         Thread caller = Thread.currentThread();
         UpdateQueues.Turn turn = view.requests()
                 .updates()
@@ -108,13 +109,13 @@ final class BucketHandle<K, V> implements Bucket<K, V> {
         }
     }
 
-    private V update(byte[] bytes, Update<V> update) {
+    private <R> R update(byte[] bytes, ReadModifyWrite<R> update) {
         UpdatePace pace = update.pace();
         while (true) {
             try {
                 while (update.needsRead()) {
                     long nanos = pace.atMost(view.readNanos());
-                    update.read(view.requests().awaitWithin("update", nanos, reading(bytes, nanos)));
+                    update.read(view.requests().awaitWithin(update.name(), nanos, reading(bytes, nanos)));
                 }
             } catch (WhorlException e) {
                 if (!pace.isRepeating() || !pace.mayRepeat(e)) {
@@ -123,13 +124,14 @@ final class BucketHandle<K, V> implements Bucket<K, V> {
                 pace.sleep();
                 continue;
             }
-            Write write = update.next();
-            Optional<Record> changed;
+            Optional<Write> write = update.next();
+            if (write.isEmpty()) {
+                return update.result();
+            }
+            WriteResult result;
             try {
                 long nanos = pace.left();
-                changed = view.requests()
-                        .awaitWithin("update", nanos, writing(bytes, write, nanos))
-                        .changed();
+                result = view.requests().awaitWithin(update.name(), nanos, writing(bytes, write.get(), nanos));
             } catch (WhorlException e) {
                 if (!pace.mayRepeat(e)) {
                     throw e;
@@ -138,10 +140,9 @@ final class BucketHandle<K, V> implements Bucket<K, V> {
                 pace.sleep();
                 continue;
             }
-            if (changed.isEmpty()) {
-                return update.value();
+            if (update.answered(result)) {
+                return update.result();
             }
-            update.changed(changed.get());
         }
     }
 
@@ -167,12 +168,7 @@ final class BucketHandle<K, V> implements Bucket<K, V> {
 
     @Override
     public boolean touch(K key, Duration expireAfter) {
-        try {
-            new BucketHandle<>(view.touching(expireAfter)).update(key, Absent::present);
-            return true;
-        } catch (Absent e) {
-            return false;
-        }
+        return run(view.encoding().key(key), new Touch(view, expireAfter));
     }
 
     @Override

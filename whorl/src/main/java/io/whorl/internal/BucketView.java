@@ -1,7 +1,7 @@
 package io.whorl.internal;
 
+import io.whorl.api.BucketOptions;
 import io.whorl.api.CausalContext;
-import io.whorl.api.Codec;
 import io.whorl.api.Holder;
 import io.whorl.api.ReadOptions;
 import io.whorl.api.Resolver;
@@ -16,7 +16,6 @@ import io.whorl.core.ring.ClusterState;
 import io.whorl.core.ring.KeyHash;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Sibling;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -44,6 +43,11 @@ record BucketView<K, V>(
         ReadOptions reading,
         WriteOptions writing,
         long defaultNanos) {
+
+    /** Returns the bucket's current options, which may have changed since the handle was opened. */
+    BucketOptions options() {
+        return requests.node().currentOptions(definition);
+    }
 
     BucketView<K, V> resolvedBy(Resolver<V> other) {
         return new BucketView<>(
@@ -91,21 +95,6 @@ record BucketView<K, V>(
                 : requests.node().clock().upper() + writing.expireAfter().get().toMillis();
     }
 
-    /** The same handle for the values as they are stored, which expire after another time. */
-    BucketView<K, byte[]> touching(Duration expireAfter) {
-        Optional<Resolver<byte[]>> ofBytes = resolver.map(ours -> siblings -> encoding.value(
-                ours.resolve(siblings.stream().map(encoding::decode).toList())));
-        return new BucketView<>(
-                requests,
-                cluster,
-                definition,
-                new Encoding<>(encoding.keys(), Codec.bytes(), encoding.maxValueSize()),
-                ofBytes,
-                reading,
-                writing.expireAfter(expireAfter),
-                defaultNanos);
-    }
-
     /** The write that stores a value over all that was there. */
     Write put(V value) {
         return putting(encoding.value(value));
@@ -127,6 +116,11 @@ record BucketView<K, V>(
         DotSet.Builder given = DotSet.builder();
         seen.siblings().forEach(sibling -> given.add(sibling.dot()));
         return new Write(encoding.value(value), seen.history(), expiry(), given.build(), false);
+    }
+
+    /** Returns the write that gives one of the values that were read the expiry of this handle. */
+    Write touch(Sibling value, ReadResult seen) {
+        return Write.touching(value, seen.siblings(), seen.history(), expiry());
     }
 
     /** The write that adds to a counter. */
@@ -192,7 +186,7 @@ record BucketView<K, V>(
         ClusterState state = node.state().orElseThrow();
         int partition = KeyHash.partition(definition.hash(key), state.ring().partitions());
         List<Holder> holders = new ArrayList<>();
-        for (var id : state.ring().primaries(partition, definition.options().replicas())) {
+        for (var id : state.ring().primaries(partition, options().replicas())) {
             String address = state.member(id).orElseThrow().address().toString();
             holders.add(new Holder(id.toString(), address, id.equals(node.id()), node.isReachable(id)));
         }

@@ -90,7 +90,8 @@ public final class Resolution {
                     change.apply(m.bases()),
                     change.apply(m.announced()),
                     m.timeoutNanos(),
-                    m.beside());
+                    m.beside(),
+                    m.report());
         } else if (message instanceof ReplicaMessage.Acknowledge m) {
             return m.record() == null
                     ? m

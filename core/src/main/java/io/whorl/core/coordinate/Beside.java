@@ -4,46 +4,68 @@ import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.Sibling;
-import java.util.Map;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 
-/** What holders have named as standing beside a write when it reached them for the first time, and all that they had seen of the key. */
+/** The records that replicas have reported with their acknowledgements of a write, and what the coordinator concludes from them. */
 final class Beside {
-    private final Map<Dot, Sibling> siblings = new TreeMap<>();
-    private DotSet seen = DotSet.empty();
+    private final List<Record> reports = new ArrayList<>(1);
 
-    /** @param filled a holder's record of the key, with the write */
+    /** @param filled a replica's record of the key, without values */
     void add(Record filled) {
-        for (Sibling sibling : filled.siblings()) {
-            siblings.put(sibling.dot(), sibling);
-        }
-        seen = seen.join(filled.history());
+        reports.add(filled);
     }
 
     /**
-     * What a removal has to have seen so that of all this the write alone is left.
+     * Returns what must be removed so that, of all reported values, only the write is left.
      *
-     * @param timestamp the write's, if it is a put, which leaves what is newer: of two puts at once, each would else remove the other.
-     *     {@link Long#MAX_VALUE} for a delete
-     * @return empty if nothing is to be removed
+     * @param timestamp the timestamp of a put, which spares newer values: otherwise two concurrent puts would remove each other. {@link
+     *     Long#MAX_VALUE} for a delete
+     * @return empty if nothing has to be removed
      */
-    Optional<DotSet> replacedBy(Dot write, long timestamp) {
-        DotSet.Builder going = DotSet.builder();
-        DotSet.Builder staying = DotSet.builder().add(write);
-        for (Sibling sibling : siblings.values()) {
-            boolean newer = sibling.timestamp() > timestamp
-                    || (sibling.timestamp() == timestamp && sibling.dot().compareTo(write) > 0);
-            (newer || sibling.dot().equals(write) ? staying : going).add(sibling.dot());
-        }
-        DotSet removed = going.build();
+    Optional<RemovalTarget> replacedBy(Dot write, long timestamp) {
+        Predicate<Sibling> newer = sibling -> sibling.timestamp() > timestamp
+                || (sibling.timestamp() == timestamp && sibling.dot().compareTo(write) > 0);
+        Predicate<Sibling> older = newer.negate().and(sibling -> !sibling.dot().equals(write));
+        DotSet removed = dots(older);
         if (removed.isEmpty()) {
             return Optional.empty();
         }
-        DotSet stays = staying.build();
-        DotSet context = seen.minus(stays);
-        // A closing cannot be taken apart: where it covers something that stays, the removal names what goes, and no
-        // more.
-        return Optional.of(context.intersect(stays).isEmpty() ? context : removed);
+        DotSet spared = dots(newer).add(write);
+        DotSet seen = DotSet.empty();
+        Set<Long> timestamps = new TreeSet<>();
+        for (Record report : reports) {
+            seen = seen.join(report.history());
+            report.siblings().stream()
+                    .filter(sibling -> sibling.timestamp() < timestamp)
+                    .forEach(sibling -> timestamps.add(sibling.timestamp()));
+        }
+        DotSet context = seen.minus(spared);
+        // The removal names only the removed values in two cases. A closing that covers a spared value cannot be taken
+        // apart.
+        // And a spared value may be the copy of a touch, whose original would seem deleted to a replica that lacks the
+        // copy.
+        boolean exact = !context.intersect(spared).isEmpty()
+                || !dots(newer.and(sibling -> sibling.expiry() != 0)).isEmpty();
+        return Optional.of(new RemovalTarget(exact ? removed : context, timestamps, spared));
+    }
+
+    /** Returns true if a replica had seen the touched value, and had neither that value nor a copy of it when it learned of the touch. */
+    boolean showsRemoved(Dot touched, long timestamp) {
+        return reports.stream()
+                .anyMatch(report -> report.history().contains(touched) && !report.hasTimestamp(timestamp));
+    }
+
+    /** Returns the dots of the reported values that match. */
+    DotSet dots(Predicate<Sibling> matches) {
+        DotSet.Builder dots = DotSet.builder();
+        for (Record report : reports) {
+            report.siblings().stream().filter(matches).forEach(sibling -> dots.add(sibling.dot()));
+        }
+        return dots.build();
     }
 }

@@ -96,6 +96,30 @@ public final class Failures {
                         + " have nothing of the key. Check the network, and whether the nodes in bucket.holders(key) are running");
     }
 
+    /** A delete or a touch cannot reach enough replicas, and fallback nodes cannot take their place. */
+    static Failure tooFewReplicas(int required, int reachable) {
+        return new Failure(
+                Kind.QUORUM_UNAVAILABLE,
+                Outcome.NOT_APPLIED,
+                reachable,
+                required,
+                "a touch or a delete without a verified context needs " + required + " of the key's replicas, but only "
+                        + reachable
+                        + " can be reached; nothing was done. Fallback nodes cannot take their place, because"
+                        + " they do not know the stored value. Bring nodes back, or fetch the key and delete it with its context");
+    }
+
+    /** A delete or a touch has been stored, but too few of the acknowledgements came from replicas. */
+    static Failure unconfirmedByReplicas(Kind kind, int acknowledged, int required) {
+        return new Failure(
+                kind,
+                Outcome.UNKNOWN,
+                acknowledged,
+                required,
+                "the write was acknowledged by " + acknowledged + " of the required " + required
+                        + " replicas; fallback nodes do not count for a delete or a touch. Repeat it when nodes are back");
+    }
+
     static Failure tooLarge(long bytes, long limit) {
         return new Failure(
                 Kind.VALUE_TOO_LARGE,

@@ -22,6 +22,8 @@ import java.util.Optional;
  * preference list: kept here as a hint for every holder, in one batch, and by further fallbacks, each for one holder, until as many
  * different nodes have it as the quorum demands.
  *
+ * <p>A touch and a delete without a context are rejected: this node does not know the value that they refer to.
+ *
  * <p>See replication.md, "Sloppy quorum and hinted handoff".
  */
 public final class FallbackPut implements Replication.Own {
@@ -37,6 +39,10 @@ public final class FallbackPut implements Replication.Own {
 
     /** Coordinates a write on this node's hints. */
     public static void begin(RequestLane lane, Order order, Write write, Callback<WriteResult> callback) {
+        if (write.isTouch() || (write.needsReplicaQuorum() && !lane.has(PlantedBug.DELETE_BY_FALLBACKS))) {
+            callback.failed(Failures.tooFewReplicas(order.replicaQuorum(lane), 0));
+            return;
+        }
         if (write.untrusted()) {
             UntrustedContext.check(lane, order, write, new Callback<>() {
                 @Override

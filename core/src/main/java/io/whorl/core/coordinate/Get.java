@@ -22,8 +22,10 @@ import io.whorl.core.version.Dot;
 import io.whorl.core.version.Record;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A get. Of the first N reachable nodes of the preference list it asks the R nearest, one of them for values and the others for dots and
@@ -55,10 +57,21 @@ import java.util.Optional;
  *
  * <p>Source: replication.md, "Get"; Dynamo, SOSP 2007, section 4.6.
  */
-public final class Get implements Request {
+public final class Get<T> implements Request {
     private static final int MOST_HEDGES = 2;
     /** While nothing is known of a node, it is late after this part of the read's time; and never later than that. */
     private static final int LONGEST_PART = 8;
+
+    private static final Set<Failure.Kind> FINAL =
+            EnumSet.of(Failure.Kind.BUCKET_MISMATCH, Failure.Kind.NODE_CLOSED, Failure.Kind.STORAGE_FAILURE);
+
+    private static final Purpose<ReadResult> FOR_CALLER = Get::result;
+    private static final Purpose<Record> FOR_WRITE = (lane, order, joined) -> joined;
+
+    /** Makes the result of a read from the joined record. */
+    private interface Purpose<T> {
+        T result(RequestLane lane, Order order, Record joined);
+    }
 
     private enum Phase {
         ASKING,
@@ -69,8 +82,9 @@ public final class Get implements Request {
 
     private final RequestLane lane;
     private final Order order;
-    private final Callback<ReadResult> callback;
-    private final Ending<ReadResult> ending;
+    private final Callback<T> callback;
+    private final Ending<T> ending;
+    private final Purpose<T> purpose;
     private final Closings closings;
     private final Answers answers = new Answers();
     private ReplicaSlots slots;
@@ -93,9 +107,10 @@ public final class Get implements Request {
 
     private long pause;
 
-    private Get(RequestLane lane, Order order, Callback<ReadResult> callback) {
+    private Get(RequestLane lane, Order order, Purpose<T> purpose, Callback<T> callback) {
         this.lane = lane;
         this.order = order;
+        this.purpose = purpose;
         this.callback = callback;
         this.ending = new Ending<>(lane, callback);
         this.closings = lane.state().closings();
@@ -103,7 +118,23 @@ public final class Get implements Request {
 
     /** Coordinates a read. */
     public static void begin(RequestLane lane, Order order, Callback<ReadResult> callback) {
-        new Get(lane, order, callback).run();
+        new Get<>(lane, order, FOR_CALLER, callback).run();
+    }
+
+    /** Reads the key's whole record, expired values included, for a write that follows and takes the place of read repair. */
+    static void readRecord(RequestLane lane, Order order, Callback<Record> callback) {
+        new Get<>(lane, order, FOR_WRITE, callback).run();
+    }
+
+    /** Returns true if a write cannot succeed either after a read has failed in this way. */
+    static boolean isFinal(Failure failure) {
+        return FINAL.contains(failure.kind());
+    }
+
+    private static ReadResult result(RequestLane lane, Order order, Record joined) {
+        ReadResult result = ReadResult.of(joined, order.bucket().options(), lane.clock()::lower);
+        lane.timestamps().returning(result, lane.lane().wallMillis());
+        return result;
     }
 
     private void run() {
@@ -256,7 +287,8 @@ public final class Get implements Request {
                 order.id(),
                 order.bucket().fingerprint(),
                 order.key(),
-                values,
+                // Subtotals are small, and under load replicas differ too often to fetch them in a second round.
+                values || order.bucket().options().counters(),
                 order.strict(),
                 order.left(lane.lane()));
         SendResult result = lane.send(node, read);
@@ -535,14 +567,12 @@ public final class Get implements Request {
         if (now.closed().newest() != closings.closed().newest()) {
             // Answers from before a closing and from after it do not join: what nobody has any more would seem
             // superseded.
-            begin(lane, order, callback);
+            new Get<>(lane, order, purpose, callback).run();
             return;
         }
-        ReadResult result = ReadResult.of(joined, order.bucket().options(), lane.clock()::lower);
-        lane.timestamps().returning(result, lane.lane().wallMillis());
-        ending.succeed(result);
+        ending.succeed(purpose.result(lane, order, joined));
         // Last, because storing may fail: the caller has the answer by then.
-        if (now.freeze().isEmpty() && closings.freeze().isEmpty()) {
+        if (purpose == FOR_CALLER && now.freeze().isEmpty() && closings.freeze().isEmpty()) {
             // Who answered before he had reported of frozen runs may have lost since what this would hand on.
             new ReadRepair(lane, order).repair(answers, joined);
         }

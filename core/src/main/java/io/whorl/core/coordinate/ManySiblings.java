@@ -56,7 +56,7 @@ public final class ManySiblings {
 
     /** Why a write is not let in now; empty if it is. */
     Optional<Failure> refusal(Order order, Write write, long now) {
-        if (crowds.isEmpty() || write.context() == null) {
+        if (crowds.isEmpty() || write.context() == null || write.isTouch()) {
             return Optional.empty();
         }
         Crowd crowd = crowds.get(place(order));

@@ -94,6 +94,14 @@ public record Order(
     }
 
     /**
+     * Returns how many of the acknowledgements of a delete or a touch must come from replicas rather than fallback nodes: half of the replicas,
+     * rounded up. Among that many, at least one has every write that a majority of the replicas has acknowledged.
+     */
+    int replicaQuorum(RequestLane lane) {
+        return Math.min(writeQuorum(lane), (slots(lane).places() + 1) / 2);
+    }
+
+    /**
      * Where there are two copies, and no further member that could stand in for a holder, a sloppy request does without the one that cannot
      * be reached: so either of two members can be restarted without stopping the other, also while a third one is still taking its share.
      */

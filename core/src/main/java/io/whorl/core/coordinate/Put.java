@@ -2,12 +2,14 @@ package io.whorl.core.coordinate;
 
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
+import io.whorl.core.message.Report;
 import io.whorl.core.message.Write;
 import io.whorl.core.quorum.SlotTally;
 import io.whorl.core.replica.Arrival;
 import io.whorl.core.replica.GroupCommit;
 import io.whorl.core.replica.InDoubtException;
 import io.whorl.core.replica.PlantedBug;
+import io.whorl.core.replica.QuorumRecord;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.Written;
 import io.whorl.core.ring.NodeId;
@@ -19,6 +21,7 @@ import io.whorl.core.version.Record;
 import io.whorl.core.version.Sibling;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,8 +33,10 @@ import org.slf4j.LoggerFactory;
  *   <li>{@link #change} has the replica make the dot and the record, as a step of the lane's storage batch.
  *   <li>{@link #committed} hands the stored record to {@link Replication}, which brings it to the other slots and tells the caller.
  *   <li>{@link #replaced}: if it is to replace all that was acknowledged before it, and others have more of that than this node, a {@link
- *       Removal} follows before the caller is told.
+ *       Removal} follows before the caller is told. The same happens to a touch whose value a replica reports as deleted.
  * </ol>
+ *
+ * <p>An add to a counter and a touch are preceded by a {@link PriorRead}.
  */
 public final class Put implements Replication.Own, GroupCommit.Step {
     private static final Logger LOG = LoggerFactory.getLogger(Put.class);
@@ -41,42 +46,58 @@ public final class Put implements Replication.Own, GroupCommit.Step {
     private final Order order;
     private final Replication replication;
     private final Write write;
+    private final QuorumRecord read;
     private final long least;
     private long timestamp;
     private Optional<Record> changed = Optional.empty();
     private Optional<Written> made = Optional.empty();
 
-    private Put(RequestLane lane, Replica replica, Order order, Replication replication, Write write, long least) {
+    private Put(
+            RequestLane lane,
+            Replica replica,
+            Order order,
+            Replication replication,
+            Write write,
+            QuorumRecord read,
+            long least) {
         this.lane = lane;
         this.replica = replica;
         this.order = order;
         this.replication = replication;
         this.write = write;
+        this.read = read;
         this.least = least;
     }
 
     /**
      * Coordinates a write on this node's replica, which is complete.
      *
+     * @param read the result of the {@link PriorRead}; null for a write that needs none
      * @param floor the write's timestamp has to be above it
      * @throws InDoubtException if the replica cannot be read; nothing was done then, and the callback is not called
      */
     public static void begin(
-            RequestLane lane, Replica replica, Order order, Write write, long floor, Callback<WriteResult> callback) {
+            RequestLane lane,
+            Replica replica,
+            Order order,
+            Write write,
+            QuorumRecord read,
+            long floor,
+            Callback<WriteResult> callback) {
         Optional<Failure> crowded =
                 lane.manySiblings.refusal(order, write, lane.lane().nanoTime());
         if (crowded.isPresent()) {
             callback.failed(crowded.get());
             return;
         }
-        Replication replication = new Replication(lane, order, true, callback);
+        Replication replication = new Replication(lane, order, true, write.needsReplicaQuorum(), callback);
         Optional<Failure> unavailable = unavailable(lane, replication.plan());
         if (unavailable.isPresent()) {
             callback.failed(unavailable.get());
             return;
         }
         long timestamp = lane.timestamps().next(lane.lane().wallMicros(), floor);
-        new Put(lane, replica, order, replication, write, timestamp).run();
+        new Put(lane, replica, order, replication, write, read, timestamp).run();
     }
 
     /** Why a write cannot be acknowledged, before anything is done. */
@@ -118,8 +139,12 @@ public final class Put implements Replication.Own, GroupCommit.Step {
     @Override
     public void change() {
         if (write.adds()) {
-            made = Optional.of(
-                    replica.add(order.key(), write, least, lane.clock().lower()));
+            made = Optional.of(replica.add(order.key(), write, least, read));
+            return;
+        }
+        if (write.isTouch()) {
+            made = replica.touch(order.key(), write, read);
+            changed = made.isPresent() ? Optional.empty() : Optional.of(replica.joined(order.key(), read));
             return;
         }
         changed = write.read() == null ? Optional.empty() : replica.changedSince(order.key(), write);
@@ -130,6 +155,15 @@ public final class Put implements Replication.Own, GroupCommit.Step {
 
     @Override
     public void committed() {
+        if (changed.isPresent() && write.isTouch() && !changed.get().history().contains(write.touched())) {
+            // The caller has read the value from a fallback node, and retries after a pause.
+            replication.refuse(Failures.refused(
+                    replication.plan().begin().required(),
+                    "the touch",
+                    1,
+                    "the value has not reached the replicas yet"));
+            return;
+        }
         if (changed.isPresent()) {
             replication.end(WriteResult.notMade(changed.get()));
             return;
@@ -162,12 +196,33 @@ public final class Put implements Replication.Own, GroupCommit.Step {
     }
 
     @Override
-    public Optional<DotSet> replaced(Beside beside) {
+    public Report report() {
+        return write.isTouch() ? Report.PREVIOUS_RECORD : Report.NONE;
+    }
+
+    @Override
+    public Optional<RemovalTarget> replaced(Beside beside) {
+        if (write.isTouch()) {
+            return withdrawal(beside);
+        }
         if (lane.has(PlantedBug.HELD_ALONE_REPLACED)) {
             return Optional.empty();
         }
         boolean all = write.isDelete() || lane.has(PlantedBug.NEWER_REMOVED);
         return beside.replacedBy(made.orElseThrow().dot(), all ? Long.MAX_VALUE : timestamp);
+    }
+
+    /**
+     * Returns the copy that this touch has made, if its value was deleted or overwritten concurrently. The touch still succeeds: the result
+     * is the same as if it had come just before that other write.
+     */
+    private Optional<RemovalTarget> withdrawal(Beside beside) {
+        if (!beside.showsRemoved(write.touched(), timestamp) || lane.has(PlantedBug.TOUCH_NOT_WITHDRAWN)) {
+            return Optional.empty();
+        }
+        Written copy = made.orElseThrow();
+        DotSet otherValues = write.read().minus(DotSet.of(write.touched()));
+        return Optional.of(new RemovalTarget(copy.history(), Set.of(timestamp), otherValues));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.whorl.core.coordinate;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Conflicts;
+import io.whorl.core.version.CounterRestart;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.Sibling;
@@ -28,9 +29,7 @@ public record ReadResult(List<Sibling> siblings, DotSet history) {
     public static ReadResult of(Record joined, BucketOptions options, LongSupplier now) {
         List<Sibling> siblings = joined.newestFirst();
         if (options.counters()) {
-            boolean none = !siblings.isEmpty()
-                    && unexpired(siblings.subList(0, 1), now).isEmpty();
-            return new ReadResult(none ? List.of() : siblings, joined.history());
+            return new ReadResult(CounterRestart.counted(siblings, now.getAsLong()), joined.history());
         }
         boolean one = options.conflicts() == Conflicts.LAST_WRITE_WINS && siblings.size() > 1;
         return new ReadResult(unexpired(one ? List.of(siblings.get(0)) : siblings, now), joined.history());

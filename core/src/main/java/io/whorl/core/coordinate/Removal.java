@@ -3,6 +3,7 @@ package io.whorl.core.coordinate;
 import io.whorl.api.Outcome;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
+import io.whorl.core.message.Report;
 import io.whorl.core.replica.Arrival;
 import io.whorl.core.replica.Excerpt;
 import io.whorl.core.replica.GroupCommit;
@@ -28,13 +29,18 @@ import java.util.Optional;
  * <p>It has a dot of its own, because holders that miss it have to find out that they do; and it does not bring the value once more, because
  * somebody may have replaced that already. What is named later than the W-th acknowledgement may be newer than the write, and stays.
  *
+ * <p>A touch whose value was deleted concurrently withdraws its copy in the same way.
+ *
+ * <p>A concurrent touch may copy a value just before the removal arrives. Replicas report such copies, and another removal follows until none
+ * is reported. Each removal includes the context of the one before, because a replica may have missed that one.
+ *
  * <p>From its first step on the write is made: whatever fails here, nobody can say that it was not applied.
  */
 final class Removal implements Replication.Own, GroupCommit.Step {
     private final RequestLane lane;
     private final Replica replica;
     private final Order order;
-    private final DotSet replaced;
+    private final RemovalTarget target;
     private final Replication.Made first;
     private final Replication replication;
     private Written made;
@@ -43,31 +49,36 @@ final class Removal implements Replication.Own, GroupCommit.Step {
             RequestLane lane,
             Replica replica,
             Order order,
-            DotSet replaced,
+            RemovalTarget target,
             Replication.Made first,
+            boolean needsReplicaQuorum,
             Callback<WriteResult> callback) {
         this.lane = lane;
         this.replica = replica;
         this.order = order;
-        this.replaced = replaced;
+        this.target = target;
         this.first = first;
-        this.replication = new Replication(lane, order, true, callback);
+        this.replication = new Replication(lane, order, true, needsReplicaQuorum, callback);
     }
 
     /**
      * Removes what stood beside a write that W slots have acknowledged.
      *
-     * @param replaced what the removal has seen; not the write
-     * @param first the write
+     * @param first the write, or the removal before this one
      */
     static void begin(
-            RequestLane lane, Order order, DotSet replaced, Replication.Made first, Callback<WriteResult> callback) {
+            RequestLane lane,
+            Order order,
+            RemovalTarget target,
+            Replication.Made first,
+            boolean needsReplicaQuorum,
+            Callback<WriteResult> callback) {
         Optional<Replica> replica = lane.replica(order.id());
         if (replica.isEmpty() || !order.slots(lane).isWriter(lane.self())) {
             callback.failed(unfinished(order.writeQuorum(lane), "its coordinator does not hold the key any more"));
             return;
         }
-        new Removal(lane, replica.get(), order, replaced, first, callback).run();
+        new Removal(lane, replica.get(), order, target, first, needsReplicaQuorum, callback).run();
     }
 
     private void run() {
@@ -81,10 +92,13 @@ final class Removal implements Replication.Own, GroupCommit.Step {
 
     @Override
     public void change() {
-        made = lane.has(PlantedBug.REMOVAL_WITHOUT_DOT) ? withoutDot() : replica.remove(order.key(), replaced);
+        made = lane.has(PlantedBug.REMOVAL_WITHOUT_DOT)
+                ? withoutDot()
+                : replica.remove(order.key(), target.dots(), target::isCopy);
     }
 
     private Written withoutDot() {
+        DotSet replaced = target.dots();
         Record record = new Record(List.of(), replaced);
         replica.receive(new Arrival(order.key(), record, first.announced()));
         Dot dot = first.announced().dots().iterator().next();
@@ -97,6 +111,19 @@ final class Removal implements Replication.Own, GroupCommit.Step {
                 first.result().history().join(made.history()), first.result().timestamp());
         replication.stored(
                 new Replication.Made(made.excerpt(), DotSet.of(made.dot()), result), this, List.of(lane.self()));
+    }
+
+    @Override
+    public Report report() {
+        return Report.CURRENT_RECORD;
+    }
+
+    @Override
+    public Optional<RemovalTarget> replaced(Beside beside) {
+        DotSet copies = beside.dots(target::isCopy);
+        return copies.isEmpty()
+                ? Optional.empty()
+                : Optional.of(target.and(made.history()).and(copies));
     }
 
     @Override

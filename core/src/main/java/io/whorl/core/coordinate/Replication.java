@@ -6,6 +6,7 @@ import io.whorl.core.message.Failure;
 import io.whorl.core.message.HintMessage;
 import io.whorl.core.message.Refusal;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.Report;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.quorum.SlotTally;
 import io.whorl.core.quorum.Verdict;
@@ -74,6 +75,7 @@ final class Replication implements Request {
     private final Order order;
     private final Ending<WriteResult> ending;
     private final boolean toWriters;
+    private final boolean needsReplicaQuorum;
     private final long begunAt;
     private final long shortest;
     private final long longest;
@@ -135,13 +137,17 @@ final class Replication implements Request {
         /** Whether an acknowledgement of this node has to wait for a sync. */
         boolean syncs();
 
+        /** Returns the record that replicas are to send with their acknowledgements. */
+        default Report report() {
+            return Report.NONE;
+        }
+
         /**
-         * What is to be removed before the caller is told.
+         * Returns what has to be removed before the caller is notified, if anything.
          *
-         * @param beside what those have named who acknowledged the write
-         * @return what the removal has seen; empty if there is nothing to be removed
+         * @param beside the reports of the replicas that have acknowledged the write
          */
-        default Optional<DotSet> replaced(Beside beside) {
+        default Optional<RemovalTarget> replaced(Beside beside) {
             return Optional.empty();
         }
 
@@ -159,6 +165,17 @@ final class Replication implements Request {
      *     many nodes keep hints as the quorum demands
      */
     Replication(RequestLane lane, Order order, boolean toWriters, Callback<WriteResult> callback) {
+        this(lane, order, toWriters, false, callback);
+    }
+
+    /** @param needsReplicaQuorum whether {@link Order#replicaQuorum} of the acknowledgements must come from replicas */
+    Replication(
+            RequestLane lane,
+            Order order,
+            boolean toWriters,
+            boolean needsReplicaQuorum,
+            Callback<WriteResult> callback) {
+        this.needsReplicaQuorum = needsReplicaQuorum;
         this.lane = lane;
         this.order = order;
         this.toWriters = toWriters;
@@ -167,7 +184,7 @@ final class Replication implements Request {
         long whole = order.deadlineNanos() - begunAt;
         this.shortest = whole / SHORTEST_PART;
         this.longest = whole / LONGEST_PART;
-        this.plan = WritePlan.of(lane, order);
+        this.plan = WritePlan.of(lane, order, needsReplicaQuorum);
         this.tally = plan.begin();
     }
 
@@ -267,7 +284,7 @@ final class Replication implements Request {
         phase = Phase.REPLICATING;
         crowded = null;
         number = ending.reenter(this);
-        plan = WritePlan.of(lane, order);
+        plan = WritePlan.of(lane, order, needsReplicaQuorum);
         tally = plan.begin();
         if (lane.has(PlantedBug.OLD_ACKNOWLEDGEMENT_COUNTS)) {
             for (NodeId node : before.acknowledgers()) {
@@ -352,7 +369,8 @@ final class Replication implements Request {
                 made.excerpt.bases(),
                 made.announced,
                 order.left(lane.lane()),
-                made.replacesAll);
+                made.replacesAll,
+                own.report());
     }
 
     private ReplicaMessage.ReplicateAll replicateAll() {
@@ -505,7 +523,11 @@ final class Replication implements Request {
 
     private void timedOut() {
         leave(true);
-        ending.fail(Failures.timedOut(tally.acknowledged(), tally.required(), "the write"));
+        if (lacksOnlyReplicas()) {
+            failForReplicas(Failure.Kind.TIMED_OUT);
+        } else {
+            ending.fail(Failures.timedOut(tally.acknowledged(), tally.required(), "the write"));
+        }
     }
 
     private void decide() {
@@ -517,7 +539,11 @@ final class Replication implements Request {
             succeed();
         } else if (verdict == Verdict.IMPOSSIBLE && phase != Phase.AWAITING_EPOCH) {
             // It is stored here, and others may yet learn of it: nobody can say that it was not applied.
-            ending.fail(Failures.failed(tally, Outcome.UNKNOWN, "the write", lastRefusal));
+            if (lacksOnlyReplicas()) {
+                failForReplicas(Failure.Kind.REPLICAS_FAILED);
+            } else {
+                ending.fail(Failures.failed(tally, Outcome.UNKNOWN, "the write", lastRefusal));
+            }
         }
         if (ending.isTold() && (isDone() || tally.isAnswered())) {
             leave(true);
@@ -527,11 +553,20 @@ final class Replication implements Request {
         }
     }
 
+    /** Returns true if fallback nodes make up the quorum, or could, while the write needs more replicas. */
+    private boolean lacksOnlyReplicas() {
+        return plan.lacksReplicas(tally) && tally.possible(0) >= tally.required() && !order.strict();
+    }
+
+    private void failForReplicas(Failure.Kind kind) {
+        ending.fail(Failures.unconfirmedByReplicas(kind, tally.acknowledgedByReplicas(), plan.replicaQuorum()));
+    }
+
     private void succeed() {
         count = lane.lead.acknowledged();
-        Optional<DotSet> replaced = beside == null ? Optional.empty() : own.replaced(beside);
+        Optional<RemovalTarget> replaced = beside == null ? Optional.empty() : own.replaced(beside);
         if (replaced.isPresent()) {
-            ending.handOver(caller -> Removal.begin(lane, order, replaced.get(), made, caller));
+            ending.handOver(caller -> Removal.begin(lane, order, replaced.get(), made, needsReplicaQuorum, caller));
         } else {
             Optional<Consumer<Callback<WriteResult>>> next = own.next();
             if (next.isPresent()) {

@@ -8,9 +8,7 @@ import io.whorl.core.replica.PlantedBug;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.version.ClosedRuns;
 import io.whorl.core.version.DotSet;
-import java.util.EnumSet;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * A context that was in the hands of others, who may have changed it: one that names writes which were never made would be stored and
@@ -19,14 +17,13 @@ import java.util.Set;
  * <p>It is taken as it is if this node has seen all that it names. Else the key is read first, and of the context only that is left which
  * this node or those that answered have seen. What is dropped was never made, or is known only to nodes out of reach: then a value that
  * the caller did read stays beside the new one, as a sibling. Nothing is lost.
+ *
+ * <p>A delete with a shortened context would be acknowledged and leave its value in place. So a delete verifies its context with replicas
+ * alone, and fails if too few of them answer.
  */
 public final class UntrustedContext implements Callback<ReadResult> {
     /** The read may take this part of the write's time. */
     private static final int PART = 2;
-
-    /** Failures of the read with which the write ends too; after any other this node's own knowledge has to do. */
-    private static final Set<Failure.Kind> FINAL =
-            EnumSet.of(Failure.Kind.BUCKET_MISMATCH, Failure.Kind.NODE_CLOSED, Failure.Kind.STORAGE_FAILURE);
 
     private final RequestLane lane;
     private final Order order;
@@ -60,7 +57,11 @@ public final class UntrustedContext implements Callback<ReadResult> {
         }
         long now = lane.lane().nanoTime();
         long deadline = now + (order.deadlineNanos() - now) / PART;
-        Get.begin(lane, new Order(order.id(), order.bucket(), order.key(), 0, false, true, 1, deadline), this);
+        int quorum = write.isDelete() ? order.replicaQuorum(lane) : 0;
+        Get.begin(
+                lane,
+                new Order(order.id(), order.bucket(), order.key(), quorum, write.isDelete(), true, 1, deadline),
+                this);
     }
 
     /** What this node has seen: as a holder of everything in the partition, else of the key, in the hints that it keeps. */
@@ -82,8 +83,10 @@ public final class UntrustedContext implements Callback<ReadResult> {
 
     @Override
     public void failed(Failure failure) {
-        if (FINAL.contains(failure.kind())) {
+        if (Get.isFinal(failure)) {
             checked.failed(failure);
+        } else if (write.isDelete()) {
+            checked.failed(Failures.tooFewReplicas((int) failure.bound(), (int) failure.count()));
         } else {
             finish(DotSet.empty());
         }
@@ -99,6 +102,6 @@ public final class UntrustedContext implements Callback<ReadResult> {
     }
 
     private Write with(DotSet context) {
-        return new Write(write.value(), context, write.expiry(), write.read(), false);
+        return write.withContext(context, false);
     }
 }

@@ -20,15 +20,19 @@ final class WritePlan {
     private final KeySlots key;
     private final long changed;
     private final Zones zones;
+    /** How many slots their own replica nodes must acknowledge; 0 if fallback nodes will do. */
+    private final int replicaQuorum;
     /** Immutable until one of them is used. */
     private List<NodeId> unused = List.of();
 
-    private WritePlan(RequestLane lane, Order order, ClusterState state) {
+    private WritePlan(RequestLane lane, Order order, ClusterState state, boolean needsReplicaQuorum) {
         this.lane = lane;
         this.order = order;
         this.key = lane.slots(order.id(), order.bucket());
         this.changed = order.changed(state);
         this.zones = Zones.of(state, key.slots(), order.zones());
+        this.replicaQuorum =
+                needsReplicaQuorum && !lane.has(PlantedBug.DELETE_BY_FALLBACKS) ? order.replicaQuorum(lane) : 0;
         if (!order.strict() || lane.has(PlantedBug.FALLBACK_COUNTS_IN_STRICT)) {
             unused = key.fallbacks();
             use(lane.self());
@@ -36,8 +40,8 @@ final class WritePlan {
     }
 
     /** By what the lane knows now. */
-    static WritePlan of(RequestLane lane, Order order) {
-        return new WritePlan(lane, order, lane.state());
+    static WritePlan of(RequestLane lane, Order order, boolean needsReplicaQuorum) {
+        return new WritePlan(lane, order, lane.state(), needsReplicaQuorum);
     }
 
     ReplicaSlots slots() {
@@ -78,6 +82,9 @@ final class WritePlan {
             return Optional.empty();
         }
         int fillable = asked.possible(spare().size());
+        if (fillable >= asked.required() && asked.possibleByReplicas() < replicaQuorum) {
+            return Optional.of(Failures.tooFewReplicas(replicaQuorum, asked.possibleByReplicas()));
+        }
         return Optional.of(
                 fillable < asked.required()
                         ? Failures.unavailable(order, asked.required(), fillable, "the write")
@@ -126,6 +133,23 @@ final class WritePlan {
 
     /** Whether the write is decided, and how. */
     Verdict verdict(SlotTally tally) {
+        Verdict verdict = verdictWithFallbacks(tally);
+        if (verdict == Verdict.IMPOSSIBLE || !lacksReplicas(tally)) {
+            return verdict;
+        }
+        return tally.possibleByReplicas() < replicaQuorum ? Verdict.IMPOSSIBLE : Verdict.WAITING;
+    }
+
+    /** Returns true if the write needs more acknowledgements of replica nodes, however many fallback nodes have it. */
+    boolean lacksReplicas(SlotTally tally) {
+        return replicaQuorum > 0 && tally.acknowledgedByReplicas() < replicaQuorum;
+    }
+
+    int replicaQuorum() {
+        return replicaQuorum;
+    }
+
+    private Verdict verdictWithFallbacks(SlotTally tally) {
         if (zones.required() == 1 && tally.isSatisfied()) {
             return Verdict.SATISFIED;
         }

@@ -192,7 +192,7 @@ public final class HintStore {
     public FallbackWrite add(ReplicaId id, byte[] key, Write write, long timestamp, long now, List<NodeId> targets) {
         FallbackWrite outcome = make(id, key, targets, (held, dot) -> {
             Sibling mine = added(id, key, held, targets);
-            Addition addition = Addition.of(held, mine, Subtotal.FALLBACK, write, timestamp, now);
+            Addition addition = Addition.unconfirmed(held, mine, Subtotal.FALLBACK, write, timestamp, now);
             Record next = held.put(addition.replaced(), dot, addition.value(), addition.timestamp(), write.expiry());
             return new Step(next, addition.replaced());
         });

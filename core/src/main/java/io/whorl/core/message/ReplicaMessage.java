@@ -72,6 +72,7 @@ public sealed interface ReplicaMessage extends Message
      * @param timeoutNanos what is left of the asker's time; 0 when nobody waits for the answer
      * @param beside the announced write replaces all that was acknowledged before it: whoever holds other siblings beside it is to
      *     name them
+     * @param report which record the acknowledgement is to carry otherwise
      */
     record Replicate(
             long request,
@@ -82,8 +83,24 @@ public sealed interface ReplicaMessage extends Message
             DotSet bases,
             DotSet announced,
             long timeoutNanos,
-            boolean beside)
+            boolean beside,
+            Report report)
             implements ReplicaMessage, Question {
+
+        /** One that is neither a touch nor a removal. */
+        public Replicate(
+                long request,
+                ReplicaId replica,
+                long fingerprint,
+                byte[] key,
+                Record record,
+                DotSet bases,
+                DotSet announced,
+                long timeoutNanos,
+                boolean beside) {
+            this(request, replica, fingerprint, key, record, bases, announced, timeoutNanos, beside, Report.NONE);
+        }
+
         @Override
         public long bytes() {
             return Weights.MESSAGE + key.length + Weights.of(record);

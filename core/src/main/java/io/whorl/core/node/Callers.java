@@ -7,6 +7,7 @@ import io.whorl.core.coordinate.Forwarding;
 import io.whorl.core.coordinate.Get;
 import io.whorl.core.coordinate.Inquiry;
 import io.whorl.core.coordinate.Order;
+import io.whorl.core.coordinate.PriorRead;
 import io.whorl.core.coordinate.Put;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.RequestLane;
@@ -20,6 +21,7 @@ import io.whorl.core.message.Write;
 import io.whorl.core.register.RegisterResult;
 import io.whorl.core.register.RegisterWish;
 import io.whorl.core.replica.InDoubtException;
+import io.whorl.core.replica.QuorumRecord;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ReplicaId;
@@ -194,10 +196,40 @@ final class Callers {
 
     /** Coordinates a write here; false if this node has no replica that it can read, and then nothing was done. */
     private boolean coordinate(Order order, Write write, Callback<WriteResult> callback) {
+        if (!PriorRead.isRequired(write)) {
+            return put(order, write, null, callback);
+        }
+        if (complete(order).isEmpty()) {
+            return false;
+        }
+        PriorRead.begin(lane, order, write, new Callback<>() {
+            @Override
+            public void succeeded(QuorumRecord read) {
+                if (admits(order, callback) && !put(order, write, read, callback)) {
+                    write(order, write, callback);
+                }
+            }
+
+            @Override
+            public void failed(Failure failure) {
+                callback.failed(failure);
+            }
+        });
+        return true;
+    }
+
+    private boolean put(Order order, Write write, QuorumRecord read, Callback<WriteResult> callback) {
         Optional<Replica> replica = complete(order);
         if (replica.isPresent()) {
             try {
-                Put.begin(lane, replica.get(), order, write, lane.timestamps().returned(), callback);
+                Put.begin(
+                        lane,
+                        replica.get(),
+                        order,
+                        write,
+                        read,
+                        lane.timestamps().returned(),
+                        callback);
                 return true;
             } catch (InDoubtException e) {
                 onDoubt.run();

@@ -1,6 +1,7 @@
 package io.whorl.core.node;
 
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.Report;
 import io.whorl.core.replica.BatchReception;
 import io.whorl.core.replica.Excerpt;
 import java.util.LinkedHashMap;
@@ -36,7 +37,8 @@ final class NamedBeside {
      * @return without values; null for nothing
      */
     Excerpt of(long run, ReplicaMessage.Replicate message, Excerpt found) {
-        if (!message.beside() || (found == null && named.isEmpty())) {
+        boolean asked = message.beside() || message.report() != Report.NONE;
+        if (!asked || (found == null && named.isEmpty())) {
             return null;
         }
         Question question = new Question(run, message.request());

@@ -3,6 +3,7 @@ package io.whorl.core.node;
 import io.whorl.core.coordinate.BatchPut;
 import io.whorl.core.coordinate.ForwardWindow;
 import io.whorl.core.coordinate.Order;
+import io.whorl.core.coordinate.PriorRead;
 import io.whorl.core.coordinate.Put;
 import io.whorl.core.coordinate.RequestLane;
 import io.whorl.core.coordinate.Scan;
@@ -26,6 +27,7 @@ import io.whorl.core.replica.GroupCommit;
 import io.whorl.core.replica.HeldReplicas;
 import io.whorl.core.replica.InDoubtException;
 import io.whorl.core.replica.PlantedBug;
+import io.whorl.core.replica.QuorumRecord;
 import io.whorl.core.replica.Reception;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.Standing;
@@ -35,6 +37,7 @@ import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** Does what other nodes ask of this lane's replicas, or refuses it with the reason. */
@@ -298,7 +301,7 @@ final class ReplicaService {
         @Override
         public void change() {
             Record filled = message.record().fill(message.bases());
-            reception = replica.receive(new Arrival(message.key(), filled, message.announced()));
+            reception = replica.receive(new Arrival(message.key(), filled, message.announced()), message.report());
         }
 
         @Override
@@ -412,30 +415,51 @@ final class ReplicaService {
             return;
         }
         if (write.untrusted()) {
-            coordinated++;
-            UntrustedContext.check(lane, order, write, new Callback<>() {
-                @Override
-                public void succeeded(Write checked) {
-                    coordinated--;
-                    asked(
-                            said,
-                            forward,
-                            Standing.BEHIND,
-                            present -> coordinate(said, present, order, forward, checked));
+            UntrustedContext.check(
+                    lane,
+                    order,
+                    write,
+                    resuming(said, forward, (present, checked) -> coordinate(said, present, order, forward, checked)));
+        } else if (PriorRead.isRequired(write)) {
+            PriorRead.begin(lane, order, write, resuming(said, forward, (present, read) -> {
+                if (mayCoordinate(said, present, forward)) {
+                    put(said, present, order, forward, write, read);
                 }
-
-                @Override
-                public void failed(Failure failure) {
-                    coordinated--;
-                    answer(said, forward, failure);
-                }
-            });
+            }));
         } else {
-            coordinate(
-                    said,
-                    forward,
-                    callback -> Put.begin(lane, replica, order, write, forward.latestTimestamp(), callback));
+            put(said, replica, order, forward, write, null);
         }
+    }
+
+    /** Returns a callback that resumes a forwarded write after a read, on the replica that this node has by then. */
+    private <T> Callback<T> resuming(Delivery delivery, ReplicaMessage.Forward forward, BiConsumer<Replica, T> next) {
+        coordinated++;
+        return new Callback<>() {
+            @Override
+            public void succeeded(T result) {
+                coordinated--;
+                asked(delivery, forward, Standing.BEHIND, replica -> next.accept(replica, result));
+            }
+
+            @Override
+            public void failed(Failure failure) {
+                coordinated--;
+                answer(delivery, forward, failure);
+            }
+        };
+    }
+
+    private void put(
+            Delivery delivery,
+            Replica replica,
+            Order order,
+            ReplicaMessage.Forward forward,
+            Write write,
+            QuorumRecord read) {
+        coordinate(
+                delivery,
+                forward,
+                callback -> Put.begin(lane, replica, order, write, read, forward.latestTimestamp(), callback));
     }
 
     private void coordinate(Delivery said, ReplicaMessage.Commission forward, Consumer<Callback<WriteResult>> begin) {

@@ -303,6 +303,16 @@ public final class SlotTally {
         return nodes;
     }
 
+    /** Returns the number of slots that their own replica nodes have acknowledged, without fallback nodes. */
+    public int acknowledgedByReplicas() {
+        return slots.carelessly(acknowledged & slots.all());
+    }
+
+    /** Returns the number of slots that their own replica nodes have acknowledged or still can. */
+    public int possibleByReplicas() {
+        return slots.carelessly(possible() & slots.all());
+    }
+
     /** Whether fewer slots than required have been acknowledged by all of their own holders. */
     public boolean leansOnFallbacks() {
         long own = acknowledged & slots.all();

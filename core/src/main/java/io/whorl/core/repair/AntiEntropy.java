@@ -50,7 +50,7 @@ public final class AntiEntropy {
         this.upkeep = new Upkeep(lane, share, settings.dotLogLimit());
         this.pruning = new PruningPace(() -> lane.commits().served());
         this.sweeping =
-                new Sweeping(lane, share, replicas, id -> exchanges.get(id).values());
+                new Sweeping(lane, share, replicas, id -> exchanges.get(id).values(), this::refresh);
         this.serving = new Serving(lane, new Budget(settings.bytesPerSecond(), settings.batchBytes()), share);
     }
 
@@ -139,6 +139,20 @@ public final class AntiEntropy {
             exchange.marks().heard(seen, DotSet.empty());
             line(peer).ask(exchange);
         }
+    }
+
+    /** Pulls from all other replicas, whatever they are known to have. Returns false, and does nothing, if one is unreachable. */
+    private boolean refresh(ReplicaId id) {
+        Map<NodeId, Exchange> sources = new TreeMap<>(exchanges.get(id));
+        sources.values().removeIf(exchange -> !exchange.isSource());
+        if (!sources.keySet().stream().allMatch(lane::isReachable)) {
+            return false;
+        }
+        sources.forEach((peer, exchange) -> {
+            exchange.refresh();
+            line(peer).ask(exchange);
+        });
+        return true;
     }
 
     /** Whether a remnant of this replica names what one of these peers may never ask for, and has not been told of. */

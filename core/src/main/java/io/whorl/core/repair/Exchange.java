@@ -177,6 +177,17 @@ final class Exchange {
         pulls |= told && catchUp.isVerifying();
     }
 
+    /** Pulls from the peer even if nothing seems to be missing, because what is known of the peer may be out of date. */
+    void refresh() {
+        catchUp.refresh();
+        pulls = true;
+    }
+
+    /** Returns true if this replica pulls from the peer, and the peer is one of the current replicas. */
+    boolean isSource() {
+        return asks && holder;
+    }
+
     /** This side has seen nothing yet, which the peer takes for granted. */
     void hasNothingToTell() {
         told = true;
@@ -401,6 +412,7 @@ final class Exchange {
         private boolean behind;
         private boolean answered;
         private long answeredAt;
+        private long caughtUpAt;
 
         /** Nothing that was answered before counts any more. */
         void reset() {
@@ -415,6 +427,16 @@ final class Exchange {
         void verify(boolean evenIfEqual) {
             verifying = !caughtUp;
             anyway = verifying && evenIfEqual;
+        }
+
+        /** The peer is to be asked once more, although this side may have caught up before. */
+        void refresh() {
+            verifying = true;
+        }
+
+        /** Returns true if this side has caught up at or after this time of the lane. */
+        boolean isCaughtUpSince(long nanoTime) {
+            return caughtUp && caughtUpAt - nanoTime >= 0;
         }
 
         /** Whether a peer that has seen just the same is to be asked too. */
@@ -449,6 +471,7 @@ final class Exchange {
         /** The peer had nothing more to give. */
         void caughtUp(Replica replica, ReplicaLane lane) {
             caughtUp = true;
+            caughtUpAt = lane.lane().nanoTime();
             verifying = false;
             anyway = false;
             if (behind) {

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** Has the replicas of a lane remove what has expired: once a minute, in small steps, and only while the cluster's time is known. */
 final class Sweeping {
@@ -22,23 +23,32 @@ final class Sweeping {
 
     private static final long WAIT_NANOS = 3_000_000_000L;
 
+    /** A counter is swept a minute after its expiry at the earliest, so a comparison of this age was made after the expiry. */
+    private static final long MAX_COMPARISON_AGE_NANOS = 20_000_000_000L;
+
     private final ReplicaLane lane;
     private final LaneShare share;
     private final Map<ReplicaId, LocalReplica> replicas;
     private final Function<ReplicaId, Collection<Exchange>> exchanges;
+    private final Predicate<ReplicaId> refresh;
     private boolean begun;
     private boolean hadTurn;
 
-    /** @param exchanges with whom a replica compares what it has seen */
+    /**
+     * @param exchanges with whom a replica compares what it has seen
+     * @param refresh makes a replica pull from all of its peers; false if one of them is unreachable
+     */
     Sweeping(
             ReplicaLane lane,
             LaneShare share,
             Map<ReplicaId, LocalReplica> replicas,
-            Function<ReplicaId, Collection<Exchange>> exchanges) {
+            Function<ReplicaId, Collection<Exchange>> exchanges,
+            Predicate<ReplicaId> refresh) {
         this.lane = lane;
         this.share = share;
         this.replicas = replicas;
         this.exchanges = exchanges;
+        this.refresh = refresh;
     }
 
     /** There is a replica. */
@@ -77,12 +87,16 @@ final class Sweeping {
             return;
         }
         Replica replica = local.replica();
+        long now = byItself ? lane.lane().wallMillis() : lane.clock().lower();
         boolean complete = isComplete(replica);
-        if (!complete && waits > 0 && replica.bucket().expiresWhole()) {
+        boolean mayWait = !complete && waits > 0 && replica.bucket().expiresWhole();
+        if (mayWait && replica.bucket().options().counters()) {
+            mayWait = replica.hasExpiredRecords(now, KEYS_AT_ONCE) && refresh.test(replica.id());
+        }
+        if (mayWait) {
             lane.lane().schedule(WAIT_NANOS, () -> sweep(local, waits - 1));
             return;
         }
-        long now = byItself ? lane.lane().wallMillis() : lane.clock().lower();
         long began = lane.lane().nanoTime();
         boolean more = replica.sweep(now, KEYS_AT_ONCE, complete);
         share.worked(began);
@@ -91,8 +105,18 @@ final class Sweeping {
         }
     }
 
+    /**
+     * Returns true if the replica has seen all that its peers are known to have seen. For counters that knowledge must also be recent: a
+     * replica that was cut off would otherwise sweep the subtotals of a counter that adds through other nodes have kept alive, and its
+     * peers would take that for a delete.
+     */
     private boolean isComplete(Replica replica) {
+        boolean needsRecent = replica.bucket().options().counters() && !lane.has(PlantedBug.STALE_COUNTER_SWEPT);
+        long recently = lane.lane().nanoTime() - MAX_COMPARISON_AGE_NANOS;
         for (Exchange exchange : exchanges.apply(replica.id())) {
+            if (needsRecent && exchange.isSource() && !exchange.catchUp().isCaughtUpSince(recently)) {
+                return false;
+            }
             if (exchange.isHolder()
                     && !replica.seen().containsAll(exchange.marks().peerSeen())) {
                 return false;

@@ -1,47 +1,82 @@
 package io.whorl.core.replica;
 
 import io.whorl.core.message.Write;
+import io.whorl.core.version.CounterRestart;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.Sibling;
 import io.whorl.core.version.Subtotal;
+import java.util.List;
 
 /**
- * What an addition to a counter writes: the subtotal of whoever coordinates it, grown, over its own former one alone. Whatever others add at the
- * same time stands beside it.
+ * What an add to a counter writes: a subtotal of its coordinator. Subtotals that other nodes write concurrently remain as siblings.
  *
- * <p>A counter expires as a whole, with the newest of its subtotals. An addition after that begins anew, and replaces all that is held.
+ * <p>A counter expires as a whole, with its newest subtotal.
  *
- * @param replaced the dots that it replaces
+ * @param replaced the dots that the add replaces
  * @param value the new subtotal
- * @param timestamp above those of all siblings, however far ahead the clocks of those were that wrote them: what expires last is the newest
+ * @param timestamp above those of all siblings, whatever the clocks of their writers, so that the last add decides the expiry
  */
 public record Addition(DotSet replaced, byte[] value, long timestamp) {
 
     /**
-     * Adds to a counter.
+     * Returns the add of a coordinator that has read the counter from a quorum. The add merges the coordinator's subtotals into one, and
+     * removes all subtotals that have expired.
      *
-     * @param held the counter's record, filled
-     * @param mine the coordinator's subtotal among its siblings; null if it has none
-     * @param origin the coordinator's
-     * @param timestamp the write's
-     * @param now the time in wall milliseconds, to compare an expiry with
+     * @param current the coordinator's filled record, joined with those of the quorum
+     * @param own the coordinator's stored subtotals, including those that the quorum has deleted
+     * @param origin the coordinator's origin
+     * @param timestamp the lowest timestamp that the write may have
+     * @param now the time at which the read began, in wall milliseconds
      */
-    public static Addition of(Record held, Sibling mine, long origin, Write write, long timestamp, long now) {
-        long delta = write.delta();
-        if (held.siblings().isEmpty()) {
-            return new Addition(DotSet.empty(), new Subtotal(origin, delta).toBytes(), timestamp);
+    public static Addition confirmed(
+            Record current, List<Sibling> own, long origin, Write write, long timestamp, long now) {
+        List<Sibling> counted = CounterRestart.counted(current.newestFirst(), now);
+        DotSet.Builder replaced = DotSet.builder();
+        if (counted.isEmpty()) {
+            replaced.join(current.history());
         }
-        Sibling newest = held.newestFirst().get(0);
-        long later = Math.max(timestamp, newest.timestamp() + 1);
-        if (newest.hasExpired(now)) {
-            return new Addition(held.history(), new Subtotal(origin, delta).toBytes(), later);
+        for (Sibling sibling : current.siblings()) {
+            if (!counted.contains(sibling)) {
+                replaced.add(sibling.dot());
+            }
         }
-        return mine == null
-                ? new Addition(DotSet.empty(), new Subtotal(origin, delta).toBytes(), later)
-                : new Addition(
-                        DotSet.of(mine.dot()),
-                        new Subtotal(origin, Subtotal.of(mine).sum() + delta).toBytes(),
-                        later);
+        long sum = write.delta();
+        for (Sibling sibling : own) {
+            replaced.add(sibling.dot());
+            sum += counted.contains(sibling) ? Subtotal.of(sibling).sum() : 0;
+        }
+        return new Addition(replaced.build(), new Subtotal(origin, sum).toBytes(), above(current, timestamp));
+    }
+
+    /**
+     * Returns the add of a coordinator that cannot trust its record or its clock. The add removes no other node's subtotal. If
+     * the counter seems to have expired, the add is a {@link CounterRestart}.
+     *
+     * @param held the coordinator's record
+     * @param continued the coordinator's subtotal to which the delta is added; null to begin a new one
+     * @param origin the coordinator's origin
+     * @param timestamp the lowest timestamp that the write may have
+     * @param now the time in wall milliseconds
+     */
+    public static Addition unconfirmed(
+            Record held, Sibling continued, long origin, Write write, long timestamp, long now) {
+        List<Sibling> siblings = held.newestFirst();
+        List<Sibling> counted = CounterRestart.counted(siblings, now);
+        boolean mayHaveExpired = counted.isEmpty() && (!siblings.isEmpty() || write.expiry() != 0);
+        long restart = mayHaveExpired ? now : CounterRestart.inEffect(siblings, now);
+        long carried = continued != null && counted.contains(continued)
+                ? Subtotal.of(continued).sum()
+                : 0;
+        Subtotal subtotal =
+                new Subtotal(restart == 0 ? origin : CounterRestart.origin(restart), carried + write.delta());
+        DotSet replaced = continued == null ? DotSet.empty() : DotSet.of(continued.dot());
+        return new Addition(replaced, subtotal.toBytes(), above(held, timestamp));
+    }
+
+    private static long above(Record record, long timestamp) {
+        return record.siblings().isEmpty()
+                ? timestamp
+                : Math.max(timestamp, record.newestFirst().get(0).timestamp() + 1);
     }
 }

@@ -2,11 +2,14 @@ package io.whorl.core.replica;
 
 import io.whorl.core.message.Write;
 import io.whorl.core.spi.WriteBatch;
+import io.whorl.core.version.Actor;
+import io.whorl.core.version.CounterRestart;
 import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.Sibling;
 import io.whorl.core.version.Subtotal;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -15,8 +18,14 @@ import java.util.List;
  * <p>It goes on from the subtotal that it holds under its {@linkplain Holdings#origin origin}. What it has sent to others it has stored before, so
  * that nothing counts twice after a crash. Where it may have forgotten a sum, after a loss of power or when something could not be read, its origin is
  * gone too: the old subtotal stays as others have it, and a new one begins at 0. So a record grows with such losses, and not with restarts.
+ *
+ * <p>Only an add that was confirmed by a quorum read continues the earlier subtotal, which a delete may have removed elsewhere. Any other add
+ * begins a subtotal of its own, and the next confirmed add merges them again.
  */
 final class Additions {
+    /** From this number of own subtotals on, an unconfirmed add continues the newest one. That bounds the record in a long partition. */
+    private static final int MAX_SUBTOTALS = 16;
+
     private final Holdings holdings;
     private final OwnDots own;
 
@@ -26,12 +35,12 @@ final class Additions {
     }
 
     /** Makes an addition, and the record that follows from it. */
-    Written add(byte[] key, Write write, long timestamp, long now) {
+    Written add(byte[] key, Write write, long timestamp, QuorumRecord read) {
         Record held = holdings.records().get(key);
         Record filled = held.fill(holdings.seen());
         WriteBatch batch = new WriteBatch();
-        long origin = holdings.origin(own.origin(), batch);
-        Addition addition = Addition.of(filled, mine(held, origin), origin, write, timestamp, now);
+        long origin = CounterRestart.untagged(holdings.origin(own.origin(), batch));
+        Addition addition = addition(filled, mine(held, origin), origin, write, timestamp, read);
         DotSet replaced = holdings.has(PlantedBug.ADD_REPLACES_ALL) ? filled.history() : addition.replaced();
         Dot dot = own.next();
         Record next = filled.put(replaced, dot, addition.value(), addition.timestamp(), write.expiry());
@@ -43,12 +52,31 @@ final class Additions {
         return new Written(dot, new Excerpt(stripped, after.bases()), replaced.add(dot));
     }
 
-    private static Sibling mine(Record held, long origin) {
-        for (Sibling sibling : held.siblings()) {
-            if (Subtotal.of(sibling).origin() == origin) {
-                return sibling;
+    private Addition addition(
+            Record filled, List<Sibling> mine, long origin, Write write, long timestamp, QuorumRecord read) {
+        Record current = read.isConfirmed() ? filled.join(read.record()) : filled;
+        boolean confirmed = read.isConfirmed() && (read.isClockKnown() || isAllCounted(current, read.readAt()));
+        if (confirmed || holdings.has(PlantedBug.STALE_COUNTER_TRUSTED)) {
+            return Addition.confirmed(current, mine, origin, write, timestamp, read.readAt());
+        }
+        Sibling continued = mine.size() < MAX_SUBTOTALS ? null : mine.get(0);
+        return Addition.unconfirmed(current, continued, origin, write, timestamp, read.readAt());
+    }
+
+    private static boolean isAllCounted(Record counter, long now) {
+        return CounterRestart.counted(counter.newestFirst(), now).size()
+                == counter.siblings().size();
+    }
+
+    /** Returns this replica's subtotals, newest first. A restart has no origin of its own, and is recognized by its dot. */
+    private List<Sibling> mine(Record held, long origin) {
+        Actor actor = own.next().actor();
+        List<Sibling> mine = new ArrayList<>(1);
+        for (Sibling sibling : held.newestFirst()) {
+            if (Subtotal.of(sibling).origin() == origin || sibling.dot().actor().equals(actor)) {
+                mine.add(sibling);
             }
         }
-        return null;
+        return mine;
     }
 }

@@ -113,6 +113,12 @@ final class Expiries {
         return due.size() == most;
     }
 
+    /** Returns true if a sweep of this many entries would find a record that has expired as a whole. */
+    boolean isAnyWholeDue(long now, int maxEntries) {
+        return due(now, maxEntries).stream()
+                .anyMatch(entry -> isWholeDue(holdings.records().head(ReplicaKeys.keyOfExpiry(entry)), now));
+    }
+
     /** The entries for this minute and earlier ones. */
     private List<byte[]> due(long now, int most) {
         List<byte[]> due = new ArrayList<>();

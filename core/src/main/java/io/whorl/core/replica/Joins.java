@@ -1,6 +1,7 @@
 package io.whorl.core.replica;
 
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.Report;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.StorageEngine;
@@ -10,6 +11,8 @@ import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.Sibling;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 
 /** What comes to a replica from elsewhere, one by one or in streams, and is joined with what it holds. */
@@ -51,7 +54,9 @@ final class Joins {
     }
 
     private boolean receive(List<Arrival> arrivals, DotSet later, boolean streamed) {
-        return arrivals.size() == 1 && !streamed
+        // A repair may deliver the copy of a touch ahead of the coordinator's message, so its join has to be
+        // remembered.
+        return arrivals.size() == 1 && !streamed && !arrivals.get(0).record().hasExpiringValue()
                 ? receive(arrivals.get(0)).changed()
                 : receiveAll(arrivals, later, streamed);
     }
@@ -64,6 +69,43 @@ final class Joins {
         }
         Record held = held(arrival);
         return tookOver(arrival, held) ? Reception.JOINED : receive(arrival, held);
+    }
+
+    /** Joins the record of a touch or a removal, and returns what its coordinator needs to know. */
+    Reception receive(Arrival arrival, Report report) {
+        if (report == Report.NONE) {
+            return receive(arrival);
+        }
+        own.requirePossible(arrival);
+        Record held = held(arrival);
+        Record filled = held.fill(known(arrival.key(), holdings.seen()));
+        boolean changed = receive(arrival, held).changed();
+        Record reported =
+                report == Report.PREVIOUS_RECORD ? beforeTouch(arrival, filled) : afterRemoval(arrival, filled);
+        return new Reception(changed, reported.isEmpty() ? null : new Excerpt(reported, DotSet.empty()));
+    }
+
+    /** Returns the record at the first news of a touch; empty if it is not known, or had a version of the touched value. */
+    private Record beforeTouch(Arrival touch, Record filled) {
+        Record before = beforeFirstNews(touch, filled);
+        for (Sibling copy : touch.record().siblings()) {
+            if (touch.announced().contains(copy.dot()) && !before.hasTimestamp(copy.timestamp())) {
+                return before;
+            }
+        }
+        return Record.empty();
+    }
+
+    private static Record afterRemoval(Arrival removal, Record filled) {
+        Record after = filled.join(removal.record());
+        return after.hasExpiringValue() ? after : Record.empty();
+    }
+
+    /** Returns the key's record at the moment when this replica learned of the announced writes; empty if that is not known. */
+    private Record beforeFirstNews(Arrival arrival, Record filled) {
+        return filled.history().containsAll(arrival.announced())
+                ? holdings.overtaken().before(arrival.key(), arrival.announced())
+                : filled;
     }
 
     /**
@@ -138,14 +180,27 @@ final class Joins {
 
     /** Names what stood beside a write when the news of it came, ahead of this record. */
     private Reception metBefore(Arrival arrival, Record merged, Reception plain) {
+        Record then = besideWhenOvertaken(arrival, merged);
+        return then.isEmpty() ? plain : new Reception(plain.changed(), new Excerpt(then, DotSet.empty()));
+    }
+
+    /**
+     * Returns the record with the values that an already known write has to replace, or an empty one if there are none. These are the values
+     * that the replica held when it learned of the write, and the copies that touches have made of them.
+     */
+    private Record besideWhenOvertaken(Arrival arrival, Record merged) {
         if (standsAlone(merged, arrival.announced())) {
-            return plain;
+            return Record.empty();
         }
         Record before = holdings.overtaken().before(arrival.key(), arrival.announced());
-        Record then = before.join(arrival.record());
-        return before.isEmpty() || standsAlone(then, arrival.announced())
-                ? plain
-                : new Reception(plain.changed(), new Excerpt(then, DotSet.empty()));
+        if (before.siblings().isEmpty()) {
+            return Record.empty();
+        }
+        List<Sibling> copies = merged.siblings().stream()
+                .filter(sibling -> sibling.expiry() != 0 && before.hasTimestamp(sibling.timestamp()))
+                .toList();
+        Record then = before.join(arrival.record()).join(new Record(copies, DotSet.empty()));
+        return standsAlone(then, arrival.announced()) ? Record.empty() : then;
     }
 
     /** Whether nothing is beside what was announced. */
@@ -171,6 +226,9 @@ final class Joins {
     /** As {@link #receive(Arrival)}, for the records of one batch. */
     BatchReception receiveBatch(List<Arrival> arrivals) {
         List<ReplicaMessage.Entry> beside = new ArrayList<>();
+        for (Arrival arrival : arrivals) {
+            addIfOvertaken(arrival, beside);
+        }
         List<Joined> joined = joinAll(arrivals, DotSet.empty(), false);
         for (Joined each : joined) {
             DotSet announced = each.arrival.announced();
@@ -179,7 +237,18 @@ final class Joins {
                         each.key(), each.merged.strip(holdings.seen()).withheld(), DotSet.empty()));
             }
         }
+        beside.sort(Comparator.comparing(ReplicaMessage.Entry::key, Arrays::compareUnsigned));
         return new BatchReception(!joined.isEmpty(), beside, holdings.seen().bases());
+    }
+
+    private void addIfOvertaken(Arrival arrival, List<ReplicaMessage.Entry> beside) {
+        if (holdings.overtaken().before(arrival.key(), arrival.announced()).isEmpty()) {
+            return;
+        }
+        Record then = besideWhenOvertaken(arrival, holdings.records().head(arrival.key()));
+        if (!then.isEmpty()) {
+            beside.add(new ReplicaMessage.Entry(arrival.key(), then.withheld(), DotSet.empty()));
+        }
     }
 
     /** Joins records in one step; those that are stored anew, or bring something that had not been seen. */

@@ -8,28 +8,43 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * What a replica held of keys before its last joins that left a value standing.
+ * The records that keys had before the replica's most recent joins.
  *
- * <p>A holder names what stands beside a write as of the instant at which it first learns of that write: a value that comes later may have
- * seen the write, and must not be removed for its sake. But the news of a write can overtake the coordinator's message, with a read's repair,
- * by anti-entropy, or in the context of another write. Then that instant is looked up here.
+ * <p>A replica reports to a coordinator what it held at the moment when it first learned of a write. A value that arrives later may have
+ * seen the write, and must not be removed because of it. But read repair, anti-entropy or the context of another write can overtake the
+ * coordinator's message. The replica then looks that moment up here.
+ *
+ * <p>This memory is bounded and does not survive a restart. docs/using.md, "What a write replaces", states the resulting limit.
  */
 final class Overtaken {
-    /** A message is overtaken by moments, and most joins leave nothing standing. */
-    private static final int MOST = 16;
+    /** A message is overtaken by moments, and most joins are not recorded. */
+    private static final int MAX_JOINS = 16;
 
-    private final List<Join> joins = new ArrayList<>();
+    /** Joins that left a value in place. */
+    private final List<Join> conflicts = new ArrayList<>();
+
+    /** Other joins that added a value which may be the copy of a touch. Kept apart, so that they do not evict the conflicts. */
+    private final List<Join> copies = new ArrayList<>();
 
     private record Join(byte[] key, Record before, DotSet after) {}
 
-    /** A key's record has become another; both are filled. */
+    /** Notes that a join has changed a key's record; both records are filled. */
     void joined(byte[] key, Record before, Record after) {
-        if (before != after && keepsAny(before, after)) {
-            if (joins.size() == MOST) {
-                joins.remove(0);
-            }
-            joins.add(new Join(key, before.withheld(), after.history()));
+        if (before == after) {
+            return;
         }
+        if (keepsAny(before, after)) {
+            add(conflicts, key, before, after);
+        } else if (after.hasExpiringValue()) {
+            add(copies, key, before, after);
+        }
+    }
+
+    private static void add(List<Join> joins, byte[] key, Record before, Record after) {
+        if (joins.size() == MAX_JOINS) {
+            joins.remove(0);
+        }
+        joins.add(new Join(key, before.withheld(), after.history()));
     }
 
     private static boolean keepsAny(Record before, Record after) {
@@ -42,8 +57,13 @@ final class Overtaken {
         return false;
     }
 
-    /** What was held of a key until a join told of these writes, filled and without values; empty if that is not known. */
+    /** Returns the key's record before the join that delivered these writes, filled and without values; empty if it is not known. */
     Record before(byte[] key, DotSet writes) {
+        Record found = find(conflicts, key, writes);
+        return found.isEmpty() ? find(copies, key, writes) : found;
+    }
+
+    private static Record find(List<Join> joins, byte[] key, DotSet writes) {
         for (Join join : joins) {
             if (Arrays.equals(join.key, key)
                     && join.after.containsAll(writes)
@@ -54,8 +74,9 @@ final class Overtaken {
         return Record.empty();
     }
 
-    /** Some of it may never have been stored. */
+    /** Forgets all joins, because some of them may never have been stored. */
     void clear() {
-        joins.clear();
+        conflicts.clear();
+        copies.clear();
     }
 }

@@ -153,4 +153,16 @@ public enum PlantedBug {
     REMOVAL_FORGOTTEN_EARLY,
     /** A holder stores a write over what it has of the key, unread, although the writer had not seen all that the holder has. */
     UNSEEN_OVERWRITTEN,
+    /** An add continues the coordinator's subtotal, and judges the counter's expiry, without reading from a quorum. */
+    ADD_WITHOUT_READ,
+    /** An add that could not read from a quorum trusts the coordinator's record. */
+    STALE_COUNTER_TRUSTED,
+    /** A replica sweeps an expired counter without asking its peers for later adds. */
+    STALE_COUNTER_SWEPT,
+    /** Fallback nodes count for a delete without a context and for a touch, as they do for a put. */
+    DELETE_BY_FALLBACKS,
+    /** The coordinator of a touch ignores the report that the touched value was deleted. */
+    TOUCH_NOT_WITHDRAWN,
+    /** A touch gives its copy a later timestamp than the touched value has. */
+    TOUCH_IS_NEWER,
 }

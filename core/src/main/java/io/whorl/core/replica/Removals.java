@@ -4,7 +4,9 @@ import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
+import io.whorl.core.version.Sibling;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Removals: events that replace values and make none, by exactly the context that they are given. A delete in a bucket where the last write
@@ -23,12 +25,16 @@ final class Removals {
      * Makes a removal.
      *
      * @param replaced what it has seen
+     * @param alsoReplaced selects stored values that it replaces as well
      * @return its dot, and what others are to join: what it has seen alone, and not the values that are left here
      */
-    Written remove(byte[] key, DotSet replaced) {
+    Written remove(byte[] key, DotSet replaced, Predicate<Sibling> alsoReplaced) {
         Record held = holdings.records().get(key);
         Dot dot = own.next();
         DotSet context = replaced.minus(own.unmade());
+        for (Sibling sibling : held.siblings()) {
+            context = alsoReplaced.test(sibling) ? context.add(sibling.dot()) : context;
+        }
         DotSet after = holdings.seen().add(dot);
         WriteBatch batch = new WriteBatch();
         holdings.log().add(dot, key, batch);

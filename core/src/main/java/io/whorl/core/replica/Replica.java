@@ -2,6 +2,7 @@ package io.whorl.core.replica;
 
 import io.whorl.api.Durability;
 import io.whorl.core.message.KeyedWrite;
+import io.whorl.core.message.Report;
 import io.whorl.core.message.Write;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
@@ -14,12 +15,14 @@ import io.whorl.core.version.ClosedRuns;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.MalformedBytesException;
 import io.whorl.core.version.Record;
+import io.whorl.core.version.Sibling;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -41,6 +44,7 @@ public final class Replica {
     private final OwnDots own;
     private final Writes writes;
     private final Removals removals;
+    private final Touches touches;
     private final Additions additions;
     private final Batches batches;
     private final Expiries expiries;
@@ -61,6 +65,7 @@ public final class Replica {
         this.soundness = new Soundness(id, bucket, storage, holdings.records());
         this.writes = new Writes(bucket, holdings, own);
         this.removals = new Removals(holdings, own);
+        this.touches = new Touches(bucket, holdings, own);
         this.additions = new Additions(holdings, own);
         this.batches = new Batches(holdings, own);
         this.expiries = new Expiries(id, bucket, storage, holdings, writes);
@@ -338,22 +343,40 @@ public final class Replica {
     /**
      * Coordinates an addition to a counter.
      *
-     * @param now the time in wall milliseconds, to compare an expiry with
+     * @param read what a quorum held of the counter just before
      */
-    public Written add(byte[] key, Write write, long timestamp, long now) {
+    public Written add(byte[] key, Write write, long timestamp, QuorumRecord read) {
         requireServing();
-        return staged(() -> additions.add(key, write, timestamp, now));
+        return staged(() -> additions.add(key, write, timestamp, read));
+    }
+
+    /**
+     * Coordinates a touch.
+     *
+     * @param read what a quorum held of the key just before
+     * @return empty if the touched value is not current, in which case nothing was written
+     */
+    public Optional<Written> touch(byte[] key, Write write, QuorumRecord read) {
+        requireServing();
+        return staged(() -> touches.touch(key, write, read));
+    }
+
+    /** Returns the key's record, filled and joined with that of a quorum. To be called in the step of a touch that was not made. */
+    public Record joined(byte[] key, QuorumRecord read) {
+        requireServing();
+        return staged(() -> touches.joined(key, read));
     }
 
     /**
      * Coordinates the removal of what stood beside a write: makes its dot, and stores the record that follows from it.
      *
      * @param replaced what the removal has seen; everything else stays, also where the last write wins
+     * @param alsoReplaced selects stored values that the removal replaces as well
      * @return what the other holders are to join, without the values that stay
      */
-    public Written remove(byte[] key, DotSet replaced) {
+    public Written remove(byte[] key, DotSet replaced, Predicate<Sibling> alsoReplaced) {
         requireServing();
-        return staged(() -> removals.remove(key, replaced));
+        return staged(() -> removals.remove(key, replaced, alsoReplaced));
     }
 
     /**
@@ -376,6 +399,11 @@ public final class Replica {
     /** As below for a single record; says, too, whether it stands beside others here. */
     public Reception receive(Arrival arrival) {
         return staged(() -> joins.receive(arrival));
+    }
+
+    /** Joins a single record, and returns the record that its coordinator has asked for. */
+    public Reception receive(Arrival arrival, Report report) {
+        return staged(() -> joins.receive(arrival, report));
     }
 
     /**
@@ -455,6 +483,11 @@ public final class Replica {
      */
     public boolean sweep(long now, int most, boolean complete) {
         return standing() == Standing.SOUND && guarded(() -> expiries.sweep(now, most, complete));
+    }
+
+    /** Returns true if a {@link #sweep} of this many keys would find a record that has expired as a whole. */
+    public boolean hasExpiredRecords(long now, int maxKeys) {
+        return guarded(() -> expiries.isAnyWholeDue(now, maxKeys));
     }
 
     /** The earliest expiry of the values stored or recovered since the last sweep, in wall milliseconds; the largest long if none expires. */

@@ -240,6 +240,26 @@ public record Record(List<Sibling> siblings, DotSet context) {
         return false;
     }
 
+    /** Returns true if a sibling has an expiry, whether or not that has passed. */
+    public boolean hasExpiringValue() {
+        for (int i = 0; i < siblings.size(); i++) {
+            if (siblings.get(i).expiry() != 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns true if a sibling has this timestamp. A value and the copies that touches make of it all have the same one. */
+    public boolean hasTimestamp(long timestamp) {
+        for (int i = 0; i < siblings.size(); i++) {
+            if (siblings.get(i).timestamp() == timestamp) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /**
      * Whether the values that somebody has read are still all there are: joined with what that reader knows, this filled record has exactly
      * them.

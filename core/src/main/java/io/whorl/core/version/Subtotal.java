@@ -6,7 +6,8 @@ import java.util.List;
  * What has been added to a counter by way of one holder: the value of one sibling of the counter's record. The counter has come to the sum of
  * all of them.
  *
- * @param origin who adds it up, under a name that is given up where a sum may have been forgotten; {@link #FALLBACK} for no holder
+ * @param origin who adds it up, under a name that is given up where a sum may have been forgotten; {@link #FALLBACK} for no holder; or a
+ *     {@link CounterRestart}
  * @param sum wraps like a {@code long}
  */
 public record Subtotal(long origin, long sum) {

@@ -108,6 +108,31 @@ class BatchPutTest {
         assertThat(world.count(ReplicaMessage.Replicate.class)).isZero();
     }
 
+    @Test
+    void it_replaces_an_older_value_although_anti_entropy_has_delivered_it_first() {
+        BucketDefinition bucket = bucket(Conflicts.SIBLINGS);
+        TestNode coordinator = nodes.get(2);
+        world.loses = each -> each.to() == coordinator
+                && (each.is(ReplicaMessage.ReplicateAll.class) || each.is(ReplicaMessage.PullAnswer.class));
+        assertThat(ended(nodes.get(0), bucket, writes("1", "a", "b", "c")).failure)
+                .isNull();
+        world.run(10);
+        world.holds = each -> each.is(ReplicaMessage.ReplicateAll.class);
+        List<KeyedWrite> next = writes("2", "a");
+        next.addAll(writes(null, "b", "c"));
+        Answer<WriteResult> batch = new Answer<>();
+        coordinator.node.write(bucket, next, RequestOptions.of(0, 12 * TestNode.TIMEOUT), batch);
+        world.until(() -> values(nodes.get(0), bucket, 1).get(0).equals("2")
+                && values(nodes.get(1), bucket, 1).get(0).equals("2"));
+
+        world.holds = each -> false;
+        world.release();
+        world.until(batch::ended);
+
+        assertThat(batch.failure).isNull();
+        assertThat(values(nodes.get(1), bucket, 3)).containsExactly("2", "-", "-");
+    }
+
     @ParameterizedTest
     @EnumSource(Conflicts.class)
     void it_replaces_an_older_one_that_its_coordinator_lacks_though_the_clock_of_that_was_ahead(Conflicts conflicts) {

@@ -35,7 +35,7 @@ class BesideTest {
     void a_put_removes_what_is_older_with_all_that_had_been_replaced_and_leaves_what_is_newer() {
         named(List.of(sibling(WRITE, 10), sibling(OLDER, 9)), REPLACED);
         named(List.of(sibling(WRITE, 10), sibling(NEWER, 11)));
-        assertThat(beside.replacedBy(WRITE, 10)).contains(DotSet.of(OLDER, REPLACED));
+        assertThat(beside.replacedBy(WRITE, 10).map(RemovalTarget::dots)).contains(DotSet.of(OLDER, REPLACED));
     }
 
     @Test
@@ -47,13 +47,13 @@ class BesideTest {
     @Test
     void a_delete_leaves_nothing() {
         named(List.of(sibling(OLDER, 9), sibling(NEWER, 11)), WRITE);
-        assertThat(beside.replacedBy(WRITE, DELETE)).contains(DotSet.of(OLDER, NEWER));
+        assertThat(beside.replacedBy(WRITE, DELETE).map(RemovalTarget::dots)).contains(DotSet.of(OLDER, NEWER));
     }
 
     @Test
     void of_two_puts_of_one_instant_one_removes_the_other() {
         named(List.of(sibling(WRITE, 10), sibling(OLDER, 10)));
-        assertThat(beside.replacedBy(WRITE, 10)).contains(DotSet.of(OLDER));
+        assertThat(beside.replacedBy(WRITE, 10).map(RemovalTarget::dots)).contains(DotSet.of(OLDER));
         assertThat(beside.replacedBy(OLDER, 10)).isEmpty();
     }
 
@@ -63,7 +63,7 @@ class BesideTest {
         beside.add(new Record(
                 sorted(List.of(sibling(WRITE, 10), sibling(OLDER, 9), sibling(NEWER, 11))),
                 DotSet.closedAsOf(1, closed)));
-        assertThat(beside.replacedBy(WRITE, 10)).contains(DotSet.of(OLDER));
+        assertThat(beside.replacedBy(WRITE, 10).map(RemovalTarget::dots)).contains(DotSet.of(OLDER));
     }
 
     private void named(List<Sibling> siblings, Dot... seen) {

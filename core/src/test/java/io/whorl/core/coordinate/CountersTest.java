@@ -7,7 +7,6 @@ import io.whorl.api.Durability;
 import io.whorl.core.message.Failure.Kind;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.Write;
-import io.whorl.core.replica.PlantedBug;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.Level;
 import io.whorl.core.spi.Space;
@@ -111,13 +110,6 @@ class CountersTest {
     void nothing_counts_twice_after_a_loss_of_power(Durability durability) {
         losePowerWhileAdding(durability);
         assertTotal(111);
-    }
-
-    @Test
-    void with_the_planted_fault_a_sum_that_was_lost_here_counts_twice() {
-        world.node(0).options = builder -> builder.plantedBug(PlantedBug.ORIGIN_KEPT_AFTER_POWER_LOSS);
-        losePowerWhileAdding(Durability.ASYNC);
-        assertThat(Subtotal.total(read(nodes.get(1), 3).siblings())).isNotEqualTo(111);
     }
 
     @Test

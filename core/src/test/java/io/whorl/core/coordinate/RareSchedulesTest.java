@@ -15,13 +15,16 @@ import io.whorl.core.ring.Change;
 import io.whorl.core.ring.ClusterState;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Space;
+import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.testing.Answer;
 import io.whorl.core.testing.TestNode;
 import io.whorl.core.testing.World;
 import io.whorl.core.testing.World.Sent;
+import io.whorl.core.version.Subtotal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
@@ -82,6 +85,9 @@ class RareSchedulesTest extends SlotThatMoves {
             case STREAM_RESUMED_ACROSS_RESTART -> theSourceOfAStreamLosesPower();
             case HINTS_NOT_ASKED -> aHintOutlivesItsRun();
             case CLOSED_WITHOUT_FREEZE -> aLostValueArrivesAfterTheReports();
+            case STALE_COUNTER_TRUSTED -> anIsolatedReplicaContinuesADeletedCounter();
+            case STALE_COUNTER_SWEPT -> anIsolatedReplicaSweepsALiveCounter();
+            case ORIGIN_KEPT_AFTER_POWER_LOSS -> aSubtotalIsContinuedTwice();
             default -> throw new AssertionError("there is no schedule for " + rule);
         };
     }
@@ -308,6 +314,77 @@ class RareSchedulesTest extends SlotThatMoves {
         first.put(bucket, "earlier", "v");
         world.run(5_000);
         first.storage.holdsSyncs = true;
+    }
+
+    // ---- counters
+
+    private boolean anIsolatedReplicaContinuesADeletedCounter() {
+        start(5, BucketOptions.builder().counters().build(), builder -> builder);
+        add(first, 100);
+        world.run(10);
+        world.cut(first, second);
+        world.cut(first, nodes.get(2));
+        world.loses = message -> message.to() == first && message.is(HintMessage.HandOver.class);
+        assertThat(second.delete(bucket, key).failure).isNull();
+        add(first, 1);
+        heal();
+        return total() != 1;
+    }
+
+    private boolean anIsolatedReplicaSweepsALiveCounter() {
+        start(
+                3,
+                BucketOptions.builder()
+                        .counters()
+                        .expireAfter(Duration.ofSeconds(30))
+                        .build(),
+                builder -> builder);
+        add(first, 1_000);
+        world.run(10_000);
+        world.isolate(first);
+        for (int i = 0; i < 30; i++) {
+            add(second, 1);
+            world.run(10_000);
+        }
+        world.heal();
+        world.run(10_000);
+        return total() != 1_030;
+    }
+
+    /** The add that the first node has lost is on other replicas, which its next add does not read because W is 1. */
+    private boolean aSubtotalIsContinuedTwice() {
+        start(
+                3,
+                BucketOptions.builder()
+                        .counters()
+                        .replicas(3)
+                        .readQuorum(3)
+                        .writeQuorum(1)
+                        .build(),
+                builder -> builder);
+        add(first, 1);
+        world.run(5_000);
+        first.storage.holdsSyncs = true;
+        add(first, 10);
+        world.run(10);
+        world.loses = REPAIR;
+        first.storage.opened = StorageEngine.Opened.POWER_MAY_HAVE_FAILED;
+        losePower(first);
+        add(first, 100);
+        heal();
+        return total() != 111;
+    }
+
+    private void add(TestNode at, long delta) {
+        Answer<WriteResult> add = at.write(bucket, key, Write.adding(delta, 0), 0);
+        world.until(add::ended);
+        assertThat(add.failure).isNull();
+    }
+
+    private long total() {
+        Answer<ReadResult> read = second.read(bucket, key, 3);
+        world.until(read::ended);
+        return Subtotal.total(read.result.siblings());
     }
 
     // ---- steps

@@ -81,7 +81,7 @@ class RemovalsTest {
         Written write = put(there, "new");
         here.receive(arrival(write));
 
-        Written removal = there.remove(KEY, DotSet.of(old.dot()));
+        Written removal = there.remove(KEY, DotSet.of(old.dot()), sibling -> false);
         assertThat(removal.excerpt().record().siblings())
                 .as("the value does not travel once more")
                 .isEmpty();

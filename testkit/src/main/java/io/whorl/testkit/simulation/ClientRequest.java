@@ -48,6 +48,8 @@ final class ClientRequest {
     List<ClientRequest> batch = List.of();
     /** The client may have changed the context. */
     boolean untrusted;
+    /** Whether it is a touch, which replaces exactly its context, in every kind of bucket. */
+    boolean touches;
 
     boolean ended;
     boolean acknowledged;
@@ -58,6 +60,8 @@ final class ClientRequest {
     long endedAs;
     /** Of a write without a context: whether a holder has named what stands beside it. */
     boolean named;
+    /** Whether a replica has reported a record with its acknowledgement of a touch or a removal. */
+    boolean reported;
     /** Whether one counts that had no occasion to name anything, since the write had reached it before. */
     boolean unsure;
     /** By which number its coordinator asked last what stands beside it, and which hosts have answered that, or were asked again. */

@@ -16,6 +16,8 @@ import java.util.List;
 /**
  * Clients that add to counters. In the end each counter has what was acknowledged, and no more than that and what may have been done. Not where a disk
  * was set back to what it had been before: its node goes on from a sum that others have gone beyond.
+ *
+ * <p>Other counters are also deleted or expire; each of them has one client, a {@link CounterScript}.
  */
 final class CountingClients {
     private static final int COUNTERS = 3;
@@ -23,6 +25,12 @@ final class CountingClients {
     private static final double READS = 0.25;
     /** How much less often than others these clients do something. */
     private static final int SLOWNESS = 4;
+
+    private static final String SCRIPTED = "script-";
+    /** Scripts end when the outcome of a write is unknown, so new ones are started at this interval. */
+    private static final long NEXT_SCRIPT = 20 * Kernel.SECOND;
+
+    private static final long SCRIPT_LIFE = 3 * NEXT_SCRIPT;
 
     private static final int MOST_EAGER = 20;
     private static final long EAGER = 10 * Kernel.MILLI;
@@ -80,10 +88,29 @@ final class CountingClients {
         if (!buckets.isEmpty()) {
             clients.begin(this::act);
             active = true;
+            startScripts(0);
             for (SimulatedHost host : history.hosts()) {
                 await(host, draws.fork("eager-" + host.index()), 0);
             }
         }
+    }
+
+    /** Starts a script for a counter that is deleted and one for a counter that expires, and does so again at intervals. */
+    private void startScripts(int round) {
+        long end = kernel.now() + SCRIPT_LIFE;
+        for (boolean expires : List.of(false, true)) {
+            String key = SCRIPTED + round + (expires ? "-expiring" : "-deleted");
+            Draws own = draws.fork(key);
+            ScriptedCalls script = new ScriptedCalls(calls, buckets.get(0), key.getBytes(StandardCharsets.UTF_8), own);
+            new CounterScript(script, own, expires, () -> active && kernel.now() < end).step();
+        }
+        kernel.causedBy(
+                Kernel.NO_CAUSE,
+                () -> kernel.after(NEXT_SCRIPT, () -> {
+                    if (active) {
+                        startScripts(round + 1);
+                    }
+                }));
     }
 
     /**
@@ -124,6 +151,9 @@ final class CountingClients {
 
     /** Now that all has settled: what a replica holds of a counter. */
     void check(KeyHistory key, Record record) {
+        if (ReplicaHistory.text(key.key).contains(SCRIPTED)) {
+            return; // Its script has checked it.
+        }
         long acknowledged = 0;
         long unknown = 0;
         BitSet contained = contained(key, record);

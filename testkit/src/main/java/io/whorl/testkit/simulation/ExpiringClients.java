@@ -36,17 +36,24 @@ final class ExpiringClients {
     private static final long LATEST = 30_000;
     private static final int SLOWNESS = 3;
 
+    /** A {@link TouchRace} starts at this interval, on a key of its own. */
+    private static final long NEXT_RACE = 2 * Kernel.SECOND;
+
     private final Kernel kernel;
     private final WatchedCalls calls;
     private final Draws draws;
     private final List<BucketDefinition> buckets = new ArrayList<>(1);
     private final OccasionalClients clients;
+    private final long latency;
     private long values;
+    private long races;
+    private boolean active;
 
     ExpiringClients(Kernel kernel, SimulationOptions options, History history, OutcomeCheck outcomes, Draws draws) {
         this.kernel = kernel;
         this.calls = new WatchedCalls(kernel, history, outcomes, options.timeout());
         this.draws = draws;
+        this.latency = options.latency();
         this.clients = new OccasionalClients(kernel, history.fleet(), SLOWNESS * options.thinkTime(), draws);
     }
 
@@ -72,12 +79,15 @@ final class ExpiringClients {
     void begin() {
         if (!buckets.isEmpty()) {
             clients.begin(this::act);
+            active = true;
+            race();
         }
     }
 
     /** No new requests; those under way go on. */
     void stop() {
         clients.stop();
+        active = false;
     }
 
     private void act(SimulatedHost host, Draws own) {
@@ -97,5 +107,17 @@ final class ExpiringClients {
         long life = overdue ? -OVERDUE_BY : own.between(1, LATEST);
         long expiry = deletes || own.chance(LASTING) ? 0 : host.node().clock().upper() + life;
         calls.write(host, bucket, key, new Write(value, context, expiry));
+    }
+
+    private void race() {
+        if (!active) {
+            return;
+        }
+        String key = "touched-" + ++races;
+        Draws own = draws.fork(key);
+        ScriptedCalls script = new ScriptedCalls(calls, buckets.get(0), key.getBytes(StandardCharsets.UTF_8), own);
+        TouchRace race = new TouchRace(script, calls.history().fleet(), own, () -> active);
+        script.atAnyHost(host -> race.begin(host, latency));
+        script.after(NEXT_RACE, this::race);
     }
 }

@@ -73,7 +73,9 @@ final class ExpiryCheck {
 
     /** What was over when a read began is not returned; and where the last write wins, nothing stands in for it. */
     void returned(KeyHistory key, ClientRequest read, ReadResult result) {
-        for (Sibling sibling : result.siblings()) {
+        // A counter expires with its newest subtotal.
+        int expiring = read.bucket.options().counters() ? 1 : Integer.MAX_VALUE;
+        for (Sibling sibling : result.siblings().stream().limit(expiring).toList()) {
             if (isLongOver(sibling.expiry(), HEARD_LATE + (history.now() - read.begunAt) / Kernel.MILLI)) {
                 history.found(Checker.NOT_EXPIRED, read + " returns " + sibling + ", which has expired");
             }

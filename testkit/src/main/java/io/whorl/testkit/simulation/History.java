@@ -319,8 +319,8 @@ final class History implements BatchObserver {
             removes(host, replica, request, dot, held, batch);
             return;
         }
-        boolean replacesAll =
-                request.context == null || request.bucket.options().conflicts() == Conflicts.LAST_WRITE_WINS;
+        boolean replacesAll = request.context == null
+                || (request.bucket.options().conflicts() == Conflicts.LAST_WRITE_WINS && !request.touches);
         KeyHistory history = replica.key(key);
         DotSet given = request.context;
         if (request.untrusted) {
@@ -401,11 +401,13 @@ final class History implements BatchObserver {
         swept++;
     }
 
-    /** Whether it is the second step of a write without a context, at whose first a holder has named other siblings. */
+    /**
+     * Returns true for a further step of a write: the second one of a write without a context, at whose first a replica has named other
+     * siblings; or one that follows a replica's report about a touch or a removal.
+     */
     private static boolean isSecondStep(SimulatedHost host, ClientRequest request, Dot dot) {
-        return request.events.size() == 1
-                && request.context == null
-                && request.named
+        boolean afterNaming = request.events.size() == 1 && request.context == null && request.named;
+        return (afterNaming || request.reported)
                 && request.events.get(0).dot.actor().run() == dot.actor().run()
                 && host.run() == dot.actor().run();
     }

@@ -3,6 +3,7 @@ package io.whorl.testkit.simulation;
 import io.whorl.core.message.HintMessage;
 import io.whorl.core.message.Message;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.Report;
 import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
@@ -19,6 +20,9 @@ final class Namings {
     private final ReplacementCheck replacements;
     /** Never iterated. */
     private final Map<Question, ClientRequest> questions = new HashMap<>();
+
+    /** The same for the messages of touches and removals. Never iterated. */
+    private final Map<Question, ClientRequest> reports = new HashMap<>();
 
     Namings(History history, ReplacementCheck replacements) {
         this.history = history;
@@ -37,6 +41,10 @@ final class Namings {
      */
     boolean sent(SimulatedHost from, long run, long toRun, Message message) {
         if (message instanceof ReplicaMessage.Acknowledge acknowledge) {
+            ClientRequest reportedTo = reports.get(new Question(toRun, acknowledge.request()));
+            if (reportedTo != null) {
+                reportedTo.reported |= acknowledge.record() != null;
+            }
             ClientRequest request = questions.get(new Question(toRun, acknowledge.request()));
             if (request != null) {
                 request.named |= acknowledge.record() != null;
@@ -52,13 +60,16 @@ final class Namings {
             return false;
         }
         ClientRequest request = history.cause();
-        if (request == null || request.context != null || request.events.isEmpty()) {
+        if (request == null || (request.context != null && !request.touches) || request.events.isEmpty()) {
             return false;
         }
         if (message instanceof ReplicaMessage.Replicate replicate) {
             if (replicate.beside()) {
                 request.asked = replicate.request();
                 questions.put(new Question(run, replicate.request()), request);
+            }
+            if (replicate.report() != Report.NONE) {
+                reports.put(new Question(run, replicate.request()), request);
             }
             brings(request, replicate.record(), replicate.bases(), replicate.announced());
         } else if (message instanceof ReplicaMessage.ReplicateAll batch && batch.beside()) {

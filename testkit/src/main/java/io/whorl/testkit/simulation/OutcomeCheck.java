@@ -263,6 +263,7 @@ final class OutcomeCheck {
     private void requireOnlyRead(ClientRequest request, WriteEvent event, WriteResult result) {
         if (request.context == null
                 || request.adds()
+                || request.touches
                 || request.bucket.options().conflicts() != Conflicts.SIBLINGS) {
             return;
         }

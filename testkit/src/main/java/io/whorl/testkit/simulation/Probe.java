@@ -49,6 +49,8 @@ enum Probe {
     QUORUM_UNAVAILABLE("a request was refused because too few replicas were reachable"),
     TIMED_OUT("a request ran out of time"),
     COUNTED("a counter was compared with what had been added to it"),
+    COUNTED_AFTER_DELETE("a counter was checked after a delete and later adds"),
+    TOUCH_RACED_WITH_DELETE("a key was checked after touches had raced with a delete"),
     REMOVED_BESIDE("a write without a context had siblings removed that others had beside it"),
     REGULAR_READ("a strict read began after an acknowledgement that it had to know of"),
     RUNS_CLOSED("runs that had ended were closed"),

@@ -89,7 +89,7 @@ final class ReplacementCheck {
     }
 
     /** Whether the quorums of two requests, of which the one is a write, have a slot in common. */
-    private boolean isPromised(ClientRequest write, ClientRequest other) {
+    boolean isPromised(ClientRequest write, ClientRequest other) {
         if (epochs.haveMoved()) {
             long bucket = write.bucket.number();
             return epochs.isRegular(bucket)
@@ -107,7 +107,8 @@ final class ReplacementCheck {
      */
     void removed(KeyHistory key, WriteEvent removal) {
         WriteEvent write = removal.request.events.get(0);
-        if (write.isDelete() || !isSeenByOneThatItReplaced(key, removal, write)) {
+        // A touch removes its own copy on purpose. TouchRace checks that it does so only if the value was replaced.
+        if (write.isDelete() || write.request.touches || !isSeenByOneThatItReplaced(key, removal, write)) {
             return;
         }
         BitSet explained = (BitSet) key.unreplaced.clone();

@@ -10,6 +10,7 @@ import io.whorl.core.ring.KeyHash;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.ring.Slots;
+import io.whorl.core.spi.Space;
 import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
@@ -32,6 +33,9 @@ final class Settling {
     private static final long AFTER_REFUSAL = Kernel.SECOND / 2;
 
     private static final long REFUSED_AT_MOST = 60 * Kernel.SECOND;
+
+    /** A sweep that had to wait for a replica is postponed by ten minutes at most. */
+    private static final long COUNTERS_SWEPT_WITHIN = 12 * 60 * Kernel.SECOND;
 
     private final Kernel kernel;
     private final SimulatedNetwork network;
@@ -388,24 +392,37 @@ final class Settling {
 
     /**
      * Promise P4: once settled, replicas have nothing to say to each other. Unless a fallback comes to hand on now what it kept for a node that is gone
-     * for ever: then it has to be quiet after that.
+     * for ever: then it has to be quiet after that. Likewise, replicas compare themselves before they sweep an expired counter, and have to
+     * be quiet once they have done so.
      */
     private boolean checkQuiet() {
+        long sweptBy = kernel.now() + COUNTERS_SWEPT_WITHIN;
         while (true) {
             long before = network.repairMessages();
             long swept = history.swept();
             int kept = hintsKept();
+            boolean sweepsCounters = kernel.now() < sweptBy && holdsExpiringCounter();
             kernel.runUntil(kernel.now() + 3 * options.roundNanos());
             long sent = network.repairMessages() - before;
             if (sent == 0 || history.swept() > swept) {
                 return true;
             }
-            if (hintsKept() >= kept) {
+            if (hintsKept() >= kept && !sweepsCounters) {
                 return failed(
                         Checker.REPAIR_TRAFFIC,
                         sent + " messages of repair were sent although nothing was left to repair");
             }
         }
+    }
+
+    private boolean holdsExpiringCounter() {
+        List<Long> numbers =
+                counting.buckets().stream().map(BucketDefinition::number).toList();
+        return fleet.living().stream()
+                .flatMap(host -> host.disk().range(Space.RECORDS, new byte[0], null).entrySet().stream())
+                .anyMatch(entry ->
+                        numbers.contains(StoredLayout.replica(entry.getKey()).bucket())
+                                && StoredLayout.record(entry.getValue()).hasExpiringValue());
     }
 
     private int hintsKept() {

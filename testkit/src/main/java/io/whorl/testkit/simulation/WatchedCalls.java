@@ -1,24 +1,46 @@
 package io.whorl.testkit.simulation;
 
+import io.whorl.api.Outcome;
+import io.whorl.api.Quorums;
+import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.RequestOptions;
+import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Write;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.version.DotSet;
+import java.util.Optional;
+import java.util.function.Consumer;
 
-/** Reads and writes with a bucket's own quorums, for which no client waits: the checkers alone hear how they end. */
+/** Reads and writes with a bucket's own quorums, whose ends are reported to the checkers. */
 record WatchedCalls(Kernel kernel, History history, OutcomeCheck outcomes, long timeout) {
     void read(SimulatedHost host, BucketDefinition bucket, byte[] key) {
-        ClientRequest request = begin(ClientRequest.Kind.GET, host, bucket, key, null, null);
-        kernel.causedBy(request.number, () -> host.node().read(bucket, key, request.how(), observed(request)));
+        read(host, bucket, key, false, result -> {});
+    }
+
+    /** @param strict whether the read is strict whatever the bucket says */
+    ClientRequest read(
+            SimulatedHost host, BucketDefinition bucket, byte[] key, boolean strict, Consumer<ReadResult> onResult) {
+        ClientRequest request = begin(ClientRequest.Kind.GET, host, bucket, key, null, null, strict);
+        kernel.causedBy(
+                request.number, () -> host.node().read(bucket, key, request.how(), observed(request, onResult)));
+        return request;
     }
 
     ClientRequest write(SimulatedHost host, BucketDefinition bucket, byte[] key, Write write) {
+        return write(host, bucket, key, write, false);
+    }
+
+    /** @param strict whether the write is strict whatever the bucket says */
+    ClientRequest write(SimulatedHost host, BucketDefinition bucket, byte[] key, Write write, boolean strict) {
         ClientRequest.Kind kind = write.isDelete() ? ClientRequest.Kind.DELETE : ClientRequest.Kind.PUT;
         DotSet seen = write.adds() ? DotSet.empty() : write.context();
-        ClientRequest request = begin(kind, host, bucket, key, write.value(), seen);
-        kernel.causedBy(request.number, () -> host.node().write(bucket, key, write, request.how(), observed(request)));
+        ClientRequest request = begin(kind, host, bucket, key, write.value(), seen, strict);
+        request.touches = write.isTouch();
+        kernel.causedBy(
+                request.number,
+                () -> host.node().write(bucket, key, write, request.how(), observed(request, result -> {})));
         return request;
     }
 
@@ -28,8 +50,9 @@ record WatchedCalls(Kernel kernel, History history, OutcomeCheck outcomes, long 
             BucketDefinition bucket,
             byte[] key,
             byte[] value,
-            DotSet context) {
-        RequestOptions how = RequestOptions.of(0, timeout);
+            DotSet context,
+            boolean strict) {
+        RequestOptions how = new RequestOptions(0, strict ? Optional.of(Quorums.STRICT) : Optional.empty(), timeout);
         ClientRequest request =
                 new ClientRequest(outcomes.nextNumber(), kind, host, bucket, key, value, context, how, kernel.now());
         history.begun(request);
@@ -37,11 +60,19 @@ record WatchedCalls(Kernel kernel, History history, OutcomeCheck outcomes, long 
         return request;
     }
 
-    private <T> Callback<T> observed(ClientRequest request) {
+    private <T> Callback<T> observed(ClientRequest request, Consumer<T> onResult) {
         return new Callback<>() {
             @Override
             public void succeeded(T result) {
+                if (result instanceof WriteResult write && write.changed().isPresent()) {
+                    outcomes.notMade(
+                            request,
+                            new Failure(
+                                    Failure.Kind.REPLICAS_FAILED, Outcome.NOT_APPLIED, 0, 0, "the key had changed"));
+                    return;
+                }
                 outcomes.succeeded(request, result);
+                onResult.accept(result);
             }
 
             @Override

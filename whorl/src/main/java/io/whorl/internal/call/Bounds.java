@@ -65,6 +65,9 @@ final class Bounds {
         require(write.expiry() >= 0 && write.expiry() <= LONGEST_LIFE, "no such expiry");
         require(!write.isDelete() || write.expiry() == 0, "a removal that expires");
         require(write.read() == null || write.context() != null && write.read().closed() == 0, "no such update");
+        require(
+                !write.isTouch() || write.read() != null && write.expiry() != 0,
+                "a touch without a value or an expiry");
         if (bucket.options().counters()) {
             boolean adds = write.adds() && write.value() != null && write.value().length == Long.BYTES;
             require((adds || write.isDelete() && !write.adds()) && write.context() == null, "no addition to a counter");

@@ -200,8 +200,7 @@ public sealed interface DataCall<R> extends Call<R> {
     }
 
     private static Write expiring(Gateway member, Write write) {
-        Write safe = new Write(
-                write.value(), write.context(), write.expiry(), write.read(), write.context() != null, write.adds());
+        Write safe = write.withContext(write.context(), write.context() != null);
         return write.expiry() == 0 ? safe : safe.expiringAt(member.clock().upper() + write.expiry());
     }
 }

@@ -1,0 +1,25 @@
+package io.whorl.core.coordinate;
+
+import io.whorl.core.version.DotSet;
+import io.whorl.core.version.Sibling;
+import java.util.Set;
+
+/**
+ * What a {@link Removal} removes: some values, and every copy that a concurrent touch makes of them.
+ *
+ * @param dots the context of the removal
+ * @param timestamps the timestamps of the removed values, which their copies have too
+ * @param spared values that must stay even if they have one of these timestamps
+ */
+record RemovalTarget(DotSet dots, Set<Long> timestamps, DotSet spared) {
+
+    /** Returns true if the value is a copy of one that is removed. */
+    boolean isCopy(Sibling sibling) {
+        return sibling.expiry() != 0 && timestamps.contains(sibling.timestamp()) && !spared.contains(sibling.dot());
+    }
+
+    /** Returns the same target with a larger context. */
+    RemovalTarget and(DotSet more) {
+        return new RemovalTarget(dots.join(more), timestamps, spared);
+    }
+}
