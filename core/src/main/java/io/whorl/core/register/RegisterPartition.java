@@ -280,7 +280,7 @@ final class RegisterPartition {
     /** Suspicion alone rejects nothing, because busy nodes are suspected too. It counts once a term has ended for lack of a majority. */
     private boolean reachesMajority() {
         cutOff = cutOff && !slots.isMajority(lane::isResponsive);
-        return !cutOff && slots.isMajority(lane::isReachable);
+        return !cutOff && slots.isMajority(lane::isReachable) || lane.has(PlantedBug.CUT_OFF_WRITER_ACCEPTS);
     }
 
     private String noMajority() {

@@ -199,7 +199,7 @@ final class RegisterReplica {
             promise = next;
             changes++;
         }
-        if (record != null) {
+        if (record != null && !lane.has(PlantedBug.AGE_KEPT_ON_CHANGE)) {
             ages.stored(key, record, lane.lane().nanoTime());
         }
     }

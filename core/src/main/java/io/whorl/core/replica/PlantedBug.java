@@ -151,6 +151,10 @@ public enum PlantedBug {
     REQUEST_EXECUTED_TWICE,
     /** A removed register is forgotten when a majority, not everybody, has the removal. */
     REMOVAL_FORGOTTEN_EARLY,
+    /** A change of a register does not reset its age, so a lock that is being renewed looks expired. */
+    AGE_KEPT_ON_CHANGE,
+    /** A replica that reaches no majority accepts operations on registers instead of rejecting them. */
+    CUT_OFF_WRITER_ACCEPTS,
     /** A holder stores a write over what it has of the key, unread, although the writer had not seen all that the holder has. */
     UNSEEN_OVERWRITTEN,
     /** An add continues the coordinator's subtotal, and judges the counter's expiry, without reading from a quorum. */
