@@ -172,9 +172,9 @@ public final class Forwarding implements Request {
         }
     }
 
-    /** A delete without a context has to replace what the replica nodes have, which fallback nodes do not know. */
+    /** A touch and a delete without a context refer to what the replica nodes have, which fallback nodes do not know. */
     private boolean mayFallBack() {
-        return !order.strict() && !(write.isDelete() && write.context() == null);
+        return !order.strict() && !write.needsReplicaQuorum();
     }
 
     private void checked(NodeId node, boolean answered) {
@@ -239,7 +239,9 @@ public final class Forwarding implements Request {
             ending.reenter(this);
             return;
         }
-        if (!order.strict()) {
+        // A write that needs replicas ends like a strict one if any has answered. Otherwise FallbackPut explains why it
+        // is rejected.
+        if (mayFallBack() || (!order.strict() && !crowded && refused == 0)) {
             fallBack();
         } else if (crowded) {
             lane.lane().schedule(PAUSE, this::beginAnew);

@@ -2,6 +2,7 @@ package io.whorl.core.coordinate;
 
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.replica.PlantedBug;
 import io.whorl.core.ring.ClusterState;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Lane;
@@ -63,7 +64,7 @@ final class ReachabilityChecks {
     boolean beginIfNeeded(NodeId peer, Order order, Listener listener) {
         Check check = inFlight.get(peer);
         if (check == null) {
-            if (!isNeeded(peer, order)) {
+            if (!isNeeded(peer, order) || lane.has(PlantedBug.FORWARDED_UNCHECKED)) {
                 return false;
             }
             check = new Check(peer);

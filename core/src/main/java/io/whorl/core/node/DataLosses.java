@@ -3,6 +3,7 @@ package io.whorl.core.node;
 import io.whorl.api.CopiesLeft;
 import io.whorl.api.DataLoss;
 import io.whorl.api.NodeEvent;
+import io.whorl.core.replica.PlantedBug;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.Change;
 import io.whorl.core.ring.ClusterState;
@@ -216,6 +217,10 @@ final class DataLosses {
      */
     void learned(ClusterState before, ClusterState newer) {
         for (LastCopies.Lost each : before == null ? LastCopies.in(newer) : LastCopies.between(before, newer)) {
+            if (node.options().plantedBug().equals(Optional.of(PlantedBug.LOSS_HIDDEN_BY_RETIRING))
+                    && !newer.layout().retiring().isEmpty()) {
+                continue;
+            }
             if (!lost.contains(each)) {
                 loss(each, CopiesLeft.NONE).ifPresent(loss -> {
                     lost.add(each, loss.keys().orElse(0));

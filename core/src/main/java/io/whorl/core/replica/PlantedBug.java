@@ -169,4 +169,8 @@ public enum PlantedBug {
     TOUCH_NOT_WITHDRAWN,
     /** A touch gives its copy a later timestamp than the touched value has. */
     TOUCH_IS_NEWER,
+    /** A write is forwarded to a replica node that is suspected or has been quiet, without checking that it answers. */
+    FORWARDED_UNCHECKED,
+    /** A lost partition is not reported while a former replica node is retiring. */
+    LOSS_HIDDEN_BY_RETIRING,
 }

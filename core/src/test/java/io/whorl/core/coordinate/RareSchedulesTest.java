@@ -3,6 +3,7 @@ package io.whorl.core.coordinate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
+import io.whorl.api.NodeEvent;
 import io.whorl.api.Quorums;
 import io.whorl.core.message.AgreementMessage;
 import io.whorl.core.message.ChangeMessage;
@@ -88,6 +89,8 @@ class RareSchedulesTest extends SlotThatMoves {
             case STALE_COUNTER_TRUSTED -> anIsolatedReplicaContinuesADeletedCounter();
             case STALE_COUNTER_SWEPT -> anIsolatedReplicaSweepsALiveCounter();
             case ORIGIN_KEPT_AFTER_POWER_LOSS -> aSubtotalIsContinuedTwice();
+            case FORWARDED_UNCHECKED -> theReplicasHaveFallenSilent();
+            case LOSS_HIDDEN_BY_RETIRING -> allReplicasAreRemovedAfterAMove();
             default -> throw new AssertionError("there is no schedule for " + rule);
         };
     }
@@ -314,6 +317,33 @@ class RareSchedulesTest extends SlotThatMoves {
         first.put(bucket, "earlier", "v");
         world.run(5_000);
         first.storage.holdsSyncs = true;
+    }
+
+    // ---- losses and silent partitions
+
+    private boolean allReplicasAreRemovedAfterAMove() {
+        found(STRICT, planted);
+        epochs.tellAll(moving);
+        ClusterState state = finished();
+        epochs.tellAll(state);
+        assertThat(isAcknowledged(incoming, 3, outgoing)).isTrue();
+        world.run(5_000);
+        List<TestNode> replicas = List.of(incoming, first, second);
+        replicas.forEach(world::isolate);
+        for (TestNode replica : replicas) {
+            state = state.after(new Change.Remove(replica.id())).state();
+            epochs.tell(outgoing, state);
+        }
+        world.run(100);
+        return outgoing.events.stream().noneMatch(NodeEvent.DataLost.class::isInstance);
+    }
+
+    private boolean theReplicasHaveFallenSilent() {
+        start(5, BucketOptions.defaults(), builder -> builder);
+        List<TestNode> fallbacks = nodes.subList(3, 5);
+        world.loses = message -> fallbacks.contains(message.from()) != fallbacks.contains(message.to());
+        world.run(2_000);
+        return fallbacks.get(0).put(bucket, key, "v").failure != null;
     }
 
     // ---- counters
