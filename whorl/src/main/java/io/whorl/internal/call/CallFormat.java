@@ -8,12 +8,10 @@ import io.whorl.core.version.MalformedBytesException;
 import io.whorl.core.version.MalformedBytesException.Kind;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 
 /** Calls and their answers as bytes: a call is its name, then the record; an answer 1 and the result, or 0 and the failure. */
 public final class CallFormat {
@@ -28,13 +26,7 @@ public final class CallFormat {
     /** @param dots is given each set of dots that is read, and gives what is taken for it */
     public CallFormat(UnaryOperator<DotSet> dots) {
         records = new RecordFormat(dots);
-        kinds(Call.class).forEach(kind -> calls.put(kind.getSimpleName(), kind));
-    }
-
-    private static Stream<Class<?>> kinds(Class<?> type) {
-        return type.isSealed()
-                ? Arrays.stream(type.getPermittedSubclasses()).flatMap(CallFormat::kinds)
-                : Stream.of(type);
+        WireNames.CALLS.forEach((kind, name) -> calls.put(name, kind));
     }
 
     /** The names of all calls, and their classes. */
@@ -44,7 +36,7 @@ public final class CallFormat {
 
     /** The bytes of a call. */
     public byte[] encode(Call<?> call) {
-        ByteWriter out = new ByteWriter(256).text(call.getClass().getSimpleName());
+        ByteWriter out = new ByteWriter(256).text(WireNames.CALLS.get(call.getClass()));
         records.write(out, call.getClass(), call);
         return out.toByteArray();
     }

@@ -78,7 +78,7 @@ public final class RecordFormat {
         } else if (value instanceof Number number) {
             write(out, long.class, number.longValue());
         } else if (value instanceof Enum<?> constant) {
-            out.text(constant.name());
+            out.text(WireNames.of(constant));
         } else if (value instanceof Duration time) {
             write(out, long.class, time.getSeconds());
             write(out, int.class, time.getNano());
@@ -269,7 +269,7 @@ public final class RecordFormat {
 
     private static Object constant(Class<?> type, String name) {
         for (Object each : type.getEnumConstants()) {
-            if (((Enum<?>) each).name().equals(name)) {
+            if (WireNames.of((Enum<?>) each).equals(name)) {
                 return each;
             }
         }

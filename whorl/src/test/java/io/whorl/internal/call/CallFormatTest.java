@@ -4,12 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.whorl.api.BucketOptions;
-import io.whorl.api.NodeStatus;
 import io.whorl.api.Outcome;
 import io.whorl.core.message.Failure;
 import io.whorl.core.version.ByteWriter;
 import io.whorl.core.version.MalformedBytesException;
-import java.lang.reflect.RecordComponent;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -19,7 +17,6 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** The bytes of calls and answers, and that neighbouring versions understand each other's. */
@@ -38,12 +35,6 @@ class CallFormatTest {
             List<String> words,
             SortedMap<String, Long> numbers,
             OptionalLong most) {}
-
-    private static String components(Class<?> type) {
-        return Arrays.stream(type.getRecordComponents())
-                .map(RecordComponent::getName)
-                .collect(Collectors.joining(" "));
-    }
 
     @Test
     void calls_and_answers_come_back_as_they_were() {
@@ -87,50 +78,5 @@ class CallFormatTest {
         assertThat(records.decode(Newer.class, records.encode(Older.class, new Older("a", 1))))
                 .isEqualTo(new Newer(
                         "a", 1, false, 0, Optional.empty(), List.of(), new TreeMap<>(), OptionalLong.empty()));
-    }
-
-    /** Whoever changes this breaks what an older client or member sends; add at the end instead. */
-    @Test
-    void components_keep_their_places() {
-        assertThat(components(NodeStatus.class))
-                .startsWith("nodeId address epoch lastEnd stopped members voters moves slotsLeft retiring replicas"
-                        + " catchingUp inDoubt storageFull silentLanes lost");
-        assertThat(components(io.whorl.api.MemberStatus.class))
-                .startsWith("nodeId address zone weight standing local connected liveness direct since roundTrip hints"
-                        + " behind ahead sinceExchange streams");
-        assertThat(components(io.whorl.api.ClusterPlan.class))
-                .startsWith("epoch moves bytes shares zoneViolations losses");
-        assertThat(components(BucketOptions.class))
-                .startsWith("replicas readQuorum writeQuorum conflicts durability quorums expireAfter partitionKeys"
-                        + " counters");
-        assertThat(components(io.whorl.core.message.Write.class))
-                .startsWith("value context expiry read untrusted adds");
-        assertThat(components(Failure.class)).startsWith("kind outcome count bound detail");
-        assertThat(format.calls().entrySet().stream()
-                        .map(call -> call.getKey() + "(" + components(call.getValue()) + ")"))
-                .contains(
-                        "AcceptLoss(bucket partition)",
-                        "AskMetrics()",
-                        "AskState()",
-                        "ChangeBucket(name options)",
-                        "CreateBucket(name options)",
-                        "DropBucket(name)",
-                        "Explain(bucket key how)",
-                        "Leave()",
-                        "PlanBucket(name options)",
-                        "PlanJoin(zone weight)",
-                        "PlanLeave()",
-                        "PlanRemove(nodeId)",
-                        "PlanReplace(nodeId)",
-                        "PlanReweigh(weight)",
-                        "Read(bucket key how)",
-                        "RecoverFrom(survivors)",
-                        "Remove(nodeId)",
-                        "Replace(nodeId)",
-                        "Reweigh(weight)",
-                        "ScanPart(bucket partition range how)",
-                        "Status()",
-                        "WriteBatch(bucket writes how latest)",
-                        "WriteKey(bucket key write how latest)");
     }
 }

@@ -1,0 +1,88 @@
+package io.whorl.internal.call;
+
+import static java.util.Map.entry;
+
+import io.whorl.core.message.Failure;
+import io.whorl.core.message.RegisterMessage;
+import java.util.Map;
+
+/**
+ * The names that the client protocol sends for calls and enum constants. Released clients and nodes depend on these strings, so they stay
+ * the same when a class or a constant is renamed.
+ */
+final class WireNames {
+    /** The name of every kind of call. */
+    static final Map<Class<?>, String> CALLS = Map.ofEntries(
+            entry(DataCall.AskState.class, "AskState"),
+            entry(DataCall.Read.class, "Read"),
+            entry(DataCall.ScanPart.class, "ScanPart"),
+            entry(DataCall.Explain.class, "Explain"),
+            entry(DataCall.WriteKey.class, "WriteKey"),
+            entry(DataCall.WriteBatch.class, "WriteBatch"),
+            entry(DataCall.UseRegister.class, "UseRegister"),
+            entry(DataCall.CreateBucket.class, "CreateBucket"),
+            entry(NodeCall.Status.class, "Status"),
+            entry(NodeCall.AskMetrics.class, "AskMetrics"),
+            entry(NodeCall.PlanJoin.class, "PlanJoin"),
+            entry(NodeCall.PlanLeave.class, "PlanLeave"),
+            entry(NodeCall.PlanRemove.class, "PlanRemove"),
+            entry(NodeCall.PlanReplace.class, "PlanReplace"),
+            entry(NodeCall.PlanReweigh.class, "PlanReweigh"),
+            entry(NodeCall.PlanBucket.class, "PlanBucket"),
+            entry(NodeCall.Leave.class, "Leave"),
+            entry(NodeCall.Remove.class, "Remove"),
+            entry(NodeCall.Replace.class, "Replace"),
+            entry(NodeCall.Reweigh.class, "Reweigh"),
+            entry(NodeCall.ChangeBucket.class, "ChangeBucket"),
+            entry(NodeCall.DropBucket.class, "DropBucket"),
+            entry(NodeCall.RecoverFrom.class, "RecoverFrom"),
+            entry(NodeCall.AcceptLoss.class, "AcceptLoss"));
+
+    private static final String API_PACKAGE = "io.whorl.api";
+
+    private WireNames() {}
+
+    /**
+     * Returns the name of an enum constant. The constants of the public API are never renamed, and go by their own names.
+     *
+     * @throws IllegalArgumentException if the enum is internal and has no names here
+     */
+    static String of(Enum<?> constant) {
+        if (constant instanceof Failure.Kind kind) {
+            return ofFailure(kind);
+        } else if (constant instanceof RegisterMessage.Wish operation) {
+            return ofRegisterOperation(operation);
+        } else if (constant.getDeclaringClass().getPackageName().equals(API_PACKAGE)) {
+            return constant.name();
+        }
+        throw new IllegalArgumentException(
+                constant.getDeclaringClass() + " has no names in the client protocol; add them to WireNames");
+    }
+
+    private static String ofFailure(Failure.Kind kind) {
+        return switch (kind) {
+            case QUORUM_UNAVAILABLE -> "QUORUM_UNAVAILABLE";
+            case REPLICAS_FAILED -> "REPLICAS_FAILED";
+            case TIMED_OUT -> "TIMED_OUT";
+            case OVERLOADED -> "OVERLOADED";
+            case STORAGE_FULL -> "STORAGE_FULL";
+            case VALUE_TOO_LARGE -> "VALUE_TOO_LARGE";
+            case BUCKET_MISMATCH -> "BUCKET_MISMATCH";
+            case CHANGE_REFUSED -> "CHANGE_REFUSED";
+            case NODE_CLOSED -> "NODE_CLOSED";
+            case STORAGE_FAILURE -> "STORAGE_FAILURE";
+            case ACCESS_DENIED -> "ACCESS_DENIED";
+            case INVALID -> "INVALID";
+        };
+    }
+
+    private static String ofRegisterOperation(RegisterMessage.Wish operation) {
+        return switch (operation) {
+            case GET -> "GET";
+            case PUT_IF_ABSENT -> "PUT_IF_ABSENT";
+            case REPLACE -> "REPLACE";
+            case REMOVE -> "REMOVE";
+            case SETTLE -> "SETTLE";
+        };
+    }
+}

@@ -1,0 +1,127 @@
+package io.whorl.internal.call;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.api.Latencies;
+import io.whorl.core.message.Failure;
+import io.whorl.core.message.RegisterMessage;
+import io.whorl.core.ring.ClusterState;
+import io.whorl.core.version.Role;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The bytes that the released version writes for each call and its result still mean the same. See the head of released-calls.txt. */
+class ReleasedCallsTest {
+    private static final HexFormat HEX = HexFormat.of();
+
+    private final CallFormat format = new CallFormat();
+
+    record Sample(String callBytes, String call, String answerBytes, String answer) {
+        @Override
+        public String toString() {
+            return call;
+        }
+    }
+
+    static Stream<Sample> samples() throws IOException {
+        try (InputStream in = ReleasedCallsTest.class.getResourceAsStream("released-calls.txt")) {
+            List<String> lines = new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                    .toList();
+            return Stream.iterate(0, at -> at < lines.size(), at -> at + 4)
+                    .map(at -> new Sample(lines.get(at), lines.get(at + 1), lines.get(at + 2), lines.get(at + 3)));
+        }
+    }
+
+    private Call<?> call(Sample sample) {
+        return format.call(HEX.parseHex(sample.callBytes)).orElseThrow();
+    }
+
+    @ParameterizedTest
+    @MethodSource("samples")
+    void released_bytes_keep_their_meaning(Sample sample) {
+        Call<?> call = call(sample);
+        Object answer = format.answer(call, HEX.parseHex(sample.answerBytes));
+        assertThat(WireNames.CALLS.get(call.getClass()) + describe(call)).isEqualTo(sample.call);
+        assertThat(describe(answer)).isEqualTo(sample.answer);
+
+        byte[] again =
+                answer instanceof Failure failure ? format.encodeFailure(failure) : format.encodeResult(call, answer);
+        assertThat(describe(format.answer(call, again))).isEqualTo(sample.answer);
+        assertThat(describe(format.call(format.encode(call)).orElseThrow())).isEqualTo(describe(call));
+    }
+
+    @Test
+    void every_call_has_a_name_of_its_own_and_a_sample() throws IOException {
+        List<Class<?>> kinds = kinds(Call.class).toList();
+        assertThat(WireNames.CALLS.keySet()).containsExactlyInAnyOrderElementsOf(kinds);
+        assertThat(WireNames.CALLS.values()).doesNotHaveDuplicates();
+        assertThat(samples().<Class<?>>map(sample -> call(sample).getClass())).containsAll(kinds);
+    }
+
+    @Test
+    void internal_constants_keep_their_released_names() {
+        assertThat(Arrays.stream(Failure.Kind.values()).map(WireNames::of))
+                .startsWith(
+                        "QUORUM_UNAVAILABLE",
+                        "REPLICAS_FAILED",
+                        "TIMED_OUT",
+                        "OVERLOADED",
+                        "STORAGE_FULL",
+                        "VALUE_TOO_LARGE",
+                        "BUCKET_MISMATCH",
+                        "CHANGE_REFUSED",
+                        "NODE_CLOSED",
+                        "STORAGE_FAILURE",
+                        "ACCESS_DENIED",
+                        "INVALID");
+        assertThat(Arrays.stream(RegisterMessage.Wish.values()).map(WireNames::of))
+                .startsWith("GET", "PUT_IF_ABSENT", "REPLACE", "REMOVE", "SETTLE");
+    }
+
+    private static Stream<Class<?>> kinds(Class<?> type) {
+        return type.isSealed()
+                ? Arrays.stream(type.getPermittedSubclasses()).flatMap(ReleasedCallsTest::kinds)
+                : Stream.of(type);
+    }
+
+    /** Describes a value with the names of its components, so that two components that change places change the text. */
+    static String describe(Object value) {
+        if (value instanceof byte[] bytes) {
+            return "0x" + HEX.formatHex(bytes);
+        } else if (value instanceof ClusterState state) {
+            return describe(state.encode());
+        } else if (value instanceof Latencies latencies) {
+            return Arrays.toString(latencies.upTo()) + Arrays.toString(latencies.counts()) + latencies.max();
+        } else if (value instanceof Enum<?> constant && !(value instanceof Role)) {
+            return WireNames.of(constant);
+        } else if (value instanceof Optional<?> optional) {
+            return describe(optional.orElse(null));
+        } else if (value instanceof Collection<?> all) {
+            return all.stream().map(ReleasedCallsTest::describe).toList().toString();
+        } else if (value instanceof Map<?, ?> map) {
+            return map.entrySet().stream()
+                    .map(entry -> describe(entry.getKey()) + ": " + describe(entry.getValue()))
+                    .sorted()
+                    .collect(Collectors.joining(", ", "{", "}"));
+        } else if (value instanceof java.lang.Record) {
+            return Shape.of(value.getClass()).components().stream()
+                    .map(component -> component.getName() + "=" + describe(Shape.read(component, value)))
+                    .collect(Collectors.joining(", ", "(", ")"));
+        }
+        return String.valueOf(value);
+    }
+}
