@@ -7,6 +7,7 @@ import io.whorl.api.BucketOptions;
 import io.whorl.api.Change;
 import io.whorl.api.Codec;
 import io.whorl.api.CompositeKey;
+import io.whorl.api.Counters;
 import io.whorl.api.Durability;
 import io.whorl.api.Registers;
 import io.whorl.api.Scan;
@@ -24,7 +25,7 @@ import java.util.stream.IntStream;
 
 /**
  * Batches of ten writes beside three times as many puts as batches, by one caller and by 16; then a scan of all keys beside gets of one key after the other.
- * Also changes of registers beside puts that are synced, by 16 callers. Three nodes in this JVM, on RocksDB and over loopback TCP.
+ * Also changes of registers beside puts that are synced, and adds to counters beside puts, by 16 callers. Three nodes in this JVM, on RocksDB and over loopback TCP.
  *
  * <p>Arguments: keys that are scanned, default 1,000,000; pairs of rounds, default 7.
  */
@@ -34,6 +35,7 @@ public final class TogetherBenchmark {
     private static final int BATCHES = 2_000;
     private static final int WRITES = 10;
     private static final int CHANGES = 1_000;
+    private static final int ADDS = 10_000;
     private static final int PUTS = 3;
     private static final int MANY = 16;
     private static final int GETS = 50_000;
@@ -49,6 +51,7 @@ public final class TogetherBenchmark {
             Codec<CompositeKey<Long, Long>> codec = Codec.composite(Codec.int64(), Codec.sortedInt64());
             batches(pairs, members.nodes().get(0).bucket("orders", codec, Codec.bytes()));
             registers(pairs, members.nodes().get(0));
+            counters(pairs, members.nodes().get(0));
             scan(pairs, members.bucket("many").get(0), keys);
         } finally {
             ManyKeysBenchmark.remove(directory);
@@ -104,6 +107,19 @@ public final class TogetherBenchmark {
                 "puts with FSYNC",
                 CHANGES,
                 () -> ManyKeysBenchmark.inThreads(MANY, keys, key -> bucket.put(key, value)));
+    }
+
+    private static void counters(Pairs pairs, Whorl node) throws InterruptedException {
+        Counters<Long> counters = node.counters("counters", Codec.int64());
+        Bucket<Long, Long> numbers = node.bucket("numbers", Codec.int64(), Codec.int64());
+        List<Long> keys = IntStream.range(0, ADDS).mapToObj(Long::valueOf).toList();
+        pairs.compare(
+                MANY + " callers: adds to counters",
+                ADDS,
+                () -> ManyKeysBenchmark.inThreads(MANY, keys, key -> counters.add(key, 1)),
+                "puts",
+                ADDS,
+                () -> ManyKeysBenchmark.inThreads(MANY, keys, key -> numbers.put(key, 1L)));
     }
 
     private static void scan(Pairs pairs, Bucket<byte[], byte[]> bucket, int keys) throws InterruptedException {

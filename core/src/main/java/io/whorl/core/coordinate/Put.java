@@ -19,9 +19,9 @@ import io.whorl.core.spi.StorageException;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.Sibling;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -222,7 +222,7 @@ public final class Put implements Replication.Own, GroupCommit.Step {
         }
         Written copy = made.orElseThrow();
         DotSet otherValues = write.read().minus(DotSet.of(write.touched()));
-        return Optional.of(new RemovalTarget(copy.history(), Set.of(timestamp), otherValues));
+        return Optional.of(new RemovalTarget(copy.history(), Collections.singleton(timestamp), otherValues));
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.whorl.core.spi.Transport.SendResult;
 import io.whorl.core.version.DotSet;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * What one of this node's replicas takes from, and pushes to, the same replica of one peer: at most one question at a time.
@@ -434,9 +435,9 @@ final class Exchange {
             verifying = true;
         }
 
-        /** Returns true if this side has caught up at or after this time of the lane. */
-        boolean isCaughtUpSince(long nanoTime) {
-            return caughtUp && caughtUpAt - nanoTime >= 0;
+        /** Returns when this side last caught up, by the lane's clock; empty if it has not since the last reset. */
+        OptionalLong caughtUpAt() {
+            return caughtUp ? OptionalLong.of(caughtUpAt) : OptionalLong.empty();
         }
 
         /** Whether a peer that has seen just the same is to be asked too. */

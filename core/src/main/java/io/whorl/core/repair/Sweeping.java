@@ -7,6 +7,7 @@ import io.whorl.core.ring.ReplicaId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -23,8 +24,13 @@ final class Sweeping {
 
     private static final long WAIT_NANOS = 3_000_000_000L;
 
-    /** A counter is swept a minute after its expiry at the earliest, so a comparison of this age was made after the expiry. */
-    private static final long MAX_COMPARISON_AGE_NANOS = 20_000_000_000L;
+    /**
+     * Counters are swept as of this long after the replica's last comparison with its peers. A sweep takes only what expired a minute before,
+     * so the comparison was made at least half a minute after the expiry.
+     */
+    private static final long COMPARISON_VALID_MILLIS = 30_000;
+
+    private static final long NANOS_PER_MILLI = 1_000_000;
 
     private final ReplicaLane lane;
     private final LaneShare share;
@@ -89,11 +95,13 @@ final class Sweeping {
         Replica replica = local.replica();
         long now = byItself ? lane.lane().wallMillis() : lane.clock().lower();
         boolean complete = isComplete(replica);
-        boolean mayWait = !complete && waits > 0 && replica.bucket().expiresWhole();
-        if (mayWait && replica.bucket().options().counters()) {
-            mayWait = replica.hasExpiredRecords(now, KEYS_AT_ONCE) && refresh.test(replica.id());
+        boolean mayWait = !complete && replica.bucket().expiresWhole();
+        if (hasExpiredCounters(replica, now)) {
+            long compared = comparedUntil(replica, now);
+            mayWait |= compared < now && refresh.test(replica.id());
+            now = compared;
         }
-        if (mayWait) {
+        if (mayWait && waits > 0) {
             lane.lane().schedule(WAIT_NANOS, () -> sweep(local, waits - 1));
             return;
         }
@@ -105,18 +113,33 @@ final class Sweeping {
         }
     }
 
+    private boolean hasExpiredCounters(Replica replica, long now) {
+        return replica.bucket().options().counters()
+                && !lane.has(PlantedBug.STALE_COUNTER_SWEPT)
+                && replica.hasExpiredRecords(now, KEYS_AT_ONCE);
+    }
+
     /**
-     * Returns true if the replica has seen all that its peers are known to have seen. For counters that knowledge must also be recent: a
-     * replica that was cut off would otherwise sweep the subtotals of a counter that adds through other nodes have kept alive, and its
-     * peers would take that for a delete.
+     * Returns the time as of which the replica's counters may be swept, in wall milliseconds. A replica that was cut off would otherwise
+     * sweep the subtotals of a counter that adds through other nodes have kept alive, and its peers would take that for a delete.
      */
-    private boolean isComplete(Replica replica) {
-        boolean needsRecent = replica.bucket().options().counters() && !lane.has(PlantedBug.STALE_COUNTER_SWEPT);
-        long recently = lane.lane().nanoTime() - MAX_COMPARISON_AGE_NANOS;
+    private long comparedUntil(Replica replica, long now) {
+        long until = now;
         for (Exchange exchange : exchanges.apply(replica.id())) {
-            if (needsRecent && exchange.isSource() && !exchange.catchUp().isCaughtUpSince(recently)) {
-                return false;
+            if (exchange.isSource()) {
+                OptionalLong at = exchange.catchUp().caughtUpAt();
+                if (at.isEmpty()) {
+                    return 0;
+                }
+                long age = (lane.lane().nanoTime() - at.getAsLong()) / NANOS_PER_MILLI;
+                until = Math.min(until, now - age + COMPARISON_VALID_MILLIS);
             }
+        }
+        return until;
+    }
+
+    private boolean isComplete(Replica replica) {
+        for (Exchange exchange : exchanges.apply(replica.id())) {
             if (exchange.isHolder()
                     && !replica.seen().containsAll(exchange.marks().peerSeen())) {
                 return false;

@@ -19,7 +19,7 @@ record WatchedCalls(Kernel kernel, History history, OutcomeCheck outcomes, long 
         read(host, bucket, key, false, result -> {});
     }
 
-    /** @param strict whether the read is strict whatever the bucket says */
+    /** @param strict whether the read is strict, and asks a majority at least, whatever the bucket says */
     ClientRequest read(
             SimulatedHost host, BucketDefinition bucket, byte[] key, boolean strict, Consumer<ReadResult> onResult) {
         ClientRequest request = begin(ClientRequest.Kind.GET, host, bucket, key, null, null, strict);
@@ -52,7 +52,11 @@ record WatchedCalls(Kernel kernel, History history, OutcomeCheck outcomes, long 
             byte[] value,
             DotSet context,
             boolean strict) {
-        RequestOptions how = new RequestOptions(0, strict ? Optional.of(Quorums.STRICT) : Optional.empty(), timeout);
+        int majority = bucket.options().replicas() / 2 + 1;
+        boolean raised =
+                strict && kind == ClientRequest.Kind.GET && bucket.options().readQuorum() < majority;
+        RequestOptions how = new RequestOptions(
+                raised ? majority : 0, strict ? Optional.of(Quorums.STRICT) : Optional.empty(), timeout);
         ClientRequest request =
                 new ClientRequest(outcomes.nextNumber(), kind, host, bucket, key, value, context, how, kernel.now());
         history.begun(request);
