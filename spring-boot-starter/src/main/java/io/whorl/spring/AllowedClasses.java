@@ -20,6 +20,9 @@ final class AllowedClasses {
             "java.util",
             "java.util.regex",
             "sun.util.calendar",
+            // The collections of JPA entities. Other packages of Hibernate have classes that call methods named by the
+            // stream.
+            "org.hibernate.collection.spi",
             "org.springframework.cache.support",
             "org.springframework.http",
             "org.springframework.ui",
@@ -55,6 +58,9 @@ final class AllowedClasses {
             // The superclass of a form's errors.
             "org.springframework.context.support.DefaultMessageSourceResolvable",
             "org.springframework.cache.interceptor.SimpleKey",
+            // An entity's lazy reference that has not been loaded.
+            "org.hibernate.proxy.AbstractSerializableProxy",
+            "org.hibernate.proxy.pojo.bytebuddy.SerializableProxy",
             // Claims of an OpenID Connect login.
             "com.nimbusds.jose.shaded.gson.internal.LinkedTreeMap",
             "com.nimbusds.oauth2.sdk.util.OrderedJSONObject",

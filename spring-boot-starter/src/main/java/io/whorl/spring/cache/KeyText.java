@@ -177,6 +177,9 @@ final class KeyText {
         KeyClass type = CLASSES.get(value.getClass());
         String name = value.getClass().getName();
         if (!type.hasToString() && !(type.hasEquals() && type.isOpen())) {
+            if (type.isOpen() && type.fields().isEmpty() && isSingleton(value)) {
+                return join("singleton", List.of(name));
+            }
             if (fieldDepth == 0 && !allFields) {
                 throw new IllegalArgumentException("a cache key of " + value.getClass()
                         + " cannot be compared across instances, because it has no toString() of its own, and no equals() on"
@@ -197,6 +200,18 @@ final class KeyText {
         List<String> fields = describeAll(type.values(value, allFields));
         fieldDepth--;
         return join(allFields ? name : type.family(), fields);
+    }
+
+    /** Returns true for the only constant of a class that extends nothing, such as Spring Data's {@code Limit.unlimited()}. */
+    private static boolean isSingleton(Object value) {
+        Class<?> type = value.getClass();
+        List<@Nullable Object> constants = Arrays.stream(type.getDeclaredFields())
+                .filter(field -> Modifier.isStatic(field.getModifiers()) && Modifier.isFinal(field.getModifiers()))
+                .filter(Field::trySetAccessible)
+                .map(field -> ReflectionUtils.getField(field, null))
+                .filter(type::isInstance)
+                .toList();
+        return type.getSuperclass() == Object.class && constants.size() == 1 && constants.get(0) == value;
     }
 
     private List<String> describeAll(Collection<?> values) {

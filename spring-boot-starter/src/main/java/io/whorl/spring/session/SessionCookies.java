@@ -20,7 +20,12 @@ record SessionCookies(
         @Nullable Boolean httpOnly,
         @Nullable Boolean secure,
         @DurationUnit(ChronoUnit.SECONDS) @Nullable Duration maxAge,
-        @Nullable String sameSite) {
+        @Nullable String sameSite,
+        @Nullable Boolean partitioned) {
+
+    /** The constant of {@code SpringSessionRememberMeServices}, a class that cannot be loaded without Spring Security. */
+    private static final String REMEMBER_ME_ATTRIBUTE =
+            "org.springframework.session.security.web.authentication.SpringSessionRememberMeServicesREMEMBER_ME_LOGIN_ATTR";
 
     static SessionCookies of(Environment environment) {
         return Binder.get(environment).bindOrCreate("server.servlet.session.cookie", SessionCookies.class);
@@ -28,6 +33,7 @@ record SessionCookies(
 
     DefaultCookieSerializer serializer() {
         DefaultCookieSerializer cookies = new DefaultCookieSerializer();
+        cookies.setRememberMeRequestAttribute(REMEMBER_ME_ATTRIBUTE);
         if (name != null) {
             cookies.setCookieName(name);
         }
@@ -48,6 +54,9 @@ record SessionCookies(
         }
         if (sameSite != null) {
             cookies.setSameSite(attribute(sameSite));
+        }
+        if (partitioned != null) {
+            cookies.setPartitioned(partitioned);
         }
         return cookies;
     }

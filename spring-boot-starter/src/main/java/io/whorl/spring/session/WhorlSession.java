@@ -23,6 +23,9 @@ import org.springframework.session.Session;
 public final class WhorlSession implements Session {
     private static final Logger LOG = LoggerFactory.getLogger(WhorlSession.class);
 
+    /** The names of the attributes that hold session-scoped beans begin with this. */
+    private static final String SCOPED_BEAN_PREFIX = "scopedTarget.";
+
     private final Codec<Object> objects;
     private final SessionIds ids;
     private final Map<String, Object> opened = new HashMap<>();
@@ -151,9 +154,15 @@ public final class WhorlSession implements Session {
     /**
      * Returns what has to be saved. Attributes are encoded only here, because many applications fill an object after they have set it. An attribute
      * that encodes to its stored bytes is unchanged: Spring sets every session-scoped bean again after each request.
+     *
+     * <p>It does so only after the response has been sent, when the browser's next request may already have read the session. So a bean that was
+     * read counts as set, and its changes are part of the save that precedes the response.
      */
     synchronized SessionChanges changes() {
         Instant now = Instant.now();
+        opened.keySet().stream()
+                .filter(name -> name.startsWith(SCOPED_BEAN_PREFIX))
+                .forEach(written::add);
         for (String name : written) {
             byte[] bytes = objects.encode(opened.get(name));
             if (!isStored(name) || !state.attributes().get(name).hasValue(bytes)) {

@@ -23,6 +23,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.springframework.cache.interceptor.SimpleKey;
+import org.springframework.data.domain.Limit;
 import org.springframework.data.domain.PageRequest;
 import org.springframework.data.domain.Pageable;
 import org.springframework.data.domain.Sort;
@@ -122,6 +123,13 @@ class CacheKeyTest {
                 PageRequest.of(1, 10, Sort.by("name")),
                 "k".repeat(70_000),
                 "k".repeat(70_001));
+    }
+
+    @Test
+    void a_singleton_without_fields_is_compared_by_its_class() {
+        assertThat(CacheKey.of(new SimpleKey("ann", Limit.unlimited())))
+                .isEqualTo(CacheKey.of(new SimpleKey("ann", Limit.unlimited())))
+                .isNotEqualTo(CacheKey.of(new SimpleKey("ann", Limit.of(1))));
     }
 
     @Test

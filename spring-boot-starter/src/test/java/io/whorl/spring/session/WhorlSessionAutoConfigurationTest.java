@@ -9,19 +9,27 @@ import io.whorl.spring.WhorlAutoConfiguration;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.http.Cookie;
 import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
 import jakarta.servlet.http.HttpSessionEvent;
 import jakarta.servlet.http.HttpSessionListener;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.mock.web.MockHttpServletResponse;
+import org.springframework.security.authentication.TestingAuthenticationToken;
 import org.springframework.session.MapSessionRepository;
 import org.springframework.session.SessionRepository;
+import org.springframework.session.security.web.authentication.SpringSessionRememberMeServices;
 import org.springframework.session.web.http.SessionRepositoryFilter;
+import org.springframework.web.context.request.RequestContextHolder;
+import org.springframework.web.context.request.ServletRequestAttributes;
+import org.springframework.web.context.request.SessionScope;
 
 class WhorlSessionAutoConfigurationTest {
     private final WebApplicationContextRunner application = new WebApplicationContextRunner()
@@ -57,6 +65,65 @@ class WhorlSessionAutoConfigurationTest {
                     filter.doFilter(next, new MockHttpServletResponse(), page);
                     assertThat(seen).containsExactly(null, 90, 2, 90);
                 });
+    }
+
+    @Test
+    void the_cookie_can_be_partitioned_and_outlives_the_browser_after_a_remember_me_login() {
+        application
+                .withPropertyValues("whorl.session.enabled=true", "server.servlet.session.cookie.partitioned=true")
+                .run(context -> {
+                    SessionRepositoryFilter<?> filter = context.getBean(SessionRepositoryFilter.class);
+                    FilterChain login = (request, response) -> {
+                        ((HttpServletRequest) request).getSession();
+                        new SpringSessionRememberMeServices()
+                                .loginSuccess(
+                                        (HttpServletRequest) request,
+                                        (HttpServletResponse) response,
+                                        new TestingAuthenticationToken("ann", ""));
+                    };
+                    MockHttpServletResponse plain = new MockHttpServletResponse();
+                    filter.doFilter(new MockHttpServletRequest(), plain, login);
+                    assertThat(plain.getHeader("Set-Cookie"))
+                            .contains("Partitioned")
+                            .doesNotContain("Max-Age");
+
+                    MockHttpServletRequest request = new MockHttpServletRequest();
+                    request.setParameter("remember-me", "on");
+                    MockHttpServletResponse remembered = new MockHttpServletResponse();
+                    filter.doFilter(request, remembered, login);
+                    assertThat(remembered.getCookie("SESSION").getMaxAge()).isPositive();
+                });
+    }
+
+    @Test
+    void a_change_of_a_session_scoped_bean_is_stored_before_the_response_is_sent() {
+        application.withPropertyValues("whorl.session.enabled=true").run(context -> {
+            SessionRepositoryFilter<?> filter = context.getBean(SessionRepositoryFilter.class);
+            WhorlSessionRepository sessions = context.getBean(WhorlSessionRepository.class);
+            String name = ScopedProxyUtils.getTargetBeanName("clicks");
+            List<Integer> storedAtResponse = new ArrayList<>();
+            FilterChain page = (request, response) -> {
+                ServletRequestAttributes attributes = new ServletRequestAttributes((HttpServletRequest) request);
+                RequestContextHolder.setRequestAttributes(attributes);
+                try {
+                    ((AtomicInteger) new SessionScope().get(name, AtomicInteger::new)).incrementAndGet();
+                    response.flushBuffer();
+                    AtomicInteger stored =
+                            sessions.findById(attributes.getSessionId()).getAttribute(name);
+                    storedAtResponse.add(stored.get());
+                } finally {
+                    RequestContextHolder.resetRequestAttributes();
+                    attributes.requestCompleted();
+                }
+            };
+            MockHttpServletResponse first = new MockHttpServletResponse();
+            filter.doFilter(new MockHttpServletRequest(), first, page);
+            MockHttpServletRequest next = new MockHttpServletRequest();
+            next.setCookies(first.getCookies());
+            filter.doFilter(next, new MockHttpServletResponse(), page);
+
+            assertThat(storedAtResponse).containsExactly(1, 2);
+        });
     }
 
     @Test
