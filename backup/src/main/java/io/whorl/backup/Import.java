@@ -178,7 +178,10 @@ public final class Import {
             if (!seen.add(KeyHash.of(found.entry().key()))) {
                 throw file.wrong(
                         found.line(),
-                        "this key stood further up already. Delete one of the two; several values of one key have to stand together");
+                        "this key stood further up already. Delete one of the two, or put all its values "
+                                + (chosen == TextFormat.CSV
+                                        ? "in consecutive rows"
+                                        : "in the array 'values' of one object"));
             }
         };
         checked.keys = read(chosen, options, check, new Portions(entries -> checked.portions++));

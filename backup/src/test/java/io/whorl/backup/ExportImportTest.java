@@ -269,7 +269,10 @@ class ExportImportTest {
         refused("x.json", good + "{\"key\":\"b\",\"valeus\":[]}\n", "line 2: 'valeus' means nothing here");
         refused("x.json", good + "{\"key\":\"b\",\"value64\":\"AA==\"}\n", "line 2: either all of an entry is Base64");
         refused("x.json", good + "\"b\"\n", "line 2: expected an object");
-        refused("x.json", good + good, "line 2: this key stood further up already");
+        refused(
+                "x.json",
+                good + good,
+                "line 2: this key stood further up already. Delete one of the two, or put all its values in the array 'values'");
     }
 
     private void refused(String file, String text, String message) throws IOException {
