@@ -103,13 +103,16 @@ final class BucketCommand {
             }
         }
 
-        /** Raises R and W to majorities if only N is given, and the old quorums would stop overlapping. */
-        void keepOverlap(BucketOptions old, BucketOptions.Builder options) {
-            if (replicas != null
-                    && read == null
-                    && write == null
-                    && QuorumOverlap.isLost(old, replicas, old.readQuorum(), old.writeQuorum())) {
-                int majority = replicas / 2 + 1;
+        /** If only N is given, raises R and W to majorities where they would stop overlapping, and lowers those that were majorities. */
+        void adjustQuorums(BucketOptions old, BucketOptions.Builder options) {
+            if (replicas == null || read != null || write != null) {
+                return;
+            }
+            int majority = replicas / 2 + 1;
+            int oldMajority = old.replicas() / 2 + 1;
+            if (replicas < old.replicas() && old.readQuorum() == oldMajority && old.writeQuorum() == oldMajority) {
+                options.readQuorum(majority).writeQuorum(majority);
+            } else if (QuorumOverlap.isLost(old, replicas, old.readQuorum(), old.writeQuorum())) {
                 options.readQuorum(Math.max(majority, old.readQuorum()))
                         .writeQuorum(Math.max(majority, old.writeQuorum()));
             }
@@ -167,8 +170,8 @@ final class BucketCommand {
     @Command(
             name = "change",
             description =
-                    "Changes how many copies a bucket has and how they are asked. What is not given stays, except that more replicas"
-                            + " without --read and --write raise both to majorities where they would no longer overlap.",
+                    "Changes how many copies a bucket has and how they are asked. What is not given stays, except that --replicas"
+                            + " without --read and --write keeps both at a majority if they were one, and keeps them overlapping.",
             footer = {"", "Example:", "  whorl bucket change carts --replicas 5"})
     static final class Change extends WithQuorums {
         @Override
@@ -192,7 +195,7 @@ final class BucketCommand {
                 options.linearizable();
             }
             choose(options);
-            keepOverlap(old, options);
+            adjustQuorums(old, options);
             BucketOptions next = options.build();
             another(client, null).changeBucket(name, next);
             QuorumOverlap.warning(name, old, next).ifPresent(warning -> err().println("whorl: warning: " + warning));

@@ -270,6 +270,18 @@ class CommandLineTest {
     }
 
     @Test
+    void fewer_replicas_lower_quorums_that_were_majorities() {
+        whorl("bucket", "create", "carts", "--replicas", "5");
+        whorl("bucket", "create", "single");
+        whorl("bucket", "create", "chosen", "--replicas", "5", "--read", "1", "--write", "3");
+
+        assertThat(whorl("bucket", "change", "carts", "--replicas", "3"))
+                .isEqualTo(new Result(0, "carts: 3 copies, R 2, W 2\n", ""));
+        assertThat(whorl("bucket", "change", "single", "--replicas", "1").out()).contains("R 1, W 1");
+        assertThat(whorl("bucket", "change", "chosen", "--replicas", "3").out()).contains("R 1, W 3");
+    }
+
+    @Test
     void lost_data_is_named_before_a_removal_and_shown_by_status_until_it_is_accepted() {
         whorl("bucket", "create", "carts", "--replicas", "1");
         for (int i = 0; i < 200; i++) {
