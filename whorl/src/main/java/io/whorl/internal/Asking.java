@@ -129,6 +129,23 @@ final class Asking<R> {
         }
     }
 
+    /**
+     * Sends a call that changes nothing to another member, if the one that was asked has fallen silent. The first answer counts. Other calls
+     * stay, even if they are repeatable: the silent member could execute them long after the caller has gone on.
+     */
+    synchronized void avoidSilentMember() {
+        if (asked == null || onlyFirst || !call.isReadOnly() || !links.isSilent(asked)) {
+            return;
+        }
+        NodeId silent = asked;
+        for (NodeId member : links.candidates(first)) {
+            if (!tried.contains(member) && !links.isSilent(member) && sendTo(member)) {
+                return;
+            }
+        }
+        asked = silent;
+    }
+
     /** It may have been done: whether it can be asked again. If so, what is sent from now on says that. */
     private boolean repeats() {
         Optional<Call<R>> again = onlyFirst ? Optional.empty() : call.again();

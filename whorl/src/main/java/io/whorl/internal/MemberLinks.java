@@ -47,6 +47,8 @@ final class MemberLinks implements Transport.Sink {
     private final Map<Long, Asking<?>> underWay = new ConcurrentHashMap<>();
     private final AtomicLong requests = new AtomicLong();
     private final AtomicBoolean refreshing = new AtomicBoolean();
+    private final SilentMembers silent = new SilentMembers();
+    private final AtomicBoolean probeScheduled = new AtomicBoolean();
     private volatile ClusterState state;
     private volatile Optional<String> refusal = Optional.empty();
 
@@ -75,6 +77,10 @@ final class MemberLinks implements Transport.Sink {
 
     boolean isConnected(NodeId node) {
         return connected.containsKey(node);
+    }
+
+    boolean isSilent(NodeId node) {
+        return silent.isSilent(node);
     }
 
     /** Asks whoever listens at the contact points for the cluster state, unless that was done a moment ago; perhaps nobody does. */
@@ -184,12 +190,38 @@ final class MemberLinks implements Transport.Sink {
         // Not always the same one: the work is to be spread.
         Collections.rotate(others, (int) (requests.get() % Math.max(1, others.size())));
         all.addAll(others);
-        return all;
+        return silent.silentLast(all);
     }
 
     SendResult send(NodeId member, ClientMessage.Call call) {
         Long itsRun = connected.get(member);
-        return itsRun == null ? SendResult.UNREACHABLE : transport.send(member, new Envelope(itsRun, 0, call));
+        if (itsRun == null) {
+            return SendResult.UNREACHABLE;
+        }
+        silent.asked(member, timer.nanoTime());
+        scheduleProbes();
+        return transport.send(member, new Envelope(itsRun, 0, call));
+    }
+
+    private void scheduleProbes() {
+        if (!probeScheduled.get() && probeScheduled.compareAndSet(false, true)) {
+            timer.schedule(SilentMembers.PROBE_AFTER_NANOS, this::probe);
+        }
+    }
+
+    /** A probe asks for the cluster state, which needs no right and which members of every release answer. Only its arrival matters. */
+    private void probe() {
+        probeScheduled.set(false);
+        for (NodeId member : silent.dueForProbe(connected.keySet(), timer.nanoTime())) {
+            byte[] body = format.encode(new DataCall.AskState());
+            send(member, new ClientMessage.Call(requests.incrementAndGet(), REFRESH_NANOS, body));
+        }
+        if (connected.keySet().stream().anyMatch(silent::isSilent)) {
+            underWay.values().forEach(Asking::avoidSilentMember);
+        }
+        if (silent.awaitsAnswer()) {
+            scheduleProbes();
+        }
     }
 
     Lane timer() {
@@ -224,6 +256,7 @@ final class MemberLinks implements Transport.Sink {
 
     @Override
     public void connected(NodeId peer, long itsRun) {
+        silent.clear(peer);
         connected.put(peer, itsRun);
         refusal = Optional.empty();
     }
@@ -237,6 +270,7 @@ final class MemberLinks implements Transport.Sink {
     @Override
     public void received(NodeId from, long itsRun, Envelope envelope) {
         if (envelope.message() instanceof ClientMessage.CallAnswer answer) {
+            silent.clear(from);
             Asking<?> asking = underWay.get(answer.request());
             if (asking != null) {
                 asking.answered(from, answer.body());

@@ -128,6 +128,24 @@ class ClientConnectionsTest {
     }
 
     @Test
+    void a_member_that_has_fallen_silent_is_passed_over_until_it_answers_again() {
+        members.forEach(member -> member.answersReads = true);
+        carts().get("alice");
+        ScriptedMember first = asked();
+        first.silent = true;
+        assertThat(carts().get("alice")).isEmpty();
+        carts().async().put("alice", "book");
+        await().atMost(PATIENCE).until(() -> other(first).asked.stream().anyMatch(DataCall.WriteKey.class::isInstance));
+
+        first.asked.clear();
+        first.silent = false;
+        await().atMost(PATIENCE).until(() -> {
+            carts().get("alice");
+            return !first.asked.isEmpty();
+        });
+    }
+
+    @Test
     void connecting_fails_with_what_the_members_say() {
         assertThatExceptionOfType(StartFailedException.class)
                 .isThrownBy(() -> open("other", Duration.ofMillis(300)))
@@ -142,6 +160,7 @@ class ClientConnectionsTest {
         private final List<Call<?>> asked = new CopyOnWriteArrayList<>();
         private volatile boolean answersReads;
         private volatile boolean closing;
+        private volatile boolean silent;
 
         ScriptedMember(int number) {
             id = new NodeId(number);
@@ -177,6 +196,9 @@ class ClientConnectionsTest {
 
         @Override
         public void called(Transport.Client from, ClientMessage.Call message) {
+            if (silent) {
+                return;
+            }
             Call<?> call = FORMAT.call(message.body()).orElseThrow();
             if (call instanceof DataCall.AskState) {
                 answer(from, message, FORMAT.encodeResult(call, state()));
@@ -186,7 +208,7 @@ class ClientConnectionsTest {
             if (closing) {
                 Failure failure = new Failure(Failure.Kind.NODE_CLOSED, Outcome.NOT_APPLIED, 0, 0, "closing");
                 answer(from, message, FORMAT.encodeFailure(failure));
-            } else if (answersReads) {
+            } else if (answersReads && call instanceof DataCall.Read) {
                 answer(from, message, FORMAT.encodeResult(call, new ReadResult(List.of(), DotSet.empty())));
             }
         }

@@ -16,6 +16,11 @@ public sealed interface Call<R> permits DataCall, NodeCall {
 
     /** Whether nothing is different if it is done twice. */
     default boolean isRepeatable() {
+        return isReadOnly();
+    }
+
+    /** Returns true if the call changes nothing. */
+    default boolean isReadOnly() {
         return !rights().contains(Right.WRITE) && !rights().contains(Right.OPERATE);
     }
 
