@@ -61,9 +61,20 @@ final class AsyncUpdate<V> {
 
     private void begin() {
         step(() -> {
-            update.begin();
-            fetch();
+            // The turn is not known yet if it came at once.
+            Optional<V> shared = Optional.ofNullable(turn).flatMap(update::sharedResult);
+            if (shared.isPresent()) {
+                succeed(shared.get());
+            } else {
+                update.begin();
+                fetch();
+            }
         });
+    }
+
+    private void complete() {
+        UpdateQueues.Turn mine = turn;
+        succeed(mine == null ? update.result() : update.shareResult(mine));
     }
 
     private void succeed(V value) {
@@ -125,7 +136,7 @@ final class AsyncUpdate<V> {
     private void put() {
         Optional<Write> next = update.next();
         if (next.isEmpty()) {
-            succeed(update.result());
+            complete();
             return;
         }
         Write write = next.get();
@@ -138,7 +149,7 @@ final class AsyncUpdate<V> {
                             public void succeeded(WriteResult result) {
                                 step(() -> {
                                     if (update.answered(result)) {
-                                        succeed(update.result());
+                                        complete();
                                     } else {
                                         goOn();
                                     }

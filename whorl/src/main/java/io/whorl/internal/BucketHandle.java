@@ -102,14 +102,19 @@ final class BucketHandle<K, V> implements Bucket<K, V> {
                 .enter(view.definition().number(), bytes, update.pace().deadline(), () -> UpdateQueues.wake(caller));
         try {
             turn.await();
+            Optional<R> shared = update.sharedResult(turn);
+            if (shared.isPresent()) {
+                return shared.get();
+            }
             update.begin();
-            return update(bytes, update);
+            update(bytes, update);
+            return update.shareResult(turn);
         } finally {
             turn.end();
         }
     }
 
-    private <R> R update(byte[] bytes, ReadModifyWrite<R> update) {
+    private void update(byte[] bytes, ReadModifyWrite<?> update) {
         UpdatePace pace = update.pace();
         while (true) {
             try {
@@ -126,7 +131,7 @@ final class BucketHandle<K, V> implements Bucket<K, V> {
             }
             Optional<Write> write = update.next();
             if (write.isEmpty()) {
-                return update.result();
+                return;
             }
             WriteResult result;
             try {
@@ -141,7 +146,7 @@ final class BucketHandle<K, V> implements Bucket<K, V> {
                 continue;
             }
             if (update.answered(result)) {
-                return update.result();
+                return;
             }
         }
     }

@@ -21,6 +21,7 @@ abstract class ReadModifyWrite<R> {
     private final UpdatePace pace;
     private ReadResult seen;
     private long changes;
+    private boolean checkedAbsence;
 
     /** @param name the name of the call, for messages */
     ReadModifyWrite(BucketView<?, ?> view, String name) {
@@ -41,6 +42,23 @@ abstract class ReadModifyWrite<R> {
     /** Returns false if the key should be read once more instead of using this result. */
     boolean accepts(ReadResult result) {
         return true;
+    }
+
+    /** Returns a value that is equal for calls of which one can stand for the others. */
+    Object request() {
+        return this;
+    }
+
+    /** Returns the result of an equal call that has made this one unnecessary. Call it first when the turn has come. */
+    @SuppressWarnings("unchecked") // equal requests have the same type of result
+    final Optional<R> sharedResult(UpdateQueues.Turn turn) {
+        return (Optional<R>) turn.sharedResult(request());
+    }
+
+    /** Returns the result of the completed call, and offers it to equal calls that wait. */
+    final R shareResult(UpdateQueues.Turn turn) {
+        turn.share(request(), result());
+        return result();
     }
 
     final String name() {
@@ -115,7 +133,12 @@ abstract class ReadModifyWrite<R> {
         Optional<ReadResult> joined = seen.joined(
                 held, view.definition().options(), view.requests().node().clock()::lower);
         seen = null;
-        joined.ifPresent(this::read);
+        if (joined.isPresent() && joined.get().siblings().isEmpty() && !checkedAbsence) {
+            // The coordinator may have removed the old value before it has the new one: read once more.
+            checkedAbsence = true;
+        } else {
+            joined.ifPresent(this::read);
+        }
     }
 
     private void requireTimeForRetry() {

@@ -25,6 +25,11 @@ final class Touch extends ReadModifyWrite<Boolean> {
     }
 
     @Override
+    Object request() {
+        return List.of(view.reading(), view.writing());
+    }
+
+    @Override
     Optional<Write> writeAfter(ReadResult result) {
         List<Sibling> values = result.siblings();
         pending = values.stream().filter(value -> !isTouched(value, values)).toList();

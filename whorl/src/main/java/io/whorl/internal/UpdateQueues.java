@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.locks.LockSupport;
 
@@ -19,6 +20,8 @@ import java.util.concurrent.locks.LockSupport;
  *
  * <p>Nobody waits for a function that takes long, or that updates the same key itself: whenever no update of the key has ended for a
  * while, one more goes on. Time for which an update {@linkplain Turn#requestSent waits for the cluster} does not count.
+ *
+ * <p>Equal touches that wait together {@linkplain Turn#sharedResult share one write}.
  */
 final class UpdateQueues {
     /** After so long without an end one more goes on. */
@@ -34,6 +37,9 @@ final class UpdateQueues {
     /** Of a bucket's number and a key. */
     private record Name(long bucket, ByteKey key) {}
 
+    /** The result of a request that began when {@code entered} turns had joined the line. */
+    private record Shared(Object request, long entered, Object result) {}
+
     /** Guarded by {@link #lines}, as all that stand in it. */
     private static final class Line {
         private final Name name;
@@ -42,6 +48,8 @@ final class UpdateQueues {
         private int requestsInFlight;
         private long moved = System.nanoTime();
         private boolean watched;
+        private long entered;
+        private Shared shared;
 
         Line(Name name) {
             this.name = name;
@@ -140,6 +148,8 @@ final class UpdateQueues {
         private final Line line;
         private final long deadline;
         private final Runnable go;
+        private final long number;
+        private long enteredAtBegin;
         private volatile boolean came;
         private boolean waits = true;
         private boolean over;
@@ -148,6 +158,7 @@ final class UpdateQueues {
             this.line = line;
             this.deadline = deadline;
             this.go = go;
+            this.number = ++line.entered;
         }
 
         private void come() {
@@ -183,6 +194,29 @@ final class UpdateQueues {
             synchronized (lines) {
                 line.requestsInFlight--;
                 line.moved = System.nanoTime();
+            }
+        }
+
+        /**
+         * Returns the result of an equal request that began after this turn had joined the line, unless a different request has begun since.
+         * That request ran entirely within this call, so it can stand for it. If there is none, the caller makes its own.
+         */
+        Optional<Object> sharedResult(Object request) {
+            synchronized (lines) {
+                if (line.shared != null && !line.shared.request().equals(request)) {
+                    line.shared = null;
+                }
+                enteredAtBegin = line.entered;
+                return Optional.ofNullable(line.shared)
+                        .filter(shared -> number <= shared.entered())
+                        .map(Shared::result);
+            }
+        }
+
+        /** Offers this turn's result to the turns that were waiting when it called {@link #sharedResult}. */
+        void share(Object request, Object result) {
+            synchronized (lines) {
+                line.shared = new Shared(request, enteredAtBegin, result);
             }
         }
 
