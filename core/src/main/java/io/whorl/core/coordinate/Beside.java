@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 final class Beside {
     private final List<Record> reports = new ArrayList<>(1);
 
-    /** @param filled a replica's record of the key, without values */
+    /** @param filled a replica's record of the key */
     void add(Record filled) {
         reports.add(filled);
     }
@@ -54,10 +54,11 @@ final class Beside {
         return Optional.of(new RemovalTarget(exact ? removed : context, timestamps, spared));
     }
 
-    /** Returns true if a replica had seen the touched value, and had neither that value nor a copy of it when it learned of the touch. */
-    boolean showsRemoved(Dot touched, long timestamp) {
+    /** Returns the report of a replica that had seen the touched value, and had neither it nor a copy when it learned of the touch. */
+    Optional<Record> showingRemoved(Dot touched, long timestamp) {
         return reports.stream()
-                .anyMatch(report -> report.history().contains(touched) && !report.hasTimestamp(timestamp));
+                .filter(report -> report.history().contains(touched) && !report.hasTimestamp(timestamp))
+                .findFirst();
     }
 
     /** Returns the dots of the reported values that match. */

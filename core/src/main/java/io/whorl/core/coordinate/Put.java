@@ -12,6 +12,7 @@ import io.whorl.core.replica.PlantedBug;
 import io.whorl.core.replica.QuorumRecord;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.Written;
+import io.whorl.core.ring.Closings;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaSlots;
 import io.whorl.core.ring.Slot;
@@ -48,6 +49,7 @@ public final class Put implements Replication.Own, GroupCommit.Step {
     private final Write write;
     private final QuorumRecord read;
     private final long least;
+    private final Closings closings;
     private long timestamp;
     private Optional<Record> changed = Optional.empty();
     private Optional<Written> made = Optional.empty();
@@ -67,6 +69,7 @@ public final class Put implements Replication.Own, GroupCommit.Step {
         this.write = write;
         this.read = read;
         this.least = least;
+        this.closings = lane.state().closings();
     }
 
     /**
@@ -215,14 +218,28 @@ public final class Put implements Replication.Own, GroupCommit.Step {
     /**
      * Returns the copy that this touch has made, if its value was deleted or overwritten concurrently. The touch still succeeds: the result
      * is the same as if it had come just before that other write.
+     *
+     * <p>If the key has other values, the removal has to carry them. Where that is impossible, the copy stays beside them as a sibling.
      */
     private Optional<RemovalTarget> withdrawal(Beside beside) {
-        if (!beside.showsRemoved(write.touched(), timestamp) || lane.has(PlantedBug.TOUCH_NOT_WITHDRAWN)) {
+        Optional<Record> report = beside.showingRemoved(write.touched(), timestamp);
+        if (report.isEmpty() || lane.has(PlantedBug.TOUCH_NOT_WITHDRAWN)) {
+            return Optional.empty();
+        }
+        Record successor = report.get().siblings().isEmpty() ? Record.empty() : report.get();
+        if (!successor.isEmpty() && !mayStore(successor)) {
             return Optional.empty();
         }
         Written copy = made.orElseThrow();
         DotSet otherValues = write.read().minus(DotSet.of(write.touched()));
-        return Optional.of(new RemovalTarget(copy.history(), Collections.singleton(timestamp), otherValues));
+        return Optional.of(new RemovalTarget(copy.history(), Collections.singleton(timestamp), otherValues, successor));
+    }
+
+    /** As for read repair: while runs are being closed, a record that another replica has reported must not be stored. */
+    private boolean mayStore(Record reported) {
+        return reported.isComplete()
+                && closings.freeze().isEmpty()
+                && closings.equals(lane.state().closings());
     }
 
     @Override

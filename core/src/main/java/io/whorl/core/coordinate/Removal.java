@@ -92,6 +92,9 @@ final class Removal implements Replication.Own, GroupCommit.Step {
 
     @Override
     public void change() {
+        if (!target.successor().isEmpty()) {
+            replica.receive(new Arrival(order.key(), target.successor(), DotSet.empty()));
+        }
         made = lane.has(PlantedBug.REMOVAL_WITHOUT_DOT)
                 ? withoutDot()
                 : replica.remove(order.key(), target.dots(), target::isCopy);
@@ -109,8 +112,8 @@ final class Removal implements Replication.Own, GroupCommit.Step {
     public void committed() {
         WriteResult result = new WriteResult(
                 first.result().history().join(made.history()), first.result().timestamp());
-        replication.stored(
-                new Replication.Made(made.excerpt(), DotSet.of(made.dot()), result), this, List.of(lane.self()));
+        Excerpt sent = new Excerpt(made.excerpt().record().join(target.successor()), DotSet.empty());
+        replication.stored(new Replication.Made(sent, DotSet.of(made.dot()), result), this, List.of(lane.self()));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.whorl.core.coordinate;
 
 import io.whorl.core.version.DotSet;
+import io.whorl.core.version.Record;
 import io.whorl.core.version.Sibling;
 import java.util.Set;
 
@@ -10,8 +11,15 @@ import java.util.Set;
  * @param dots the context of the removal
  * @param timestamps the timestamps of the removed values, which their copies have too
  * @param spared values that must stay even if they have one of these timestamps
+ * @param successor a filled record with the values that have replaced the removed ones, or an empty one. It is stored and sent with the
+ *     removal, so that a replica which lacks those values does not take the key for deleted
  */
-record RemovalTarget(DotSet dots, Set<Long> timestamps, DotSet spared) {
+record RemovalTarget(DotSet dots, Set<Long> timestamps, DotSet spared, Record successor) {
+
+    /** A target without a successor. */
+    RemovalTarget(DotSet dots, Set<Long> timestamps, DotSet spared) {
+        this(dots, timestamps, spared, Record.empty());
+    }
 
     /** Returns true if the value is a copy of one that is removed. */
     boolean isCopy(Sibling sibling) {
@@ -20,6 +28,6 @@ record RemovalTarget(DotSet dots, Set<Long> timestamps, DotSet spared) {
 
     /** Returns the same target with a larger context. */
     RemovalTarget and(DotSet more) {
-        return new RemovalTarget(dots.join(more), timestamps, spared);
+        return new RemovalTarget(dots.join(more), timestamps, spared, successor);
     }
 }

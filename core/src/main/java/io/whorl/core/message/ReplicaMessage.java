@@ -128,10 +128,16 @@ public sealed interface ReplicaMessage extends Message
     /**
      * The record was joined, with the durability that the bucket demands.
      *
-     * @param record the key's record without its values, if other siblings stand beside the write and were asked for; else null
+     * @param record the key's record without its values, if other siblings stand beside the write and were asked for; or
+     *     the one that a {@link Report} asks for; else null
      * @param bases those that fill the record, read at the same instant; empty without one
      */
     record Acknowledge(long request, ReplicaId replica, Record record, DotSet bases) implements ReplicaMessage, Answer {
+
+        @Override
+        public long bytes() {
+            return Weights.MESSAGE + (record == null ? 0 : Weights.of(record));
+        }
 
         /** One that names no siblings. */
         public Acknowledge(long request, ReplicaId replica) {

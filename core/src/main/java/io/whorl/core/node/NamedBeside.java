@@ -34,7 +34,7 @@ final class NamedBeside {
      * What to name in answer to a message.
      *
      * @param found what stood beside the write when this message reached the replica; null for nothing, or if the write was there before
-     * @return without values; null for nothing
+     * @return without values, except in the first answer to a touch; null for nothing
      */
     Excerpt of(long run, ReplicaMessage.Replicate message, Excerpt found) {
         boolean asked = message.beside() || message.report() != Report.NONE;
@@ -47,7 +47,7 @@ final class NamedBeside {
         }
         Excerpt names = new Excerpt(found.record().withheld(), found.bases());
         named.put(question, names);
-        return names;
+        return message.report() == Report.PREVIOUS_RECORD ? found : names;
     }
 
     /** The same for a batch; nothing is beside it if the answer has no entries. */

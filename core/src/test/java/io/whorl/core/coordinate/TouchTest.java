@@ -105,6 +105,24 @@ class TouchTest {
     }
 
     @Test
+    void a_key_does_not_seem_absent_while_the_put_that_has_replaced_the_touched_value_is_in_flight() {
+        start(3, Conflicts.SIBLINGS);
+        Answer<WriteResult> touch = touchInFlight();
+        world.holds = message -> message.from() == second && message.is(ReplicaMessage.Replicate.class);
+        second.write(sessions, "k", new Write(TestNode.bytes("new"), null, 0), 0);
+        world.run(5);
+        world.held.stream()
+                .filter(message -> isTouch(message) && message.to() == second)
+                .toList()
+                .forEach(world::deliver);
+        world.until(touch::ended);
+        world.run(5);
+
+        assertThat(first.values(sessions, "k", 1)).containsExactly("new");
+        assertThat(third.values(sessions, "k", 1)).containsExactly("new");
+    }
+
+    @Test
     void a_touch_is_withdrawn_although_read_repair_has_delivered_it_first() {
         start(3, Conflicts.LAST_WRITE_WINS);
         Answer<WriteResult> touch = touchInFlight();

@@ -8,6 +8,7 @@ import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.Sibling;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -87,7 +88,10 @@ final class Namings {
             if (!removal.isTold && announced.contains(removal.dot)) {
                 removal.isTold = true;
                 KeyHistory key = request.replica.key(request.key);
-                key.sees(removal, key.namedIn(record.fill(bases).history()));
+                BitSet seen = key.namedIn(record.fill(bases).history());
+                // The withdrawal of a touch carries the values that remain.
+                seen.andNot(key.namedIn(record.siblingDots()));
+                key.sees(removal, seen);
                 replacements.removed(key, removal);
             }
         }
