@@ -21,7 +21,6 @@ abstract class ReadModifyWrite<R> {
     private final UpdatePace pace;
     private ReadResult seen;
     private long changes;
-    private boolean checkedAbsence;
 
     /** @param name the name of the call, for messages */
     ReadModifyWrite(BucketView<?, ?> view, String name) {
@@ -133,12 +132,7 @@ abstract class ReadModifyWrite<R> {
         Optional<ReadResult> joined = seen.joined(
                 held, view.definition().options(), view.requests().node().clock()::lower);
         seen = null;
-        if (joined.isPresent() && joined.get().siblings().isEmpty() && !checkedAbsence) {
-            // The coordinator may have removed the old value before it has the new one: read once more.
-            checkedAbsence = true;
-        } else {
-            joined.ifPresent(this::read);
-        }
+        joined.ifPresent(this::read);
     }
 
     private void requireTimeForRetry() {
