@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  *   <li>{@link #change} has the replica make the dot and the record, as a step of the lane's storage batch.
  *   <li>{@link #committed} hands the stored record to {@link Replication}, which brings it to the other slots and tells the caller.
  *   <li>{@link #replaced}: if it is to replace all that was acknowledged before it, and others have more of that than this node, a {@link
- *       Removal} follows before the caller is told. The same happens to a touch whose value a replica reports as deleted.
+ *       Removal} follows before the caller is notified. The same happens to a touch whose value a replica reports as deleted.
  * </ol>
  *
  * <p>An add to a counter and a touch are preceded by a {@link PriorRead}.

@@ -32,7 +32,8 @@ final class SimulatedDisk {
     /** A batch that a power loss may undo: what was there before, in the order of the changes. */
     private record Applied(long number, List<Former> former) {}
 
-    private record Former(Space space, byte[] key, byte[] value) {}
+    /** @param unflipped the value as it was written, if a bit of it has been flipped since; else null */
+    private record Former(Space space, byte[] key, byte[] value, byte[] unflipped) {}
 
     SimulatedDisk() {
         for (Space space : Space.values()) {
@@ -78,26 +79,21 @@ final class SimulatedDisk {
     private void apply(WriteBatch.Change change, List<Former> former) {
         if (change instanceof WriteBatch.Put put) {
             byte[] before = spaces.get(put.space()).put(put.key(), put.value());
-            writtenAgain(put.space(), put.key());
-            former.add(new Former(put.space(), put.key(), before));
+            former.add(new Former(put.space(), put.key(), before, writtenAgain(put.space(), put.key())));
         } else if (change instanceof WriteBatch.Delete delete) {
             byte[] before = spaces.get(delete.space()).remove(delete.key());
-            writtenAgain(delete.space(), delete.key());
-            former.add(new Former(delete.space(), delete.key(), before));
+            former.add(new Former(delete.space(), delete.key(), before, writtenAgain(delete.space(), delete.key())));
         } else if (change instanceof WriteBatch.DeleteRange range) {
             NavigableMap<byte[], byte[]> gone = range(range.space(), range.from(), range.to());
-            gone.forEach((key, value) -> {
-                former.add(new Former(range.space(), key, value));
-                writtenAgain(range.space(), key);
-            });
+            gone.forEach((key, value) ->
+                    former.add(new Former(range.space(), key, value, writtenAgain(range.space(), key))));
             gone.clear();
         }
     }
 
-    private void writtenAgain(Space space, byte[] key) {
-        if (space == Space.RECORDS) {
-            unflipped.remove(key);
-        }
+    /** Forgets that a bit of a record was flipped; returns the record as it had been written, or null if none was. */
+    private byte[] writtenAgain(Space space, byte[] key) {
+        return space == Space.RECORDS ? unflipped.remove(key) : null;
     }
 
     /** The number of the newest batch. */
@@ -168,6 +164,9 @@ final class SimulatedDisk {
 
     private void undo(Former former) {
         writtenAgain(former.space, former.key);
+        if (former.unflipped != null) {
+            unflipped.put(former.key, former.unflipped);
+        }
         if (former.value == null) {
             spaces.get(former.space).remove(former.key);
         } else {
