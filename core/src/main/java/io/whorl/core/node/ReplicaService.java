@@ -225,6 +225,11 @@ final class ReplicaService {
     private void read(Delivery said, ReplicaMessage.Read read) {
         if (isStale(said, read)) {
             refuseStale(said, read);
+        } else if (!isReader(read.replica()) && said.epoch() < read.replica().bucket()) {
+            // A bucket's number is the epoch of its creation. A coordinator from before that epoch has guessed the
+            // replica nodes,
+            // and could take this node for one, and its lack of hints for the absence of the key.
+            refuseUnheld(said, read);
         } else if (!isReader(read.replica())) {
             hints.read(said, read);
         } else if (lane.hasStopped(read.replica().partition())) {
