@@ -21,19 +21,22 @@ public final class ClusterLevel {
     public static final int REGISTERS = 5;
 
     /**
-     * Allows the newest dot log entries to be kept in a journal. No feature requires this level, so a cluster has it
-     * only if it was bootstrapped with it.
+     * Allows the newest dot log entries to be kept in a journal. No feature requires this level, so a cluster reaches it
+     * when it is bootstrapped, or on its way to a higher level.
      */
     public static final int JOURNAL = 6;
 
+    /** Adds change streams, bounded buckets, and the reads and writes that need new fields in messages. */
+    public static final int CHANGES = 7;
+
     /** The highest level that this version supports. */
-    public static final int LATEST = JOURNAL;
+    public static final int LATEST = CHANGES;
 
     /**
      * The highest level that this version makes use of. A cluster is bootstrapped at this level if all its initial
      * members support it.
      */
-    static final int BOOTSTRAP_MAX = JOURNAL;
+    static final int BOOTSTRAP_MAX = CHANGES;
 
     private ClusterLevel() {}
 
