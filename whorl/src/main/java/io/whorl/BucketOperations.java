@@ -123,7 +123,8 @@ public interface BucketOperations {
     void createBucket(String name, BucketOptions options);
 
     /**
-     * Ensures that a bucket exists with these options: creates the bucket, or changes its replicas, quorums and expiry.
+     * Ensures that a bucket exists with these options: creates the bucket, or changes its replicas, quorums, expiry,
+     * {@code maxBytes} and {@code keepChanges}.
      * Every instance of an application can call this method at startup, even concurrently. If callers pass different
      * options, the last change wins.
      *

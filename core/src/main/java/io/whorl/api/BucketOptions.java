@@ -3,6 +3,7 @@ package io.whorl.api;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * The options of a bucket. They are agreed cluster-wide, and so are the same on every node. Immutable.
@@ -22,6 +23,10 @@ import java.util.Optional;
  * @param counters whether the bucket holds {@link Counters}. Default false.
  * @param linearizable whether the bucket holds linearizable {@link Registers} instead of eventually consistent values.
  *     Default false.
+ * @param maxBytes the size near which each node keeps its replicas of the bucket, by evicting the oldest values; see
+ *     {@link Builder#maxBytes}. Default: no bound.
+ * @param keepChanges for how long replicas remember which keys have changed, even while the bucket has no subscriber;
+ *     see {@link Builder#keepChanges}. Default: only while the bucket has a subscriber.
  */
 public record BucketOptions(
         int replicas,
@@ -33,15 +38,21 @@ public record BucketOptions(
         Optional<Duration> expireAfter,
         boolean partitionKeys,
         boolean counters,
-        boolean linearizable) {
+        boolean linearizable,
+        OptionalLong maxBytes,
+        Optional<Duration> keepChanges) {
     /** The maximum N of a bucket. */
     public static final int MAX_REPLICAS = 16;
+
+    private static final Duration MAX_KEEP_CHANGES = Duration.ofDays(36_525);
 
     public BucketOptions {
         Objects.requireNonNull(conflicts, "conflicts");
         Objects.requireNonNull(durability, "durability");
         Objects.requireNonNull(quorums, "quorums");
         Objects.requireNonNull(expireAfter, "expireAfter").ifPresent(ExpiryBounds::requireValid);
+        Objects.requireNonNull(maxBytes, "maxBytes").ifPresent(BucketOptions::requireValidMaxBytes);
+        keepChanges = Objects.requireNonNull(keepChanges, "keepChanges").map(BucketOptions::validKeepChanges);
         if (replicas < 1 || replicas > MAX_REPLICAS) {
             throw new IllegalArgumentException("replicas must be from 1 to " + MAX_REPLICAS + ", was " + replicas);
         }
@@ -58,6 +69,16 @@ public record BucketOptions(
                     "counters must keep all concurrent additions, so they cannot use last-write-wins;"
                             + " expected conflicts " + Conflicts.SIBLINGS);
         }
+        if (maxBytes.isPresent() && (counters || linearizable)) {
+            throw new IllegalArgumentException("maxBytes cannot be set for a bucket of "
+                    + (counters
+                            ? "counters, because an eviction would reset a count; use expireAfter instead"
+                            : "registers, because an eviction would remove a register or release a lock"));
+        }
+        if (keepChanges.isPresent() && linearizable) {
+            throw new IllegalArgumentException(
+                    "keepChanges cannot be set for a bucket of registers, because registers have no change stream");
+        }
         int majority = replicas / 2 + 1;
         boolean plain = conflicts == Conflicts.SIBLINGS && expireAfter.isEmpty() && !partitionKeys && !counters;
         boolean strictAndSynced = durability == Durability.FSYNC && quorums == Quorums.STRICT;
@@ -66,6 +87,33 @@ public record BucketOptions(
                     "only the number of replicas can be chosen for a bucket of registers: they are always synced to a"
                             + " majority, " + majority + " of " + replicas + " replicas, and do not expire");
         }
+    }
+
+    /** Creates options for a bucket that has no bound and keeps changes only while it has a subscriber. */
+    public BucketOptions(
+            int replicas,
+            int readQuorum,
+            int writeQuorum,
+            Conflicts conflicts,
+            Durability durability,
+            Quorums quorums,
+            Optional<Duration> expireAfter,
+            boolean partitionKeys,
+            boolean counters,
+            boolean linearizable) {
+        this(
+                replicas,
+                readQuorum,
+                writeQuorum,
+                conflicts,
+                durability,
+                quorums,
+                expireAfter,
+                partitionKeys,
+                counters,
+                linearizable,
+                OptionalLong.empty(),
+                Optional.empty());
     }
 
     /** Creates options for a bucket with simple keys and no default expiry. */
@@ -126,13 +174,59 @@ public record BucketOptions(
         return new Builder();
     }
 
-    /** Returns the usual text of a record, but with the expiry in readable form, such as {@code 90 min}. */
+    /**
+     * Returns a builder that starts from these options. R and W count as set, so they keep their values if N is
+     * changed.
+     */
+    public Builder toBuilder() {
+        Builder builder = new Builder();
+        builder.replicas = replicas;
+        builder.readQuorum = readQuorum;
+        builder.writeQuorum = writeQuorum;
+        builder.conflicts = conflicts;
+        builder.durability = durability;
+        builder.quorums = quorums;
+        builder.expireAfter = expireAfter;
+        builder.partitionKeys = partitionKeys;
+        builder.counters = counters;
+        builder.linearizable = linearizable;
+        builder.maxBytes = maxBytes;
+        builder.keepChanges = keepChanges;
+        return builder;
+    }
+
+    private static long requireValidMaxBytes(long bytes) {
+        if (bytes < 1) {
+            throw new IllegalArgumentException(
+                    "maxBytes must be positive, but was " + bytes + "; for a bucket without a bound, do not set it");
+        }
+        return bytes;
+    }
+
+    /** Returns the time in whole milliseconds, which is how the cluster stores it. */
+    private static Duration validKeepChanges(Duration time) {
+        Objects.requireNonNull(time, "keepChanges");
+        if (time.compareTo(Duration.ofMillis(1)) < 0 || time.compareTo(MAX_KEEP_CHANGES) > 0) {
+            throw new IllegalArgumentException(
+                    "keepChanges must be from 1 millisecond to 100 years, but was " + DurationText.of(time));
+        }
+        return Duration.ofMillis(time.toMillis());
+    }
+
+    /**
+     * Returns the usual text of a record, but with times in readable form, such as {@code 90 min}, and with
+     * {@code maxBytes} and {@code keepChanges} only if they are set.
+     */
     @Override
     public String toString() {
         return "BucketOptions[replicas=" + replicas + ", readQuorum=" + readQuorum + ", writeQuorum=" + writeQuorum
                 + ", conflicts=" + conflicts + ", durability=" + durability + ", quorums=" + quorums + ", expireAfter="
                 + expireAfter.map(DurationText::of).orElse("never") + ", partitionKeys=" + partitionKeys
-                + ", counters=" + counters + ", linearizable=" + linearizable + "]";
+                + ", counters=" + counters + ", linearizable=" + linearizable
+                + (maxBytes.isPresent() ? ", maxBytes=" + maxBytes.getAsLong() : "")
+                + keepChanges
+                        .map(time -> ", keepChanges=" + DurationText.of(time))
+                        .orElse("") + "]";
     }
 
     /** Builds {@link BucketOptions}. Not thread-safe. */
@@ -149,6 +243,8 @@ public record BucketOptions(
         private boolean partitionKeys;
         private boolean counters;
         private boolean linearizable;
+        private OptionalLong maxBytes = OptionalLong.empty();
+        private Optional<Duration> keepChanges = Optional.empty();
 
         private Builder() {}
 
@@ -229,10 +325,47 @@ public record BucketOptions(
         }
 
         /**
+         * Bounds the bucket, which makes it a cache. Each node keeps its replicas of the bucket near this size, and
+         * below twice this size, by deleting the values that were written longest ago. Reading a value does not protect
+         * it. The bound can be set, changed and removed for an existing bucket. By default a bucket has no bound.
+         *
+         * @param bytes the size of the keys and values on one node, including the storage format's overhead
+         * @throws IllegalArgumentException if the size is not positive
+         */
+        public Builder maxBytes(long bytes) {
+            this.maxBytes = OptionalLong.of(requireValidMaxBytes(bytes));
+            return this;
+        }
+
+        /** Removes the bound that {@link #maxBytes} has set. This is the default. */
+        public Builder unbounded() {
+            this.maxBytes = OptionalLong.empty();
+            return this;
+        }
+
+        /**
+         * Makes replicas remember for this time which keys have changed, so that a subscriber which was away for less
+         * than this time resumes without missing a delete. The time is rounded down to milliseconds, and can be changed
+         * for an existing bucket. By default replicas remember changes briefly, and only while there is a subscriber.
+         *
+         * @throws IllegalArgumentException if the time is not between 1 millisecond and 100 years
+         */
+        public Builder keepChanges(Duration time) {
+            this.keepChanges = Optional.of(validKeepChanges(time));
+            return this;
+        }
+
+        /** Removes the time that {@link #keepChanges} has set. This is the default. */
+        public Builder keepNoChanges() {
+            this.keepChanges = Optional.empty();
+            return this;
+        }
+
+        /**
          * Builds the options.
          *
          * @throws IllegalArgumentException if N, R or W is out of range, if counters are combined with
-         *     {@link Conflicts#LAST_WRITE_WINS}, or if an option other than N was changed for registers
+         *     {@link Conflicts#LAST_WRITE_WINS} or {@link #maxBytes}, or if an option other than N was changed for registers
          */
         public BucketOptions build() {
             int majority = replicas / 2 + 1;
@@ -246,7 +379,9 @@ public record BucketOptions(
                     expireAfter,
                     partitionKeys,
                     counters,
-                    linearizable);
+                    linearizable,
+                    maxBytes,
+                    keepChanges);
         }
     }
 }

@@ -70,4 +70,30 @@ class BucketAndRequestOptionsTest {
                     .isInstanceOf(IllegalArgumentException.class);
         }
     }
+
+    @Test
+    void limits_are_validated_and_survive_a_builder() {
+        BucketOptions options = BucketOptions.builder()
+                .replicas(5)
+                .maxBytes(1)
+                .keepChanges(Duration.ofNanos(1_500_000))
+                .build();
+        assertThat(options.keepChanges()).contains(Duration.ofMillis(1));
+        assertThat(options.toBuilder().build()).isEqualTo(options);
+        assertThat(options.toBuilder().unbounded().keepNoChanges().build())
+                .isEqualTo(BucketOptions.builder().replicas(5).build());
+        assertThatThrownBy(() -> BucketOptions.builder().maxBytes(0)).hasMessageContaining("maxBytes must be positive");
+        assertThatThrownBy(() -> BucketOptions.builder().keepChanges(Duration.ZERO))
+                .hasMessageContaining("keepChanges must be from");
+        assertThatThrownBy(() -> BucketOptions.builder().maxBytes(1).counters().build())
+                .hasMessageContaining("reset a count");
+        assertThatThrownBy(
+                        () -> BucketOptions.builder().maxBytes(1).linearizable().build())
+                .hasMessageContaining("registers");
+        assertThatThrownBy(() -> BucketOptions.builder()
+                        .keepChanges(Duration.ofHours(1))
+                        .linearizable()
+                        .build())
+                .hasMessageContaining("no change stream");
+    }
 }

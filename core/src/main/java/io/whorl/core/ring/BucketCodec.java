@@ -10,6 +10,7 @@ import io.whorl.core.version.MalformedBytesException;
 import io.whorl.core.version.MalformedBytesException.MalformationType;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Encodes and decodes bucket definitions.
@@ -18,8 +19,10 @@ import java.util.Optional;
  * bucket  = varint number | text name | options
  * options = varint N | varint R | varint W | u8 conflicts (0 siblings, 1 last write wins)
  *         | u8 durability (0 async, 1 fsync) + 2 if quorums are strict + 4 if "more" follows
- * more    = varint flags (1 expiry, 2 partition keys, 4 counters, 8 registers)
+ * more    = varint flags (1 expiry, 2 partition keys, 4 counters, 8 registers, 16 bound, 32 kept changes)
  *         | varint milliseconds, if there is an expiry
+ *         | varint bytes, if there is a bound
+ *         | varint milliseconds, if changes are kept
  * </pre>
  *
  * <p>A new option must not change the encoding of buckets that do not use it, because a bucket's fingerprint is a hash
@@ -35,6 +38,9 @@ public final class BucketCodec {
     private static final int PARTITION_KEYS = 2;
     private static final int COUNTERS = 4;
     private static final int LINEARIZABLE = 8;
+    private static final int BOUNDED = 16;
+    private static final int KEEPS_CHANGES = 32;
+    private static final int ALL_FLAGS = 2 * KEEPS_CHANGES - 1;
 
     private BucketCodec() {}
 
@@ -57,7 +63,9 @@ public final class BucketCodec {
         int flags = (options.expireAfter().isPresent() ? EXPIRES : 0)
                 + (options.partitionKeys() ? PARTITION_KEYS : 0)
                 + (options.counters() ? COUNTERS : 0)
-                + (options.linearizable() ? LINEARIZABLE : 0);
+                + (options.linearizable() ? LINEARIZABLE : 0)
+                + (options.maxBytes().isPresent() ? BOUNDED : 0)
+                + (options.keepChanges().isPresent() ? KEEPS_CHANGES : 0);
         out.varint(options.replicas())
                 .varint(options.readQuorum())
                 .varint(options.writeQuorum())
@@ -68,6 +76,8 @@ public final class BucketCodec {
         if (flags != 0) {
             out.varint(flags);
             options.expireAfter().ifPresent(expiry -> out.varint(expiry.toMillis()));
+            options.maxBytes().ifPresent(out::varint);
+            options.keepChanges().ifPresent(time -> out.varint(time.toMillis()));
         }
     }
 
@@ -94,6 +104,11 @@ public final class BucketCodec {
         Optional<Duration> expireAfter = (flags & EXPIRES) == 0
                 ? Optional.empty()
                 : Optional.of(Duration.ofMillis(in.varint(Long.MAX_VALUE, "an expiry")));
+        OptionalLong maxBytes =
+                (flags & BOUNDED) == 0 ? OptionalLong.empty() : OptionalLong.of(in.varint(Long.MAX_VALUE, "a bound"));
+        Optional<Duration> keepChanges = (flags & KEEPS_CHANGES) == 0
+                ? Optional.empty()
+                : Optional.of(Duration.ofMillis(in.varint(Long.MAX_VALUE, "a time to keep changes")));
         return new BucketOptions(
                 replicas,
                 readQuorum,
@@ -104,15 +119,17 @@ public final class BucketCodec {
                 expireAfter,
                 (flags & PARTITION_KEYS) != 0,
                 (flags & COUNTERS) != 0,
-                (flags & LINEARIZABLE) != 0);
+                (flags & LINEARIZABLE) != 0,
+                maxBytes,
+                keepChanges);
     }
 
     private static int readFlags(ByteReader in) {
         int offset = in.offset();
         long flags = in.varint(Long.MAX_VALUE, "bucket option flags");
-        if (flags == 0 || flags > EXPIRES + PARTITION_KEYS + COUNTERS + LINEARIZABLE) {
+        if (flags == 0 || flags > ALL_FLAGS) {
             throw new MalformedBytesException(
-                    MalformationType.UNKNOWN_FORMAT, "a bucket with options " + flags, offset, "1 to 15");
+                    MalformationType.UNKNOWN_FORMAT, "a bucket with options " + flags, offset, "1 to " + ALL_FLAGS);
         }
         return (int) flags;
     }

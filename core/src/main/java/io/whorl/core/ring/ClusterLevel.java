@@ -42,6 +42,9 @@ public final class ClusterLevel {
 
     /** Returns the lowest level at which every member understands a bucket with these options. */
     public static int of(BucketOptions options) {
+        if (options.maxBytes().isPresent() || options.keepChanges().isPresent()) {
+            return CHANGES;
+        }
         if (options.linearizable()) {
             return REGISTERS;
         }

@@ -92,7 +92,8 @@ final class BucketChanges {
                 || current.linearizable() != requested.linearizable()) {
             return ClusterStateDraft.rejected(
                     ClusterChange.RejectionCategory.MISMATCH,
-                    "only N, R, W, the kind of quorums and the expiry of an existing bucket can be changed, not"
+                    "only N, R, W, the kind of quorums, the expiry, maxBytes and keepChanges of an existing bucket"
+                            + " can be changed, not"
                             + " its handling of concurrent writes, its durability, or its kind of keys or"
                             + " values: bucket '"
                             + bucket.name()
@@ -103,8 +104,8 @@ final class BucketChanges {
         if (rejection.isPresent()) {
             return rejection.get();
         }
-        // A resize remembers only one previous R and W, so N, R and W cannot change until it is complete. The expiry
-        // and the kind of quorums can.
+        // A resize remembers only one previous R and W, so N, R and W cannot change until it is complete. The other
+        // changeable options can.
         boolean sameCounts = current.replicas() == requested.replicas()
                 && current.readQuorum() == requested.readQuorum()
                 && current.writeQuorum() == requested.writeQuorum();

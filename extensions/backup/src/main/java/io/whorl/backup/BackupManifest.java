@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -43,6 +44,10 @@ record BackupManifest(
      * The header of a differential backup. It has a higher version number, because earlier releases cannot restore one.
      */
     private static final String DIFFERENTIAL_HEADER = "whorl-backup 2";
+
+    private static final int POSITIONAL_FIELDS = 12;
+    private static final String MAX_BYTES = "max-bytes=";
+    private static final String KEEP_CHANGES = "keep-changes=";
 
     private static final Pattern ANY_HEADER = Pattern.compile("whorl-backup [1-9][0-9]*\n");
 
@@ -96,12 +101,32 @@ record BackupManifest(
                             options.expireAfter().map(Duration::toString).orElse("never"),
                             options.partitionKeys() ? "two-parts" : "one-part",
                             options.counters() ? "counters" : "values"))
+                    .append(namedOptions(options))
                     .append('\n');
             bucket.files()
                     .forEach((part, file) -> text.append("file ")
                             .append(part + " " + file.keys() + " " + file.bytes() + " " + file.digest() + "\n"));
         }
         return text.toString();
+    }
+
+    /**
+     * Returns the options that follow the positional fields of a bucket's line. Earlier releases ignore them, and so
+     * restore the bucket without them.
+     */
+    private static String namedOptions(BucketOptions options) {
+        return (options.maxBytes().isPresent()
+                        ? " " + MAX_BYTES + options.maxBytes().getAsLong()
+                        : "")
+                + options.keepChanges().map(time -> " " + KEEP_CHANGES + time).orElse("");
+    }
+
+    private static Optional<String> namedOption(String[] fields, String prefix) {
+        return Arrays.stream(fields)
+                .skip(POSITIONAL_FIELDS)
+                .filter(field -> field.startsWith(prefix))
+                .map(field -> field.substring(prefix.length()))
+                .findFirst();
     }
 
     private static String checksum(String text) {
@@ -188,6 +213,11 @@ record BackupManifest(
                 Quorums.valueOf(fields[8]),
                 fields[9].equals("never") ? Optional.empty() : Optional.of(Duration.parse(fields[9])),
                 fields[10].equals("two-parts"),
-                fields[11].equals("counters"));
+                fields[11].equals("counters"),
+                false,
+                namedOption(fields, MAX_BYTES).stream()
+                        .mapToLong(Long::parseLong)
+                        .findFirst(),
+                namedOption(fields, KEEP_CHANGES).map(Duration::parse));
     }
 }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.unit.DataSize;
 
@@ -84,6 +85,8 @@ public record WhorlProperties(
         @DefaultValue Session session,
         @DefaultValue Cache cache,
         @DefaultValue Serialization serialization) {
+    /** The value of a size property that means no bound. */
+    static final DataSize UNBOUNDED = DataSize.ofBytes(-1);
 
     /**
      * Encryption between nodes.
@@ -113,6 +116,9 @@ public record WhorlProperties(
      * @param partitionKeys Whether keys have two parts, of which the first selects the partition.
      * @param counters Whether the bucket holds counters.
      * @param linearizable Whether the bucket holds registers or locks.
+     * @param maxBytes Size near which each node keeps its replicas of the bucket, by evicting the oldest values, or -1
+     *     for no bound. Default: no bound.
+     * @param keepChanges Time for which replicas remember changes for subscribers that are away. Default: not set.
      */
     public record Bucket(
             @Nullable Integer replicas,
@@ -124,7 +130,40 @@ public record WhorlProperties(
             @Nullable Duration expireAfter,
             @DefaultValue("false") boolean partitionKeys,
             @DefaultValue("false") boolean counters,
-            @DefaultValue("false") boolean linearizable) {
+            @DefaultValue("false") boolean linearizable,
+            @Nullable DataSize maxBytes,
+            @Nullable Duration keepChanges) {
+
+        /** Marks the canonical constructor as the one that Spring binds. */
+        @ConstructorBinding
+        public Bucket {}
+
+        /** Creates the properties of a bucket without {@code maxBytes} and {@code keepChanges}. */
+        public Bucket(
+                @Nullable Integer replicas,
+                @Nullable Integer readQuorum,
+                @Nullable Integer writeQuorum,
+                @Nullable Conflicts conflicts,
+                @Nullable Durability durability,
+                @Nullable Quorums quorums,
+                @Nullable Duration expireAfter,
+                boolean partitionKeys,
+                boolean counters,
+                boolean linearizable) {
+            this(
+                    replicas,
+                    readQuorum,
+                    writeQuorum,
+                    conflicts,
+                    durability,
+                    quorums,
+                    expireAfter,
+                    partitionKeys,
+                    counters,
+                    linearizable,
+                    null,
+                    null);
+        }
 
         /** Applies the properties that are set to the builder, and returns the resulting options. */
         BucketOptions options(BucketOptions.Builder builder) {
@@ -146,6 +185,12 @@ public record WhorlProperties(
             if (linearizable) {
                 builder.linearizable();
             }
+            if (UNBOUNDED.equals(maxBytes)) {
+                builder.unbounded();
+            } else if (maxBytes != null) {
+                builder.maxBytes(maxBytes.toBytes());
+            }
+            OptionalProperty.applyIfSet(keepChanges, builder::keepChanges);
             return builder.build();
         }
     }

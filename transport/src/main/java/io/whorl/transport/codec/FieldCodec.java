@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Encodes and decodes the fields that several messages share. */
 public final class FieldCodec {
@@ -238,6 +239,8 @@ public final class FieldCodec {
                 .setPartitionKeys(options.partitionKeys())
                 .setCounters(options.counters())
                 .setLinearizable(options.linearizable())
+                .setMaxBytes(options.maxBytes().orElse(0))
+                .setKeepChanges(options.keepChanges().map(Duration::toMillis).orElse(0L))
                 .build();
     }
 
@@ -253,6 +256,8 @@ public final class FieldCodec {
                 wire.getExpireAfter() == 0 ? Optional.empty() : Optional.of(Duration.ofMillis(wire.getExpireAfter())),
                 wire.getPartitionKeys(),
                 wire.getCounters(),
-                wire.getLinearizable());
+                wire.getLinearizable(),
+                wire.getMaxBytes() == 0 ? OptionalLong.empty() : OptionalLong.of(wire.getMaxBytes()),
+                wire.getKeepChanges() == 0 ? Optional.empty() : Optional.of(Duration.ofMillis(wire.getKeepChanges())));
     }
 }

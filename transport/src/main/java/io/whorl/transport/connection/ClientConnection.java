@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** A node's handle on a connected client. */
-record ClientConnection(Connection connection, Optional<List<String>> names, String address)
+record ClientConnection(Connection connection, Optional<List<String>> names, String address, int level)
         implements Transport.ClientSession {
 
     @Override

@@ -69,6 +69,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -434,6 +435,7 @@ public final class MessageGenerator {
     private BucketOptions options() {
         int replicas = 1 + upTo(BucketOptions.MAX_REPLICAS - 1);
         Conflicts conflicts = oneOf(Conflicts.values());
+        boolean counters = conflicts == Conflicts.SIBLINGS && flag();
         return new BucketOptions(
                 replicas,
                 1 + upTo(replicas - 1),
@@ -443,7 +445,10 @@ public final class MessageGenerator {
                 oneOf(Quorums.values()),
                 flag() ? Optional.empty() : Optional.of(Duration.ofMillis(1 + upTo(1 << 20))),
                 flag(),
-                conflicts == Conflicts.SIBLINGS && flag());
+                counters,
+                false,
+                counters || flag() ? OptionalLong.empty() : OptionalLong.of(1 + upTo(1 << 30)),
+                flag() ? Optional.empty() : Optional.of(Duration.ofMillis(1 + upTo(1 << 20))));
     }
 
     private Ballot ballot() {

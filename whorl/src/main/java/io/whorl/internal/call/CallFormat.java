@@ -1,6 +1,7 @@
 package io.whorl.internal.call;
 
 import io.whorl.core.message.Failure;
+import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.version.ByteReader;
 import io.whorl.core.version.ByteWriter;
 import io.whorl.core.version.DotSet;
@@ -16,6 +17,9 @@ import java.util.function.UnaryOperator;
 /**
  * Encodes and decodes client calls and their responses. A call is its wire name followed by its record. A response is
  * the byte 1 followed by the result, or the byte 0 followed by the failure.
+ *
+ * <p>If a call uses a component that was added at level 7 or later, its name ends with {@code @} and that level, such
+ * as {@code CreateBucket@7}. A member that would skip the component does not know that name, and rejects the call.
  */
 public final class CallFormat {
     /** The result type of each call, which is the type argument of its interface. */
@@ -47,7 +51,9 @@ public final class CallFormat {
 
     /** Encodes a call. */
     public byte[] encode(ClientCall<?> call) {
-        ByteWriter out = new ByteWriter(64).text(call.wireName());
+        int level = call.memberLevel();
+        ByteWriter out =
+                new ByteWriter(64).text(level < ClusterLevel.CHANGES ? call.wireName() : call.wireName() + "@" + level);
         records.write(out, call.getClass(), call);
         return out.toByteArray();
     }
@@ -59,7 +65,7 @@ public final class CallFormat {
      */
     public Optional<ClientCall<?>> decodeCall(byte[] bytes) {
         ByteReader in = new ByteReader(bytes);
-        Class<?> callClass = calls.get(in.text());
+        Class<?> callClass = calls.get(withoutSupportedLevel(in.text()));
         if (callClass == null) {
             return Optional.empty();
         }
@@ -68,6 +74,16 @@ public final class CallFormat {
             throw new MalformedBytesException(MalformationType.TOO_SHORT, "no call", 0, "a call");
         }
         return Optional.of(call);
+    }
+
+    private static String withoutSupportedLevel(String name) {
+        int at = name.indexOf('@');
+        for (int level = ClusterLevel.CHANGES; at >= 0 && level <= ClusterLevel.LATEST; level++) {
+            if (name.substring(at + 1).equals(Integer.toString(level))) {
+                return name.substring(0, at);
+            }
+        }
+        return name;
     }
 
     /** Encodes a successful response. */

@@ -25,6 +25,7 @@ import io.whorl.core.request.KeyRequest.RegisterRequest;
 import io.whorl.core.request.KeyRequest.ScanRequest;
 import io.whorl.core.request.KeyRequest.WriteRequest;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.state.ClusterState;
 import java.util.List;
 import java.util.Objects;
@@ -304,6 +305,11 @@ public sealed interface DataCall<R> extends ClientCall<R> {
     /** See {@link Gateway#createBucket}. */
     @WireName("CreateBucket")
     record CreateBucketCall(String name, BucketOptions options) implements DataCall<BucketDefinition> {
+        @Override
+        public int memberLevel() {
+            return ClusterLevel.of(options);
+        }
+
         @Override
         public Set<Right> rights() {
             return Set.of(Right.OPERATE);

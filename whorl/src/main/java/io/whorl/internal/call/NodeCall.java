@@ -5,6 +5,7 @@ import io.whorl.api.BucketOptions;
 import io.whorl.api.ClusterPlan;
 import io.whorl.api.Metrics;
 import io.whorl.api.NodeStatus;
+import io.whorl.core.ring.ClusterLevel;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
@@ -102,6 +103,11 @@ public sealed interface NodeCall<R> extends ClientCall<R> {
     @WireName("PlanBucket")
     record PlanBucketCall(String name, BucketOptions options) implements MonitoringCall<ClusterPlan> {
         @Override
+        public int memberLevel() {
+            return ClusterLevel.of(options);
+        }
+
+        @Override
         public ClusterPlan run(Whorl node) {
             return node.planBucket(name, options);
         }
@@ -159,6 +165,11 @@ public sealed interface NodeCall<R> extends ClientCall<R> {
     /** See {@link Whorl#changeBucket}. */
     @WireName("ChangeBucket")
     record ChangeBucketCall(String name, BucketOptions options) implements AdminCall<Void> {
+        @Override
+        public int memberLevel() {
+            return ClusterLevel.of(options);
+        }
+
         @Override
         public Void run(Whorl node) {
             node.changeBucket(name, options);

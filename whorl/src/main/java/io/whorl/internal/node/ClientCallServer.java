@@ -1,6 +1,7 @@
 package io.whorl.internal.node;
 
 import io.whorl.Whorl;
+import io.whorl.api.BucketOptions;
 import io.whorl.api.Outcome;
 import io.whorl.api.WhorlException;
 import io.whorl.core.message.Callback;
@@ -10,6 +11,7 @@ import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.request.Gateway;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.Transport.ClientSession;
 import io.whorl.core.spi.Transport.SendResult;
@@ -21,11 +23,13 @@ import io.whorl.internal.call.CallFormat;
 import io.whorl.internal.call.ClientCall;
 import io.whorl.internal.call.DataCall;
 import io.whorl.internal.call.NodeCall;
+import io.whorl.internal.call.OlderClients;
 import io.whorl.internal.request.FailureTranslator;
 import io.whorl.internal.request.RequestDispatcher;
 import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 
 /**
@@ -127,6 +131,12 @@ final class ClientCallServer {
             if (call.newestTimestamp() != 0) {
                 observeTimestamp.accept(call.newestTimestamp());
             }
+            DataCall<R> translated = incoming.client.level() >= ClusterLevel.LATEST
+                    ? call
+                    : translate(
+                            call,
+                            incoming.client,
+                            name -> state.get().bucket(name).map(BucketDefinition::options));
             long nanos = Math.max(1, incoming.deadline - System.nanoTime());
             try {
                 requests.enter();
@@ -135,7 +145,7 @@ final class ClientCallServer {
                 return;
             }
             try {
-                requests.sendDirect((gateway, callback) -> submitCall(call, bucket, nanos, callback), incoming);
+                requests.sendDirect((gateway, callback) -> submitCall(translated, bucket, nanos, callback), incoming);
             } finally {
                 requests.leave();
             }
@@ -159,7 +169,11 @@ final class ClientCallServer {
         }
         threads.newThread(() -> {
                     try {
-                        incoming.onSuccess(call.run(whorl));
+                        NodeCall<R> translated = translate(
+                                call,
+                                incoming.client,
+                                name -> Optional.ofNullable(whorl.buckets().get(name)));
+                        incoming.onSuccess(translated.run(whorl));
                     } catch (RuntimeException e) {
                         incoming.onFailure(FailureTranslator.of(e));
                     } finally {
@@ -167,6 +181,12 @@ final class ClientCallServer {
                     }
                 })
                 .start();
+    }
+
+    @SuppressWarnings("unchecked") // a translated call has the class of the original
+    private static <C extends ClientCall<?>> C translate(
+            C call, ClientSession client, Function<String, Optional<BucketOptions>> currentOptions) {
+        return (C) OlderClients.translateCall(call, client.level(), currentOptions);
     }
 
     private static Failure notApplied(FailureType kind, String detail) {
@@ -209,7 +229,7 @@ final class ClientCallServer {
         @Override
         public void onSuccess(R result) {
             audit.completed(client, call, "done");
-            respond(LazyCallFormat.FORMAT.encodeResult(call, result));
+            respond(LazyCallFormat.FORMAT.encodeResult(call, OlderClients.translateResult(result, client.level())));
         }
 
         @Override

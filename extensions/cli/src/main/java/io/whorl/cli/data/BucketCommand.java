@@ -14,6 +14,7 @@ import io.whorl.core.ring.QuorumOverlap;
 import java.time.Duration;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -42,6 +43,13 @@ public final class BucketCommand {
                     + (options.durability() == Durability.FSYNC ? ", fsync" : "")
                     + options.expireAfter()
                             .map(time -> ", expires after " + DurationText.of(time))
+                            .orElse("")
+                    + (options.maxBytes().isPresent()
+                            ? ", at most "
+                                    + RetentionFlags.sizeText(options.maxBytes().getAsLong()) + " per node"
+                            : "")
+                    + options.keepChanges()
+                            .map(time -> ", keeps changes for " + DurationText.of(time))
                             .orElse("")
                     + (options.counters() ? ", counters" : "")
                     + (options.linearizable() ? ", registers" : "")
@@ -75,7 +83,7 @@ public final class BucketCommand {
         }
     }
 
-    /** The base class of the commands that accept replica and quorum options, which can be changed after creation. */
+    /** The base class of the commands that accept the options that can be changed after creation. */
     private abstract static class QuorumOptionsCommand extends ClusterCommand {
         @Parameters(paramLabel = "NAME", description = "The bucket name.")
         String name;
@@ -95,7 +103,11 @@ public final class BucketCommand {
         @Option(names = "--quorums", paramLabel = "KIND", description = "sloppy or strict.")
         private Quorums quorums;
 
+        @Mixin
+        private final RetentionFlags retention = new RetentionFlags();
+
         void applyOptions(BucketOptions.Builder options) {
+            retention.applyTo(options);
             if (replicas != null) {
                 options.replicas(replicas);
             }
@@ -176,34 +188,18 @@ public final class BucketCommand {
         }
     }
 
-    /** Changes a bucket's replica count and quorums. */
+    /** Changes a bucket's replica count, quorums and limits. */
     @Command(
             name = "change",
-            description = "Changes a bucket's replica count and quorums. Omitted options keep their values, with one"
-                    + " exception: --replicas without --read and --write keeps R and W at a majority if they"
+            description = "Changes a bucket's replica count, quorums and limits. Omitted options keep their values,"
+                    + " with one exception: --replicas without --read and --write keeps R and W at a majority if they"
                     + " were one, and keeps them overlapping.",
             footer = {"", "Example:", "  whorl bucket change carts --replicas 5"})
     static final class ChangeBucketCommand extends QuorumOptionsCommand {
         @Override
         protected int run(WhorlClient client) {
             BucketOptions old = requireBucket(client, name);
-            BucketOptions.Builder options = BucketOptions.builder()
-                    .replicas(old.replicas())
-                    .readQuorum(old.readQuorum())
-                    .writeQuorum(old.writeQuorum())
-                    .quorums(old.quorums())
-                    .conflicts(old.conflicts())
-                    .durability(old.durability());
-            old.expireAfter().ifPresent(options::expireAfter);
-            if (old.partitionKeys()) {
-                options.partitionKeys();
-            }
-            if (old.counters()) {
-                options.counters();
-            }
-            if (old.linearizable()) {
-                options.linearizable();
-            }
+            BucketOptions.Builder options = old.toBuilder();
             applyOptions(options);
             adjustQuorums(old, options);
             BucketOptions next = options.build();

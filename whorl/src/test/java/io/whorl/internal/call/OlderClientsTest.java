@@ -1,0 +1,79 @@
+package io.whorl.internal.call;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.api.BucketOptions;
+import io.whorl.core.ring.Address;
+import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.ClusterId;
+import io.whorl.core.ring.ClusterLevel;
+import io.whorl.core.ring.Member;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.state.ClusterState;
+import io.whorl.core.state.codec.ClusterStateCodec;
+import io.whorl.core.version.ByteReader;
+import io.whorl.internal.call.DataCall.CreateBucketCall;
+import io.whorl.internal.call.NodeCall.ChangeBucketCall;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class OlderClientsTest {
+    private static final BucketOptions PLAIN = BucketOptions.defaults();
+    private static final BucketOptions LIMITED = BucketOptions.builder()
+            .maxBytes(1 << 20)
+            .keepChanges(Duration.ofHours(1))
+            .build();
+
+    private static ClusterState state(BucketOptions options, int level) {
+        Member member = new Member(new NodeId(1), new Address("a", 1), "", 1, Member.MembershipStatus.ACTIVE);
+        List<BucketDefinition> buckets = List.of(new BucketDefinition(1, "pages", options));
+        ClusterState first = ClusterState.bootstrap(new ClusterId(1), "shop", List.of(member), 8, buckets);
+        return new ClusterState(
+                first.id(),
+                first.lineage(),
+                first.name(),
+                first.epoch(),
+                first.members(),
+                first.removed(),
+                buckets,
+                first.layout(),
+                first.voters(),
+                first.retirement(),
+                level);
+    }
+
+    @Test
+    void an_older_client_gets_the_state_in_its_own_format() {
+        ClusterState state = state(LIMITED, ClusterLevel.CHANGES);
+        assertThat(ClusterStateCodec.decode(ClusterStateCodec.encode(state))).isEqualTo(state);
+        assertThat(OlderClients.translateResult(state, ClusterLevel.CHANGES)).isSameAs(state);
+        assertThat(OlderClients.translateResult(state, ClusterLevel.JOURNAL))
+                .isEqualTo(state(PLAIN, ClusterLevel.JOURNAL));
+    }
+
+    @Test
+    void an_older_client_keeps_the_options_that_it_does_not_know() {
+        ChangeBucketCall change =
+                new ChangeBucketCall("pages", PLAIN.toBuilder().replicas(5).build());
+        assertThat(OlderClients.translateCall(change, ClusterLevel.JOURNAL, name -> Optional.of(LIMITED)))
+                .isEqualTo(new ChangeBucketCall(
+                        "pages", LIMITED.toBuilder().replicas(5).build()));
+        assertThat(OlderClients.translateCall(change, ClusterLevel.CHANGES, name -> Optional.of(LIMITED)))
+                .isSameAs(change);
+        assertThat(OlderClients.translateCall(
+                        new CreateBucketCall("pages", PLAIN), ClusterLevel.JOURNAL, name -> Optional.of(LIMITED)))
+                .isEqualTo(new CreateBucketCall("pages", LIMITED));
+    }
+
+    @Test
+    void a_call_with_options_of_level_7_has_a_name_that_an_older_member_does_not_know() {
+        CallFormat format = new CallFormat();
+        CreateBucketCall call = new CreateBucketCall("pages", LIMITED);
+        assertThat(new ByteReader(format.encode(call)).text()).isEqualTo("CreateBucket@7");
+        assertThat(format.decodeCall(format.encode(call))).contains(call);
+        assertThat(new ByteReader(format.encode(new CreateBucketCall("pages", PLAIN))).text())
+                .isEqualTo("CreateBucket");
+    }
+}
