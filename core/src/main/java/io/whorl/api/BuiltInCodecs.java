@@ -1,10 +1,15 @@
 package io.whorl.api;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.UUID;
+import java.util.function.Function;
 
 /**
  * The codecs returned by the factory methods of {@link Codec}.
@@ -21,7 +26,67 @@ final class BuiltInCodecs {
     static final Codec<Long> SORTED_INT64 =
             Codec.of(value -> INT64.encode(value ^ Long.MIN_VALUE), bytes -> INT64.decode(bytes) ^ Long.MIN_VALUE);
 
+    static final Codec<Integer> INT32 = Codec.of(
+            value -> ByteBuffer.allocate(Integer.BYTES)
+                    .putInt(value ^ Integer.MIN_VALUE)
+                    .array(),
+            bytes -> ofLength(Integer.BYTES, "an int32", bytes).getInt() ^ Integer.MIN_VALUE);
+
+    static final Codec<UUID> UUIDS = Codec.of(BuiltInCodecs::encodeUuid, BuiltInCodecs::decodeUuid);
+    static final Codec<Instant> INSTANT = Codec.of(BuiltInCodecs::encodeInstant, BuiltInCodecs::decodeInstant);
+
+    private static final int UUID_BYTES = 2 * Long.BYTES;
+    private static final int INSTANT_BYTES = Long.BYTES + Integer.BYTES;
+
     private BuiltInCodecs() {}
+
+    /** Returns a function that wraps the checked exceptions of a conversion. */
+    static <A, R> Function<A, R> unchecked(Codec.Conversion<A, R> conversion) {
+        return argument -> {
+            try {
+                return conversion.apply(argument);
+            } catch (RuntimeException e) {
+                throw e;
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            } catch (Exception e) {
+                // Unchecked, so that the handle reports it like any other failure of a codec.
+                throw new IllegalArgumentException(e);
+            }
+        };
+    }
+
+    private static byte[] encodeUuid(UUID id) {
+        return ByteBuffer.allocate(UUID_BYTES)
+                .putLong(id.getMostSignificantBits())
+                .putLong(id.getLeastSignificantBits())
+                .array();
+    }
+
+    private static UUID decodeUuid(byte[] bytes) {
+        ByteBuffer in = ofLength(UUID_BYTES, "a UUID", bytes);
+        return new UUID(in.getLong(), in.getLong());
+    }
+
+    private static byte[] encodeInstant(Instant instant) {
+        return ByteBuffer.allocate(INSTANT_BYTES)
+                .putLong(instant.getEpochSecond() ^ Long.MIN_VALUE)
+                .putInt(instant.getNano())
+                .array();
+    }
+
+    private static Instant decodeInstant(byte[] bytes) {
+        ByteBuffer in = ofLength(INSTANT_BYTES, "an instant", bytes);
+        long seconds = in.getLong() ^ Long.MIN_VALUE;
+        int nanos = in.getInt();
+        if (seconds < Instant.MIN.getEpochSecond()
+                || seconds > Instant.MAX.getEpochSecond()
+                || nanos < 0
+                || nanos > 999_999_999) {
+            throw new IllegalArgumentException("the bytes are not an instant");
+        }
+        return Instant.ofEpochSecond(seconds, nanos);
+    }
 
     private static byte[] encodeUtf8(String text) {
         try {
@@ -52,9 +117,13 @@ final class BuiltInCodecs {
     }
 
     private static Long decodeInt64(byte[] bytes) {
-        if (bytes.length != Long.BYTES) {
-            throw new IllegalArgumentException("expected 8 bytes of an int64, got " + bytes.length);
+        return ofLength(Long.BYTES, "an int64", bytes).getLong();
+    }
+
+    private static ByteBuffer ofLength(int length, String type, byte[] bytes) {
+        if (bytes.length != length) {
+            throw new IllegalArgumentException("expected " + length + " bytes of " + type + ", got " + bytes.length);
         }
-        return ByteBuffer.wrap(bytes).getLong();
+        return ByteBuffer.wrap(bytes);
     }
 }

@@ -1,6 +1,8 @@
 package io.whorl.api;
 
+import java.time.Instant;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.function.Function;
 
 /**
@@ -79,6 +81,46 @@ public interface Codec<T> {
     /** Returns a codec that encodes a long as eight bytes, big-endian. */
     static Codec<Long> int64() {
         return BuiltInCodecs.INT64;
+    }
+
+    /** Returns a codec that encodes an int as four bytes whose byte order matches numeric order. */
+    static Codec<Integer> int32() {
+        return BuiltInCodecs.INT32;
+    }
+
+    /** Returns a codec that encodes a UUID as its 16 bytes, in the order of its text form. */
+    static Codec<UUID> uuid() {
+        return BuiltInCodecs.UUIDS;
+    }
+
+    /**
+     * Returns a codec that encodes an instant with nanosecond precision as twelve bytes whose byte order matches
+     * chronological order.
+     */
+    static Codec<Instant> instant() {
+        return BuiltInCodecs.INSTANT;
+    }
+
+    /**
+     * Returns a codec that delegates to two functions that may throw checked exceptions. Such an exception reaches the
+     * caller of a request as a cause of a {@link CodecException}.
+     */
+    static <T> Codec<T> ofChecked(Conversion<? super T, byte[]> encoder, Conversion<byte[], ? extends T> decoder) {
+        Objects.requireNonNull(encoder, "encoder");
+        Objects.requireNonNull(decoder, "decoder");
+        return of(BuiltInCodecs.unchecked(encoder), BuiltInCodecs.unchecked(decoder));
+    }
+
+    /**
+     * A function that may throw a checked exception; see {@link #ofChecked}.
+     *
+     * @param <A> the type of the argument
+     * @param <R> the type of the result
+     */
+    @FunctionalInterface
+    interface Conversion<A, R> {
+        /** Converts the argument. */
+        R apply(A argument) throws Exception;
     }
 
     /** Returns a codec that delegates to the two functions. */

@@ -3,10 +3,65 @@ package io.whorl.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class BuiltInCodecsTest {
+    @Test
+    void ints_round_trip_and_sort_numerically() {
+        assertSortedAndReversible(Codec.int32(), List.of(Integer.MIN_VALUE, -256, -1, 0, 1, 256, Integer.MAX_VALUE));
+    }
+
+    @Test
+    void instants_round_trip_and_sort_chronologically() {
+        Instant epoch = Instant.EPOCH;
+        assertSortedAndReversible(
+                Codec.instant(),
+                List.of(
+                        Instant.MIN,
+                        epoch.minusSeconds(1),
+                        epoch.minusNanos(1),
+                        epoch,
+                        epoch.plusNanos(1),
+                        epoch.plusSeconds(1),
+                        Instant.MAX));
+    }
+
+    @Test
+    void uuids_round_trip_and_sort_like_their_text() {
+        assertSortedAndReversible(
+                Codec.uuid(), List.of(new UUID(0, 0), new UUID(0, -1), new UUID(1, 0), new UUID(-1, -1)));
+    }
+
+    private static <T> void assertSortedAndReversible(Codec<T> codec, List<T> ascending) {
+        List<byte[]> encoded = ascending.stream().map(codec::encode).toList();
+        assertThat(encoded).isSortedAccordingTo(Arrays::compareUnsigned);
+        assertThat(encoded.stream().map(codec::decode)).isEqualTo(ascending);
+    }
+
+    @Test
+    void rejects_bytes_of_another_type() {
+        assertThatThrownBy(() -> Codec.int32().decode(new byte[8])).hasMessage("expected 4 bytes of an int32, got 8");
+        assertThatThrownBy(() -> Codec.uuid().decode(new byte[36])).hasMessage("expected 16 bytes of a UUID, got 36");
+        assertThatThrownBy(() -> Codec.instant().decode(new byte[12])).hasMessage("the bytes are not an instant");
+    }
+
+    @Test
+    void passes_on_a_checked_exception_as_a_cause() {
+        Codec<URI> uris = Codec.ofChecked(
+                uri -> Codec.utf8().encode(uri.toString()),
+                bytes -> new URI(Codec.utf8().decode(bytes)));
+        assertThat(uris.decode(uris.encode(URI.create("urn:a")))).isEqualTo(URI.create("urn:a"));
+        assertThatThrownBy(() -> uris.decode(Codec.utf8().encode("not a URI")))
+                .hasCauseInstanceOf(URISyntaxException.class);
+    }
+
     @Test
     void text_round_trips_through_utf8() {
         for (String text : new String[] {"", "abc", "ü€", "𝄞", "\u0000"}) {

@@ -13,8 +13,10 @@ import java.util.concurrent.ThreadFactory;
 final class InProcessEnvironment implements TestClusterEnvironment {
     private final InProcessNetwork network = new InProcessNetwork();
     private final TemporaryDirectories directories;
+    private final TimeSkips skips;
 
-    InProcessEnvironment(boolean onDisk) {
+    InProcessEnvironment(boolean onDisk, TimeSkips skips) {
+        this.skips = skips;
         directories = new TemporaryDirectories(onDisk);
     }
 
@@ -46,6 +48,11 @@ final class InProcessEnvironment implements TestClusterEnvironment {
     @Override
     public InProcessNetwork network() {
         return network;
+    }
+
+    @Override
+    public TimeSkips skips() {
+        return skips;
     }
 
     @Override

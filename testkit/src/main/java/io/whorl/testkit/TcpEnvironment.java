@@ -18,9 +18,11 @@ final class TcpEnvironment implements TestClusterEnvironment {
             .withBackoff(Duration.ofMillis(5), Duration.ofMillis(50), Duration.ofMillis(200));
 
     private final TemporaryDirectories directories;
+    private final TimeSkips skips;
     private Optional<Address> contactPoint = Optional.empty();
 
-    TcpEnvironment(boolean onDisk) {
+    TcpEnvironment(boolean onDisk, TimeSkips skips) {
+        this.skips = skips;
         directories = new TemporaryDirectories(onDisk);
     }
 
@@ -55,6 +57,11 @@ final class TcpEnvironment implements TestClusterEnvironment {
     public InProcessNetwork network() {
         throw new UnsupportedOperationException(
                 "this cluster runs over TCP, whose links cannot be cut or slowed; build it without overTcp()");
+    }
+
+    @Override
+    public TimeSkips skips() {
+        return skips;
     }
 
     @Override

@@ -11,8 +11,10 @@ import io.whorl.internal.client.ConnectedClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * A Whorl cluster inside this JVM, for tests. A test can crash and restart nodes, and partition and heal the network.
@@ -43,6 +45,7 @@ public class TestCluster implements AutoCloseable {
     private final List<TestClusterNode> nodes = new ArrayList<>();
     private final LinkTracker links = new LinkTracker();
     private TestClusterEnvironment environment;
+    private final List<ConnectedClient> clients = new CopyOnWriteArrayList<>();
     private ConnectedClient client;
 
     TestCluster(TestClusterConfig config) {
@@ -96,8 +99,8 @@ public class TestCluster implements AutoCloseable {
 
     /**
      * Returns a client, which uses the cluster without being a member. The client connects to every node, and network
-     * partitions do not affect it. Every call returns the same client until the cluster is reset or closed, which also
-     * closes the client.
+     * partitions do not affect it. Every call returns the same client until that client is closed, and then connects a
+     * new one. Resetting or closing the cluster closes the client.
      *
      * @throws StartFailedException if no node responds
      */
@@ -105,7 +108,7 @@ public class TestCluster implements AutoCloseable {
         if (!isOpen()) {
             throw new IllegalStateException("the cluster is not running; start it before connecting a client");
         }
-        if (client == null) {
+        if (client == null || client.isClosed()) {
             client = newClient();
         }
         return client;
@@ -113,7 +116,12 @@ public class TestCluster implements AutoCloseable {
 
     /** Connects another client, which the caller must close. */
     ConnectedClient newClient() {
-        return ConnectedClient.open(config.clientConfig(addressesExcept(size())), environment::clientTransport);
+        Config options =
+                config.clientConfig(addressesExcept(size())).with(NodeOptions.SKIPPED_TIME, environment.skips());
+        ConnectedClient connected = ConnectedClient.open(options, environment::clientTransport);
+        clients.removeIf(ConnectedClient::isClosed);
+        clients.add(connected);
+        return connected;
     }
 
     /** Returns true if the node is running, and false if it was crashed, was stopped, or has stopped itself. */
@@ -345,6 +353,35 @@ public class TestCluster implements AutoCloseable {
         links.awaitConnectivity(nodes);
     }
 
+    /**
+     * Moves the cluster's time forward, so that a test of expiry does not have to sleep. When this method returns,
+     * values whose time has run out are expired on every node, and the leases of dead owners have ended. An owner that
+     * reaches a majority keeps its lock, because it would have renewed it; an owner that does not is notified if it has
+     * lost the lock.
+     *
+     * <p>Timeouts and failure detection are not affected, so no node is suspected. The time also applies to clients
+     * from {@link #client}, and to nodes that are down or join later. {@link Whorl#clusterTime()} includes it, and
+     * {@link #reset} returns to the present.
+     *
+     * @throws IllegalArgumentException if the time is negative, or if the total would exceed 100 years
+     */
+    public void advance(Duration time) {
+        Objects.requireNonNull(time, "time");
+        if (!isOpen()) {
+            throw new IllegalStateException("the cluster is not running; start it before advancing its clock");
+        }
+        environment.skips().check(time);
+        long nanos = time.toNanos();
+        // The skip is dated before the renewals but takes effect after them, so a live owner's lock never looks
+        // expired.
+        long skippedAt = System.nanoTime();
+        nodes.stream()
+                .filter(TestClusterNode::isRunning)
+                .forEach(node -> node.localLocks().renewBeforeSkip(nanos));
+        clients.forEach(connected -> connected.localLocks().renewBeforeSkip(nanos));
+        environment.skips().add(skippedAt, nanos);
+    }
+
     /** Calls {@link #awaitConvergence(Duration)} with a timeout of 30 s. */
     public void awaitConvergence() {
         awaitConvergence(DEFAULT_TIMEOUT);
@@ -370,6 +407,7 @@ public class TestCluster implements AutoCloseable {
     @Override
     public void close() {
         closeClient();
+        clients.clear();
         nodes.forEach(TestClusterNode::destroy);
         nodes.clear();
         links.heal();
@@ -388,7 +426,7 @@ public class TestCluster implements AutoCloseable {
 
     /** Starts every node and waits until all are ready. On failure, closes the nodes that were already started. */
     void open() {
-        environment = config.createEnvironment();
+        environment = config.createEnvironment(new TimeSkips());
         try {
             for (int i = 0; i < config.size(); i++) {
                 TestClusterNode node = new TestClusterNode(
@@ -414,13 +452,14 @@ public class TestCluster implements AutoCloseable {
         for (TestClusterNode node : nodes) {
             snapshots.add(node.snapshot(environment, directories.directory(node.index())));
         }
-        return new TestClusterSnapshot(snapshots, directories);
+        return new TestClusterSnapshot(
+                snapshots, directories, environment.skips().copy());
     }
 
     /** Closes every node, restores the snapshot, and starts the nodes that were running when it was taken. */
     void restore(TestClusterSnapshot snapshot) {
         close();
-        environment = config.createEnvironment();
+        environment = config.createEnvironment(snapshot.skips().copy());
         try {
             for (TestClusterSnapshot.TestNodeSnapshot nodeSnapshot : snapshot.nodes()) {
                 TestClusterNode node = TestClusterNode.of(nodes.size(), config, nodeSnapshot, environment);

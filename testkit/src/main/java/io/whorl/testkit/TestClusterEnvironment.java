@@ -36,6 +36,9 @@ interface TestClusterEnvironment extends AutoCloseable {
      */
     InProcessNetwork network();
 
+    /** Returns the time that the test has skipped. */
+    TimeSkips skips();
+
     /** Removes all network faults. */
     void heal();
 

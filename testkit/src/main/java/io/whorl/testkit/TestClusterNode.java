@@ -13,6 +13,7 @@ import io.whorl.internal.host.NodeResources;
 import io.whorl.internal.lane.CombiningLaneGroup;
 import io.whorl.internal.lane.LaneGroup;
 import io.whorl.internal.node.EmbeddedNode;
+import io.whorl.internal.register.LocalLocks;
 import io.whorl.storage.HeapStorageEngine;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -97,6 +98,10 @@ final class TestClusterNode {
         return node.protocol();
     }
 
+    LocalLocks localLocks() {
+        return node.localLocks();
+    }
+
     boolean isRunning() {
         return node != null && !node.stopped().toCompletableFuture().isDone();
     }
@@ -104,8 +109,9 @@ final class TestClusterNode {
     /** Starts the node with its stored data, without waiting until it is ready. */
     void open(TestClusterEnvironment clusterEnvironment) {
         Address listen = address == null ? clusterEnvironment.address(index) : address;
-        Config config =
-                clusterConfig.nodeConfig(listen, contactPoints, clusterEnvironment.directory(index), memberConfig);
+        Config config = clusterConfig
+                .nodeConfig(listen, contactPoints, clusterEnvironment.directory(index), memberConfig)
+                .with(NodeOptions.SKIPPED_TIME, clusterEnvironment.skips());
         environment = new CrashableEnvironment(clusterEnvironment);
         node = EmbeddedNode.open(config, environment);
         address = Address.parse(node.address());

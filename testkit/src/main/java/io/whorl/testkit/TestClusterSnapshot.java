@@ -16,8 +16,10 @@ import java.util.stream.Stream;
  *
  * @param nodes the snapshots of the nodes, by node index
  * @param directories the copied data directories, which {@link #close()} deletes
+ * @param skips the time that had been skipped
  */
-record TestClusterSnapshot(List<TestNodeSnapshot> nodes, TemporaryDirectories directories) implements AutoCloseable {
+record TestClusterSnapshot(List<TestNodeSnapshot> nodes, TemporaryDirectories directories, TimeSkips skips)
+        implements AutoCloseable {
 
     /**
      * A snapshot of one node.

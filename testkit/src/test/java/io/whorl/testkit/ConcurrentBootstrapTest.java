@@ -53,7 +53,7 @@ class ConcurrentBootstrapTest {
                 List.of(),
                 Optional.empty(),
                 new NodeMemory(NODES * (64L << 20), NODES));
-        TestClusterEnvironment environment = config.createEnvironment();
+        TestClusterEnvironment environment = config.createEnvironment(new TimeSkips());
         List<TestClusterNode> nodes = new ArrayList<>();
         try {
             List<Address> contactPoints =

@@ -11,6 +11,7 @@ import io.whorl.core.liveness.LivenessSettings;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.spi.SkippedTime;
 import java.time.Duration;
 import java.util.List;
 
@@ -162,6 +163,9 @@ public final class NodeOptions {
 
     /** How many ended incarnations a replica must refer to before their actors are retired. */
     public static final ConfigOption<Integer> RETIREMENT_THRESHOLD = positive("retirementThreshold", 8);
+
+    /** The time that a test has skipped. Only the testkit sets it. */
+    public static final ConfigOption<SkippedTime> SKIPPED_TIME = of("skippedTime", SkippedTime.NONE);
 
     /** A deliberate bug in the protocol. Only tests of the checkers set it. */
     public static final ConfigOption<PlantedBug> PLANTED_BUG = ConfigOption.optional("plantedBug");

@@ -54,6 +54,11 @@ public final class LockLease {
         version = Math.max(version, newVersion);
     }
 
+    /** Ends the lease earlier, because a test has skipped time during which the lock could not be renewed. */
+    public void shorten(long nanos) {
+        heldUntil -= nanos;
+    }
+
     /** Records a successful renewal whose request was sent at the given time. */
     public void onRenewed(long newVersion, long sentAt) {
         onConfirmed(newVersion);

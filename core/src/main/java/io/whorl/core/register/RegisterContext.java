@@ -6,6 +6,7 @@ import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.RandomSource;
+import io.whorl.core.spi.SkippedTime;
 import io.whorl.core.spi.StorageEngine;
 import java.util.Optional;
 
@@ -20,6 +21,11 @@ public interface RegisterContext {
 
     /** Returns the lane's monotonic time in nanoseconds. */
     long now();
+
+    /** Returns the time that a test has skipped. */
+    default SkippedTime skippedTime() {
+        return SkippedTime.NONE;
+    }
 
     /** Runs the task on the lane after the given delay. */
     Lane.Timer schedule(long delayNanos, Runnable task);

@@ -41,7 +41,7 @@ final class RegisterReplica {
         this.context = context;
         this.id = id;
         this.stored = new StoredRegisters(context.storage(), id);
-        this.ages = new VersionAges(context.now());
+        this.ages = new VersionAges(context.now(), context.skippedTime());
     }
 
     /**

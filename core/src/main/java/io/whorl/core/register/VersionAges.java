@@ -1,6 +1,7 @@
 package io.whorl.core.register;
 
 import io.whorl.core.message.consensus.RegisterRecord;
+import io.whorl.core.spi.SkippedTime;
 import io.whorl.core.store.ByteKey;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -25,6 +26,7 @@ final class VersionAges {
     /** Oldest first. */
     private final Map<ByteKey, StoredVersion> entries = new LinkedHashMap<>();
 
+    private final SkippedTime skipped;
     private long untrackedSince;
     private int bytes;
 
@@ -33,7 +35,8 @@ final class VersionAges {
      */
     private record StoredVersion(long version, long operation, long storedAt) {}
 
-    VersionAges(long openedAt) {
+    VersionAges(long openedAt, SkippedTime skipped) {
+        this.skipped = skipped;
         this.untrackedSince = openedAt;
     }
 
@@ -76,6 +79,7 @@ final class VersionAges {
      */
     long ageNanos(byte[] key, long now) {
         StoredVersion entry = entries.get(new ByteKey(key));
-        return now - (entry == null ? untrackedSince : entry.storedAt());
+        long storedAt = entry == null ? untrackedSince : entry.storedAt();
+        return now - storedAt + skipped.nanosSince(storedAt);
     }
 }

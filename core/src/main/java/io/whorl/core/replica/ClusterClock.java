@@ -1,6 +1,7 @@
 package io.whorl.core.replica;
 
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.spi.SkippedTime;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -32,6 +33,7 @@ public final class ClusterClock {
 
     private final LongSupplier nanoTime;
     private final LongSupplier wallMillis;
+    private final SkippedTime skipped;
     private final Map<NodeId, ClockSample> samples = new ConcurrentSkipListMap<>();
     private volatile List<NodeId> others = List.of();
     private volatile Median median;
@@ -48,8 +50,19 @@ public final class ClusterClock {
      * @param wallMillis this node's wall clock
      */
     public ClusterClock(LongSupplier nanoTime, LongSupplier wallMillis) {
+        this(nanoTime, wallMillis, SkippedTime.NONE);
+    }
+
+    /** Creates a clock that is ahead of the members' wall clocks by the time that a test has skipped. */
+    public ClusterClock(LongSupplier nanoTime, LongSupplier wallMillis, SkippedTime skipped) {
         this.nanoTime = nanoTime;
         this.wallMillis = wallMillis;
+        this.skipped = skipped;
+    }
+
+    /** Returns the time that a test has skipped. */
+    public SkippedTime skipped() {
+        return skipped;
     }
 
     /** Sets the other members of the cluster. */
@@ -84,7 +97,7 @@ public final class ClusterClock {
     }
 
     private long now() {
-        return nanoTime.getAsLong() / MILLISECOND;
+        return nanoTime.getAsLong() / MILLISECOND + skipped.totalMillis();
     }
 
     private Median median() {

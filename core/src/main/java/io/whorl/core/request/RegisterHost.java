@@ -20,6 +20,7 @@ import io.whorl.core.runtime.NodeContext;
 import io.whorl.core.runtime.Outbox;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.RandomSource;
+import io.whorl.core.spi.SkippedTime;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.state.ClusterState;
 import java.util.Map;
@@ -129,6 +130,11 @@ public final class RegisterHost implements RegisterContext {
     @Override
     public NodeId self() {
         return context.id();
+    }
+
+    @Override
+    public SkippedTime skippedTime() {
+        return shard.clock().skipped();
     }
 
     @Override

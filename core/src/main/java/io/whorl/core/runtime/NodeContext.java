@@ -38,7 +38,8 @@ public final class NodeContext {
         this.bugs = PlantedBugs.of(options.find(NodeOptions.PLANTED_BUG));
         this.listener = listener;
         this.meters = new Meters(ports.lanes().size());
-        this.clock = new ClusterClock(ports.cluster()::nanoTime, ports.cluster()::wallMillis);
+        this.clock = new ClusterClock(
+                ports.cluster()::nanoTime, ports.cluster()::wallMillis, options.get(NodeOptions.SKIPPED_TIME));
         // Enough for the requests that this node's callers may have in flight, and as much again for responses to
         // peers.
         long maxBufferedBytes =

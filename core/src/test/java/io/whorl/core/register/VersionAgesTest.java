@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.core.message.consensus.RegisterRecord;
 import io.whorl.core.message.consensus.Term;
+import io.whorl.core.spi.SkippedTime;
 import io.whorl.core.testing.WorldNode;
 import org.junit.jupiter.api.Test;
 
@@ -11,7 +12,7 @@ class VersionAgesTest {
     private static final byte[] KEY = WorldNode.bytes("lock");
     private static final RegisterRecord FIRST = new RegisterRecord(new Term(1, 1, 1), 1, 7, KEY);
 
-    private final VersionAges ages = new VersionAges(100);
+    private final VersionAges ages = new VersionAges(100, SkippedTime.NONE);
 
     @Test
     void a_value_from_before_the_start_is_aged_from_the_start() {

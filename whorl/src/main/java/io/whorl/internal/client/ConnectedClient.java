@@ -93,7 +93,7 @@ public final class ConnectedClient implements WhorlClient {
                 lanes.cluster()::schedule,
                 lanes::afterTask);
         this.requests = new RequestDispatcher(
-                new RemoteGateway(connections, lanes.cluster()),
+                new RemoteGateway(connections, lanes.cluster(), config.get(NodeOptions.SKIPPED_TIME)),
                 lanes,
                 callbacks,
                 inFlight,
@@ -181,6 +181,16 @@ public final class ConnectedClient implements WhorlClient {
     /** Returns the connections, for tests that send calls which no handle would send. */
     public MemberConnections connections() {
         return connections;
+    }
+
+    /** Returns the client's locks, for the testkit. */
+    public LocalLocks localLocks() {
+        return localLocks;
+    }
+
+    /** Returns true once the client has begun to close. */
+    public boolean isClosed() {
+        return closed.get();
     }
 
     /** Fetches the latest cluster state, so that a new handle is not based on a stale one. */

@@ -14,6 +14,7 @@ import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.Ring;
 import io.whorl.core.spi.Lane;
+import io.whorl.core.spi.SkippedTime;
 import io.whorl.core.state.ClusterState;
 import io.whorl.internal.call.DataCall;
 import io.whorl.internal.call.DataCall.CreateBucketCall;
@@ -32,9 +33,9 @@ final class RemoteGateway implements Gateway {
     private final Meters meters = new Meters();
     private final AtomicLong newestTimestamp = new AtomicLong();
 
-    RemoteGateway(MemberConnections connections, Lane timer) {
+    RemoteGateway(MemberConnections connections, Lane timer, SkippedTime skipped) {
         this.connections = connections;
-        this.clock = new ClusterClock(timer::nanoTime, timer::wallMillis);
+        this.clock = new ClusterClock(timer::nanoTime, timer::wallMillis, skipped);
     }
 
     @Override

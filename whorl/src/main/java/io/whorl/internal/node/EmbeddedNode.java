@@ -430,6 +430,11 @@ public final class EmbeddedNode extends ClusterOperationsDelegate {
         return node;
     }
 
+    /** Returns the node's locks, for the testkit. */
+    public LocalLocks localLocks() {
+        return localLocks;
+    }
+
     private void stop(StopReason reason) {
         shutdown.stop(reason, reason.kind() == StopReason.Kind.LEFT ? DRAIN_TIMEOUT : Duration.ZERO, this::failReady);
         shutdown.await();

@@ -63,6 +63,14 @@ public final class LocalLocks {
         return CompletableFuture.allOf(releases.toArray(CompletableFuture<?>[]::new));
     }
 
+    /**
+     * Renews all locks, as their owners would have during the time that a test is about to skip. A lock that cannot be
+     * renewed loses that much of its lease. Blocks until every renewal has succeeded or failed.
+     */
+    public void renewBeforeSkip(long skippedNanos) {
+        held.values().forEach(lock -> lock.renewBeforeSkip(skippedNanos));
+    }
+
     /** Releases the locks of a node or client that is closing, and waits a limited time for that. */
     public void releaseAllAndWait(RequestDispatcher requests) {
         requests.awaitUninterruptibly(releaseAll(), RELEASE_TIMEOUT_NANOS);

@@ -130,6 +130,45 @@ final class LockHandle implements Lock {
         });
     }
 
+    /** See {@link LocalLocks#renewBeforeSkip}. */
+    void renewBeforeSkip(long skippedNanos) {
+        if (renewAndWait()) {
+            return;
+        }
+        synchronized (this) {
+            tenure.shorten(skippedNanos);
+        }
+        if (!isHeld()) {
+            lose();
+        }
+    }
+
+    private boolean renewAndWait() {
+        try {
+            // A scheduled renewal may get in between, and change the version.
+            while (isHeld()) {
+                long sent = System.nanoTime();
+                Change<LockOwnership> change = registers.replace(key, version(), owner);
+                Optional<Held<LockOwnership>> own =
+                        change.current().filter(held -> held.value().equals(owner));
+                if (own.isEmpty()) {
+                    lose();
+                    return false;
+                }
+                synchronized (this) {
+                    if (change.applied()) {
+                        tenure.onRenewed(own.get().version(), sent);
+                        return true;
+                    }
+                    tenure.onConfirmed(own.get().version());
+                }
+            }
+            return false;
+        } catch (WhorlException e) {
+            return false;
+        }
+    }
+
     /** Reads the register to find out the outcome of a failed renewal. */
     private void reread() {
         withLeaseTimeout().async().get(key).whenComplete((current, failure) -> {
