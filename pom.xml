@@ -27,6 +27,8 @@
     <module>transport</module>
     <module>whorl</module>
     <module>testkit</module>
+    <module>extensions/json</module>
+    <module>extensions/console</module>
     <module>extensions/backup</module>
     <module>extensions/cli</module>
     <module>extensions/micrometer</module>
@@ -55,6 +57,7 @@
     <archunit.version>1.5.0</archunit.version>
     <bouncycastle.version>1.87</bouncycastle.version>
 
+    <jackson.version>2.21.4</jackson.version>
     <picocli.version>4.7.7</picocli.version>
     <jmh.version>1.37</jmh.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -127,6 +130,16 @@
       <dependency>
         <groupId>io.whorl</groupId>
         <artifactId>whorl-testkit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.whorl</groupId>
+        <artifactId>whorl-json</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.whorl</groupId>
+        <artifactId>whorl-console</artifactId>
         <version>${project.version}</version>
       </dependency>
 
@@ -406,8 +419,12 @@
                     <exclude>org.jetbrains.kotlin:*:*:*:runtime</exclude>
                   </excludes>
                   <includes>
-                    <!-- whorl-backup reads and writes JSON. -->
+                    <!-- whorl-backup and whorl-console read and write JSON. -->
                     <include>com.fasterxml.jackson.core:jackson-core:*:*:compile</include>
+                    <!-- whorl-json maps objects. DependenciesTest keeps these out of the other published modules. -->
+                    <include>com.fasterxml.jackson.core:jackson-databind:*:*:compile</include>
+                    <include>com.fasterxml.jackson.core:jackson-annotations:*:*:compile</include>
+                    <include>com.fasterxml.jackson.datatype:*:*:*:compile</include>
                   </includes>
                 </bannedDependencies>
               </rules>

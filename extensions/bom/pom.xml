@@ -49,6 +49,16 @@
       </dependency>
       <dependency>
         <groupId>io.whorl</groupId>
+        <artifactId>whorl-json</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.whorl</groupId>
+        <artifactId>whorl-console</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.whorl</groupId>
         <artifactId>whorl-backup</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -28,6 +28,8 @@ class DependenciesTest {
                     transport | io.whorl:whorl-core org.slf4j:slf4j-api io.netty:netty-handler io.netty:netty-transport-classes-epoll io.netty:netty-transport-native-epoll com.google.protobuf:protobuf-java
                     extensions/backup | io.whorl:whorl io.whorl:whorl-core org.slf4j:slf4j-api com.fasterxml.jackson.core:jackson-core
                     extensions/cli | io.whorl:whorl io.whorl:whorl-backup info.picocli:picocli org.slf4j:slf4j-simple
+                    extensions/json | io.whorl:whorl com.fasterxml.jackson.core:jackson-databind com.fasterxml.jackson.datatype:jackson-datatype-jsr310 com.fasterxml.jackson.datatype:jackson-datatype-jdk8
+                    extensions/console | io.whorl:whorl io.whorl:whorl-core org.slf4j:slf4j-api com.fasterxml.jackson.core:jackson-core
                     extensions/micrometer | io.whorl:whorl io.whorl:whorl-core io.micrometer:micrometer-core
                     extensions/spring-boot-starter | io.whorl:whorl io.whorl:whorl-core io.whorl:whorl-micrometer org.slf4j:slf4j-api org.springframework.session:spring-session-core
                     whorl     | io.whorl:whorl-core io.whorl:whorl-storage io.whorl:whorl-transport org.slf4j:slf4j-api

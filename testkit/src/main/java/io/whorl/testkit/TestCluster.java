@@ -375,10 +375,8 @@ public class TestCluster implements AutoCloseable {
         // The skip is dated before the renewals but takes effect after them, so a live owner's lock never looks
         // expired.
         long skippedAt = System.nanoTime();
-        nodes.stream()
-                .filter(TestClusterNode::isRunning)
-                .forEach(node -> node.localLocks().renewBeforeSkip(nanos));
-        clients.forEach(connected -> connected.localLocks().renewBeforeSkip(nanos));
+        nodes.stream().filter(TestClusterNode::isRunning).forEach(node -> node.renewLocksBeforeSkip(nanos));
+        clients.forEach(connected -> connected.renewLocksBeforeSkip(nanos));
         environment.skips().add(skippedAt, nanos);
     }
 

@@ -13,7 +13,6 @@ import io.whorl.internal.host.NodeResources;
 import io.whorl.internal.lane.CombiningLaneGroup;
 import io.whorl.internal.lane.LaneGroup;
 import io.whorl.internal.node.EmbeddedNode;
-import io.whorl.internal.register.LocalLocks;
 import io.whorl.storage.HeapStorageEngine;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -98,8 +97,8 @@ final class TestClusterNode {
         return node.protocol();
     }
 
-    LocalLocks localLocks() {
-        return node.localLocks();
+    void renewLocksBeforeSkip(long skippedNanos) {
+        node.renewLocksBeforeSkip(skippedNanos);
     }
 
     boolean isRunning() {

@@ -183,9 +183,9 @@ public final class ConnectedClient implements WhorlClient {
         return connections;
     }
 
-    /** Returns the client's locks, for the testkit. */
-    public LocalLocks localLocks() {
-        return localLocks;
+    /** For the testkit; see {@link LocalLocks#renewBeforeSkip}. */
+    public void renewLocksBeforeSkip(long skippedNanos) {
+        localLocks.renewBeforeSkip(skippedNanos);
     }
 
     /** Returns true once the client has begun to close. */

@@ -430,9 +430,9 @@ public final class EmbeddedNode extends ClusterOperationsDelegate {
         return node;
     }
 
-    /** Returns the node's locks, for the testkit. */
-    public LocalLocks localLocks() {
-        return localLocks;
+    /** For the testkit; see {@link LocalLocks#renewBeforeSkip}. */
+    public void renewLocksBeforeSkip(long skippedNanos) {
+        localLocks.renewBeforeSkip(skippedNanos);
     }
 
     private void stop(StopReason reason) {

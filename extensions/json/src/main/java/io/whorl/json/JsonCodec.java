@@ -1,0 +1,135 @@
+package io.whorl.json;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
+import com.fasterxml.jackson.databind.exc.ValueInstantiationException;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
+import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import io.whorl.api.Codec;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * A codec that stores objects as JSON, with Jackson 2.
+ *
+ * <pre>{@code
+ * record Order(String customer, List<String> items, Instant at) {}
+ * Bucket<String, Order> orders = node.bucket("orders", Codec.utf8(), JsonCodec.of(Order.class));
+ * }</pre>
+ *
+ * <p>The default mapper supports records, beans, collections, {@code Optional} and the types of {@code java.time}, which
+ * it writes as ISO 8601 text. It ignores unknown fields, because two versions of an application run side by side during
+ * a deployment. A missing field becomes null, zero or an empty {@code Optional}. The older version drops the fields that
+ * it does not know when it writes a value back.
+ *
+ * <p>The codec decodes the first value that it encodes. A type that Jackson can write but not read is therefore rejected
+ * before any value is stored.
+ *
+ * <p>The codec can encode keys if equal keys have the same JSON. That is true of records of strings and numbers, but not
+ * of sets and maps, whose order may differ. Instances are thread-safe.
+ *
+ * @param <T> the application's type
+ * @see Jackson3Codec
+ */
+public final class JsonCodec<T> implements Codec<T> {
+    private static final ObjectMapper DEFAULT_MAPPER = defaultMapper();
+
+    private final ObjectWriter writer;
+    private final ObjectReader reader;
+    private final String typeName;
+    private final FirstValueCheck firstValue;
+
+    private JsonCodec(ObjectMapper mapper, JavaType type) {
+        this.writer = mapper.writerFor(type);
+        this.reader = mapper.readerFor(type);
+        this.typeName = type.toCanonical();
+        this.firstValue = new FirstValueCheck(typeName);
+    }
+
+    /** Returns a codec for a class, with the default mapper. */
+    public static <T> JsonCodec<T> of(Class<T> type) {
+        return of(DEFAULT_MAPPER, type);
+    }
+
+    /** Returns a codec for a generic type, such as {@code new TypeReference<List<Order>>() {}}, with the default mapper. */
+    public static <T> JsonCodec<T> of(TypeReference<T> type) {
+        return of(DEFAULT_MAPPER, type);
+    }
+
+    /** Returns a codec for a class. The mapper's configuration applies unchanged, also to unknown fields. */
+    public static <T> JsonCodec<T> of(ObjectMapper mapper, Class<T> type) {
+        Objects.requireNonNull(mapper, "mapper");
+        return new JsonCodec<>(mapper, mapper.constructType(Objects.requireNonNull(type, "type")));
+    }
+
+    /** Returns a codec for a generic type. The mapper's configuration applies unchanged, also to unknown fields. */
+    public static <T> JsonCodec<T> of(ObjectMapper mapper, TypeReference<T> type) {
+        Objects.requireNonNull(mapper, "mapper");
+        return new JsonCodec<>(mapper, mapper.constructType(Objects.requireNonNull(type, "type")));
+    }
+
+    private static ObjectMapper defaultMapper() {
+        // Whatever was written must be readable, and the node already limits the size of a value.
+        StreamReadConstraints anyString = StreamReadConstraints.builder()
+                .maxStringLength(Integer.MAX_VALUE)
+                .build();
+        return JsonMapper.builder(
+                        JsonFactory.builder().streamReadConstraints(anyString).build())
+                .addModules(new JavaTimeModule(), new Jdk8Module())
+                .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
+                .disable(SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
+                // These two make a date with a zone or an offset equal to the one that was written.
+                .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
+                .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
+                .build();
+    }
+
+    @Override
+    public byte[] encode(T value) {
+        byte[] json;
+        try {
+            json = writer.writeValueAsBytes(value);
+        } catch (JsonProcessingException e) {
+            throw JsonErrors.unwritable(typeName, e);
+        }
+        firstValue.check(this, json);
+        return json;
+    }
+
+    @Override
+    public T decode(byte[] bytes) {
+        try {
+            return reader.readValue(bytes);
+        } catch (InvalidDefinitionException | ValueInstantiationException e) {
+            throw JsonErrors.notConstructible(typeName, e);
+        } catch (JsonMappingException e) {
+            throw JsonErrors.mismatch(
+                    typeName, e.getPath().stream().map(JsonCodec::pathElement).toList());
+        } catch (IOException e) {
+            throw JsonErrors.mismatch(typeName, List.of());
+        }
+    }
+
+    private static String pathElement(JsonMappingException.Reference reference) {
+        return Objects.requireNonNullElse(reference.getFieldName(), String.valueOf(reference.getIndex()));
+    }
+
+    @Override
+    public String toString() {
+        return "JsonCodec[" + typeName + "]";
+    }
+}
