@@ -206,7 +206,7 @@ class SingleNodeTest {
         assertThat(catchThrowable(rejected::get)).hasCauseInstanceOf(ValueTooLargeException.class);
         assertThatNullPointerException().isThrownBy(() -> raw.put(key, null));
         assertThatNullPointerException().isThrownBy(() -> raw.async().get(null));
-        assertThatNullPointerException().isThrownBy(() -> raw.put(key, key, null));
+        assertThatNullPointerException().isThrownBy(() -> raw.put(key, key, (CausalContext) null));
     }
 
     @Test

@@ -31,6 +31,11 @@ public interface AsyncBucket<K, V> {
     /** Asynchronous form of {@link Bucket#put(Object, Object)}. */
     CompletableFuture<CausalContext> put(K key, V value);
 
+    /** Asynchronous form of {@link Bucket#put(Object, Object, Duration)}. */
+    default CompletableFuture<CausalContext> put(K key, V value, Duration expireAfter) {
+        return expireAfter(expireAfter).put(key, value);
+    }
+
     /** Asynchronous form of {@link Bucket#put(Object, Object, CausalContext)}. */
     CompletableFuture<CausalContext> put(K key, V value, CausalContext context);
 
@@ -42,6 +47,16 @@ public interface AsyncBucket<K, V> {
 
     /** Asynchronous form of {@link Bucket#update}. The function runs on the callback executor. */
     CompletableFuture<V> update(K key, Function<? super Optional<V>, ? extends V> function);
+
+    /** Asynchronous form of {@link Bucket#compute}. The function runs on the callback executor. */
+    default CompletableFuture<Optional<V>> compute(K key, Function<? super Optional<V>, Optional<V>> function) {
+        throw new UnsupportedOperationException("only the buckets of a Whorl node or client support this");
+    }
+
+    /** Asynchronous form of {@link Bucket#computeIfAbsent}. The function runs on the callback executor. */
+    default CompletableFuture<V> computeIfAbsent(K key, Function<? super K, ? extends V> function) {
+        throw new UnsupportedOperationException("only the buckets of a Whorl node or client support this");
+    }
 
     /** Asynchronous form of {@link Bucket#getAll}. */
     default CompletableFuture<Map<K, V>> getAll(Collection<? extends K> keys) {
@@ -56,6 +71,11 @@ public interface AsyncBucket<K, V> {
     /** Asynchronous form of {@link Bucket#deleteAll}. */
     default CompletableFuture<Void> deleteAll(Collection<? extends K> keys) {
         return DefaultBulkMethods.deleteAll(this, keys);
+    }
+
+    /** Asynchronous form of {@link Bucket#clear}. */
+    default CompletableFuture<Void> clear() {
+        throw new UnsupportedOperationException("only the buckets of a Whorl node or client support this");
     }
 
     /** Returns a new, empty batch that commits asynchronously; see {@link Bucket#batch}. */
@@ -76,6 +96,26 @@ public interface AsyncBucket<K, V> {
     /** Asynchronous form of {@link Bucket#explain}. */
     default CompletableFuture<KeyReport> explain(K key) {
         throw new UnsupportedOperationException("only the buckets of a Whorl node or client support this");
+    }
+
+    /** See {@link Bucket#strict}. */
+    default AsyncBucket<K, V> strict() {
+        return sync().strict().async();
+    }
+
+    /** See {@link Bucket#timeout}. */
+    default AsyncBucket<K, V> timeout(Duration timeout) {
+        return sync().timeout(timeout).async();
+    }
+
+    /** See {@link Bucket#expireAfter}. */
+    default AsyncBucket<K, V> expireAfter(Duration time) {
+        return sync().expireAfter(time).async();
+    }
+
+    /** See {@link Bucket#keepingExpiry}. */
+    default AsyncBucket<K, V> keepingExpiry() {
+        return sync().keepingExpiry().async();
     }
 
     /** Returns the blocking form of this handle, with the same options and resolver. */

@@ -1,5 +1,6 @@
 package io.whorl.api;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -16,6 +17,21 @@ public interface AsyncCounters<K> {
 
     /** Asynchronous form of {@link Counters#delete}. */
     CompletableFuture<Void> delete(K key);
+
+    /** See {@link Counters#strict}. */
+    default AsyncCounters<K> strict() {
+        return sync().strict().async();
+    }
+
+    /** See {@link Counters#timeout}. */
+    default AsyncCounters<K> timeout(Duration timeout) {
+        return sync().timeout(timeout).async();
+    }
+
+    /** See {@link Counters#expireAfter}. */
+    default AsyncCounters<K> expireAfter(Duration time) {
+        return sync().expireAfter(time).async();
+    }
 
     /** Returns the blocking form of this handle. */
     Counters<K> sync();

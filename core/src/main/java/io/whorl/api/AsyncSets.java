@@ -1,5 +1,7 @@
 package io.whorl.api;
 
+import java.time.Duration;
+import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -12,8 +14,18 @@ public interface AsyncSets<K, E> {
     /** Asynchronous form of {@link Sets#add}. */
     CompletableFuture<Void> add(K key, E element);
 
+    /** Asynchronous form of {@link Sets#addAll}. */
+    default CompletableFuture<Void> addAll(K key, Collection<? extends E> elements) {
+        throw new UnsupportedOperationException("only the sets of a Whorl node or client support this");
+    }
+
     /** Asynchronous form of {@link Sets#remove}. */
     CompletableFuture<Void> remove(K key, E element);
+
+    /** Asynchronous form of {@link Sets#clear}. */
+    default CompletableFuture<Void> clear(K key) {
+        throw new UnsupportedOperationException("only the sets of a Whorl node or client support this");
+    }
 
     /** Asynchronous form of {@link Sets#contains}. */
     CompletableFuture<Boolean> contains(K key, E element);
@@ -29,6 +41,21 @@ public interface AsyncSets<K, E> {
      * @return a future that completes after the last element
      */
     CompletableFuture<Void> forEach(K key, Consumer<? super E> action);
+
+    /** See {@link Sets#strict}. */
+    default AsyncSets<K, E> strict() {
+        return sync().strict().async();
+    }
+
+    /** See {@link Sets#timeout}. */
+    default AsyncSets<K, E> timeout(Duration timeout) {
+        return sync().timeout(timeout).async();
+    }
+
+    /** See {@link Sets#expireAfter}. */
+    default AsyncSets<K, E> expireAfter(Duration time) {
+        return sync().expireAfter(time).async();
+    }
 
     /** Returns the blocking form of this handle. */
     Sets<K, E> sync();

@@ -69,6 +69,17 @@ public interface Bucket<K, V> {
     CausalContext put(K key, V value);
 
     /**
+     * Writes a value with a time to live, like {@link #put(Object, Object)}.
+     *
+     * @param expireAfter the time to live, counted from now: 1 millisecond to 100 years. It overrides that of the
+     *     handle and of the bucket
+     * @throws IllegalArgumentException if {@code expireAfter} is out of range
+     */
+    default CausalContext put(K key, V value, Duration expireAfter) {
+        return expireAfter(expireAfter).put(key, value);
+    }
+
+    /**
      * Writes a value that replaces exactly the values that a context covers. Any other value remains as a sibling.
      *
      * @return the given context extended by this write. A follow-up write with it replaces this value too, but no
@@ -100,7 +111,7 @@ public interface Bucket<K, V> {
      *
      * <p>The function may be called several times, so it should have no side effects. Each call receives its own
      * decoded copy of the value. If the function throws, the update fails with that exception and nothing is written.
-     * The function must not return null; use {@link #delete} to remove a key. Updates of the same key on the same node
+     * The function must not return null; use {@link #compute} to remove a key. Updates of the same key on the same node
      * run one at a time. The time spent in the first call of the function does not count toward the write timeout.
      *
      * <p>During a network partition, or while a replica is moving, two updates can both succeed and leave siblings; in
@@ -113,6 +124,35 @@ public interface Bucket<K, V> {
      *     case the update was not applied; or for the reason given in the class description
      */
     V update(K key, Function<? super Optional<V>, ? extends V> function);
+
+    /**
+     * Like {@link #update}, but the function may also delete the key or leave it unchanged. If the function returns the
+     * {@code Optional} that it was given, nothing is written, so the key keeps its expiry and its siblings. Otherwise an
+     * empty result deletes the key, and any other result is written. A function that modifies the value in place must
+     * therefore return another {@code Optional}, as {@link Optional#map} does.
+     *
+     * <pre>{@code
+     * stock.compute("book", left -> left.map(n -> n - 1).filter(n -> n > 0)); // deletes the key at 0
+     * }</pre>
+     *
+     * @return the function's last result: the value that the key has after the call, or empty if it has none
+     * @throws UnresolvedSiblingsException if the key has siblings and this handle has no resolver; not applied
+     */
+    default Optional<V> compute(K key, Function<? super Optional<V>, Optional<V>> function) {
+        throw new UnsupportedOperationException("only the buckets of a Whorl node or client support this");
+    }
+
+    /**
+     * Returns the value of a key, as {@link #get} does. If the key is absent, writes and returns the function's result.
+     * Of several concurrent callers, one writes its value and all return that value, under the same conditions under
+     * which {@linkplain #update updates} do not overwrite each other.
+     *
+     * <p>Each call invokes the function at most once, but several callers may each invoke theirs. If the function
+     * throws, the call fails with that exception and nothing is written. The function must not return null.
+     */
+    default V computeIfAbsent(K key, Function<? super K, ? extends V> function) {
+        throw new UnsupportedOperationException("only the buckets of a Whorl node or client support this");
+    }
 
     /**
      * Reads several keys, each like {@link #get}. Absent keys are omitted from the result. The result's keys are the
@@ -153,6 +193,20 @@ public interface Bucket<K, V> {
      */
     default void deleteAll(Collection<? extends K> keys) {
         DefaultBulkMethods.deleteAll(this, keys);
+    }
+
+    /**
+     * Deletes all keys. The bucket, its options and its handles remain. The call deletes each key that a {@link #scan}
+     * of this handle lists, like {@link #delete(Object)}, and decodes neither keys nor values.
+     *
+     * <p>The call is not atomic: a concurrent write may or may not survive. A write that begins after the call has
+     * returned always survives. The handle's timeouts apply to each page of up to 1,000 keys, not to the whole call. It
+     * is safe to repeat the call after a failure.
+     *
+     * @throws PartialFailureException if the call fails after it may have deleted some keys. Its cause is the reason
+     */
+    default void clear() {
+        throw new UnsupportedOperationException("only the buckets of a Whorl node or client support this");
     }
 
     /**
@@ -215,10 +269,50 @@ public interface Bucket<K, V> {
     /** Returns a handle on the same bucket that merges siblings with the given resolver. */
     Bucket<K, V> resolvedBy(Resolver<V> resolver);
 
-    /** Returns a handle on the same bucket that reads with the given options. */
+    /**
+     * Returns a handle whose reads and writes count only replica nodes toward their quorums; see
+     * {@link Quorums#STRICT}. This method, {@link #timeout}, {@link #expireAfter} and {@link #keepingExpiry} keep all
+     * other options of the handle, so they can be chained in any order.
+     */
+    default Bucket<K, V> strict() {
+        throw new UnsupportedOperationException("only the buckets of a Whorl node or client support this");
+    }
+
+    /**
+     * Returns a handle whose reads and writes have the given timeout.
+     *
+     * @throws IllegalArgumentException if the timeout is not positive, or longer than an hour
+     */
+    default Bucket<K, V> timeout(Duration timeout) {
+        throw new UnsupportedOperationException("only the buckets of a Whorl node or client support this");
+    }
+
+    /**
+     * Returns a handle that writes values with the given time to live; see {@link WriteOptions#expireAfter}.
+     *
+     * @throws IllegalArgumentException if the time is not between 1 millisecond and 100 years
+     */
+    default Bucket<K, V> expireAfter(Duration time) {
+        throw new UnsupportedOperationException("only the buckets of a Whorl node or client support this");
+    }
+
+    /**
+     * Returns a handle whose {@link #update} and {@link #compute} leave the expiry of an existing value as it is. A
+     * value without an expiry stays without one, and a value that replaces siblings gets their
+     * {@linkplain Versioned#expiry last expiry}. If the key is absent, the time to live of the handle or of the bucket
+     * applies. A put always sets the expiry.
+     */
+    default Bucket<K, V> keepingExpiry() {
+        throw new UnsupportedOperationException("only the buckets of a Whorl node or client support this");
+    }
+
+    /** Returns a handle on the same bucket in which the given options replace all read options of this handle. */
     Bucket<K, V> with(ReadOptions options);
 
-    /** Returns a handle on the same bucket that writes with the given options. */
+    /**
+     * Returns a handle on the same bucket in which the given options replace all write options of this handle,
+     * including {@link #expireAfter} and {@link #keepingExpiry}.
+     */
     Bucket<K, V> with(WriteOptions options);
 
     /**

@@ -1,5 +1,7 @@
 package io.whorl.api;
 
+import java.time.Duration;
+
 /**
  * Distributed counters. Any node can add to a counter at any time, even during a network partition, and all concurrent
  * additions count. Obtain a handle from {@code Whorl.counters}. Thread-safe.
@@ -45,6 +47,30 @@ public interface Counters<K> {
     /** Returns a scan over the counters and their values. */
     default Scan<K, Long> scan() {
         throw new UnsupportedOperationException(getClass().getName() + " does not support scans");
+    }
+
+    /** Returns a handle whose reads and writes are strict, and that keeps all other options; see {@link Bucket#strict}. */
+    default Counters<K> strict() {
+        throw new UnsupportedOperationException("only the counters of a Whorl node or client support this");
+    }
+
+    /**
+     * Returns a handle whose reads and writes have the given timeout, and that keeps all other options.
+     *
+     * @throws IllegalArgumentException if the timeout is not positive, or longer than an hour
+     */
+    default Counters<K> timeout(Duration timeout) {
+        throw new UnsupportedOperationException("only the counters of a Whorl node or client support this");
+    }
+
+    /**
+     * Returns a handle whose adds give the whole counter this time to live, and that keeps all other options. The time
+     * restarts with each add.
+     *
+     * @throws IllegalArgumentException if the time is not between 1 millisecond and 100 years
+     */
+    default Counters<K> expireAfter(Duration time) {
+        throw new UnsupportedOperationException("only the counters of a Whorl node or client support this");
     }
 
     /** Returns a handle on the same counters that reads with the given options. */

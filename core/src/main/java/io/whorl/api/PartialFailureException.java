@@ -9,6 +9,9 @@ import java.util.Map;
  * key fails, for any reason. The requests for all other keys succeeded. {@link #failures} has the exception of each
  * failed key, and so shows which keys to retry.
  *
+ * <p>{@link Bucket#clear} and {@link Sets#clear} throw it if they fail after they may have deleted some keys. It then
+ * has a single failure, under the name of the bucket.
+ *
  * <p>The outcome is {@link Outcome#NOT_APPLIED} only if nothing at all was written.
  */
 public final class PartialFailureException extends WhorlException {

@@ -1,5 +1,7 @@
 package io.whorl.api;
 
+import java.time.Duration;
+import java.util.Collection;
 import java.util.stream.Stream;
 
 /**
@@ -24,8 +26,27 @@ public interface Sets<K, E> {
     /** Adds an element to a set if it is not already present. */
     void add(K key, E element);
 
+    /**
+     * Adds several elements to a set. The call is not atomic; see {@link Bucket#putAll}.
+     *
+     * @throws PartialFailureException if any element cannot be added; all others were. The keys of its failures are
+     *     {@link CompositeKey}s of the set's key and the element
+     */
+    default void addAll(K key, Collection<? extends E> elements) {
+        throw new UnsupportedOperationException("only the sets of a Whorl node or client support this");
+    }
+
     /** Removes an element from a set if it is present. */
     void remove(K key, E element);
+
+    /**
+     * Removes all elements of a set. The call is not atomic; see {@link Bucket#clear}.
+     *
+     * @throws PartialFailureException if the call fails after it may have removed some elements
+     */
+    default void clear(K key) {
+        throw new UnsupportedOperationException("only the sets of a Whorl node or client support this");
+    }
 
     /** Returns true if the set contains the element. */
     boolean contains(K key, E element);
@@ -35,6 +56,30 @@ public interface Sets<K, E> {
 
     /** Returns the elements of a set, sorted by their encoded bytes and fetched on demand; see {@link Scan#stream}. */
     Stream<E> stream(K key);
+
+    /** Returns a handle whose reads and writes are strict, and that keeps all other options; see {@link Bucket#strict}. */
+    default Sets<K, E> strict() {
+        throw new UnsupportedOperationException("only the sets of a Whorl node or client support this");
+    }
+
+    /**
+     * Returns a handle whose reads and writes have the given timeout, and that keeps all other options.
+     *
+     * @throws IllegalArgumentException if the timeout is not positive, or longer than an hour
+     */
+    default Sets<K, E> timeout(Duration timeout) {
+        throw new UnsupportedOperationException("only the sets of a Whorl node or client support this");
+    }
+
+    /**
+     * Returns a handle that adds elements with the given time to live, and that keeps all other options. The time
+     * applies to each element separately, and restarts when the element is added again.
+     *
+     * @throws IllegalArgumentException if the time is not between 1 millisecond and 100 years
+     */
+    default Sets<K, E> expireAfter(Duration time) {
+        throw new UnsupportedOperationException("only the sets of a Whorl node or client support this");
+    }
 
     /** Returns a handle on the same sets that reads with the given options. */
     Sets<K, E> with(ReadOptions options);

@@ -129,6 +129,7 @@ public final class BucketCatalog {
                 Optional.empty(),
                 ReadOptions.defaults(),
                 WriteOptions.defaults(),
+                false,
                 requestTimeout.toNanos());
     }
 

@@ -40,6 +40,11 @@ final class AsyncBucketHandle<K, V> implements AsyncBucket<K, V> {
     }
 
     @Override
+    public CompletableFuture<CausalContext> put(K key, V value, Duration expireAfter) {
+        return ops.put(key, value, expireAfter).start();
+    }
+
+    @Override
     public CompletableFuture<CausalContext> put(K key, V value, CausalContext context) {
         return ops.put(key, value, context).start();
     }
@@ -60,6 +65,16 @@ final class AsyncBucketHandle<K, V> implements AsyncBucket<K, V> {
     }
 
     @Override
+    public CompletableFuture<Optional<V>> compute(K key, Function<? super Optional<V>, Optional<V>> function) {
+        return ops.compute(key, function).start();
+    }
+
+    @Override
+    public CompletableFuture<V> computeIfAbsent(K key, Function<? super K, ? extends V> function) {
+        return ops.computeIfAbsent(key, function).start();
+    }
+
+    @Override
     public CompletableFuture<Map<K, V>> getAll(Collection<? extends K> keys) {
         return ops.getAll(keys).start();
     }
@@ -72,6 +87,11 @@ final class AsyncBucketHandle<K, V> implements AsyncBucket<K, V> {
     @Override
     public CompletableFuture<Void> deleteAll(Collection<? extends K> keys) {
         return ops.deleteAll(keys).start();
+    }
+
+    @Override
+    public CompletableFuture<Void> clear() {
+        return ops.clear().start();
     }
 
     @Override

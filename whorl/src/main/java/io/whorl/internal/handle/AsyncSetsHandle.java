@@ -6,6 +6,7 @@ import io.whorl.api.AsyncSets;
 import io.whorl.api.CompositeKey;
 import io.whorl.api.Page;
 import io.whorl.api.Sets;
+import java.util.Collection;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -13,10 +14,10 @@ import java.util.function.Function;
 
 /** The asynchronous handle of a bucket of sets. */
 final class AsyncSetsHandle<K, E> implements AsyncSets<K, E> {
-    private final Sets<K, E> sets;
+    private final SetsHandle<K, E> sets;
     private final AsyncBucket<CompositeKey<K, E>, byte[]> bucket;
 
-    AsyncSetsHandle(Sets<K, E> sets, AsyncBucket<CompositeKey<K, E>, byte[]> bucket) {
+    AsyncSetsHandle(SetsHandle<K, E> sets, AsyncBucket<CompositeKey<K, E>, byte[]> bucket) {
         this.sets = sets;
         this.bucket = bucket;
     }
@@ -27,8 +28,18 @@ final class AsyncSetsHandle<K, E> implements AsyncSets<K, E> {
     }
 
     @Override
+    public CompletableFuture<Void> addAll(K key, Collection<? extends E> elements) {
+        return sets.addAllOp(key, elements).start();
+    }
+
+    @Override
     public CompletableFuture<Void> remove(K key, E element) {
         return map(bucket.delete(CompositeKey.of(key, element)), context -> null);
+    }
+
+    @Override
+    public CompletableFuture<Void> clear(K key) {
+        return sets.clearOp(key).start();
     }
 
     @Override

@@ -30,6 +30,11 @@ public final class BucketHandle<K, V> implements Bucket<K, V> {
         this.ops = new BucketOps<>(view);
     }
 
+    /** Returns the operations, for a handle that is built on this one. */
+    BucketOps<K, V> ops() {
+        return ops;
+    }
+
     @Override
     public String name() {
         return view.definition().name();
@@ -56,6 +61,11 @@ public final class BucketHandle<K, V> implements Bucket<K, V> {
     }
 
     @Override
+    public CausalContext put(K key, V value, Duration expireAfter) {
+        return ops.put(key, value, expireAfter).await();
+    }
+
+    @Override
     public CausalContext put(K key, V value, CausalContext context) {
         return ops.put(key, value, context).await();
     }
@@ -76,6 +86,16 @@ public final class BucketHandle<K, V> implements Bucket<K, V> {
     }
 
     @Override
+    public Optional<V> compute(K key, Function<? super Optional<V>, Optional<V>> function) {
+        return ops.compute(key, function).await();
+    }
+
+    @Override
+    public V computeIfAbsent(K key, Function<? super K, ? extends V> function) {
+        return ops.computeIfAbsent(key, function).await();
+    }
+
+    @Override
     public Map<K, V> getAll(Collection<? extends K> keys) {
         return ops.getAll(keys).await();
     }
@@ -88,6 +108,11 @@ public final class BucketHandle<K, V> implements Bucket<K, V> {
     @Override
     public void deleteAll(Collection<? extends K> keys) {
         ops.deleteAll(keys).await();
+    }
+
+    @Override
+    public void clear() {
+        ops.clear().await();
     }
 
     @Override
@@ -123,6 +148,26 @@ public final class BucketHandle<K, V> implements Bucket<K, V> {
     @Override
     public Bucket<K, V> resolvedBy(Resolver<V> resolver) {
         return new BucketHandle<>(view.resolvedBy(Objects.requireNonNull(resolver, "resolver")));
+    }
+
+    @Override
+    public Bucket<K, V> strict() {
+        return new BucketHandle<>(view.strict());
+    }
+
+    @Override
+    public Bucket<K, V> timeout(Duration timeout) {
+        return new BucketHandle<>(view.timeout(timeout));
+    }
+
+    @Override
+    public Bucket<K, V> expireAfter(Duration time) {
+        return new BucketHandle<>(view.expireAfter(time));
+    }
+
+    @Override
+    public Bucket<K, V> keepingExpiry() {
+        return new BucketHandle<>(view.keepingExpiry());
     }
 
     @Override

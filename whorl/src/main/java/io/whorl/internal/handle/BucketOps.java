@@ -49,6 +49,12 @@ final class BucketOps<K, V> {
         return counted(RequestKind.PUT, () -> write("put", encode(key), view.put(value)));
     }
 
+    Op<CausalContext> put(K key, V value, Duration expireAfter) {
+        return counted(
+                RequestKind.PUT,
+                () -> write("put", encode(key), view.expireAfter(expireAfter).put(value)));
+    }
+
     Op<CausalContext> put(K key, V value, CausalContext context) {
         return counted(RequestKind.PUT, () -> {
             byte[] bytes = encode(key);
@@ -68,9 +74,24 @@ final class BucketOps<K, V> {
     }
 
     Op<V> update(K key, Function<? super Optional<V>, ? extends V> function) {
+        return counted(
+                RequestKind.UPDATE,
+                () -> new ReadModifyWriteOp<>(view, encode(key), FunctionUpdate.update(view, function)));
+    }
+
+    Op<Optional<V>> compute(K key, Function<? super Optional<V>, Optional<V>> function) {
+        return counted(
+                RequestKind.UPDATE,
+                () -> new ReadModifyWriteOp<>(view, encode(key), FunctionUpdate.compute(view, function)));
+    }
+
+    Op<V> computeIfAbsent(K key, Function<? super K, ? extends V> function) {
         return counted(RequestKind.UPDATE, () -> {
             Objects.requireNonNull(function, "function");
-            return new ReadModifyWriteOp<>(view, encode(key), new FunctionUpdate<>(view, function));
+            byte[] bytes = encode(key);
+            return new GetOrElseOp<>(
+                    view.readOp("computeIfAbsent", new ReadRequest(bytes), resolve),
+                    new ReadModifyWriteOp<>(view, bytes, new AbsentKeyUpdate<>(view, () -> function.apply(key))));
         });
     }
 
@@ -90,6 +111,15 @@ final class BucketOps<K, V> {
 
     Op<Void> deleteAll(Collection<? extends K> keys) {
         return Op.countedPerKey(view.requests(), RequestKind.DELETE, () -> new BulkOps<>(view).deleteAll(keys));
+    }
+
+    Op<Void> clear() {
+        return ClearOp.of(() -> ScanHandle.of(view));
+    }
+
+    /** Deletes the keys with this prefix. */
+    Op<Void> clear(K keyPrefix) {
+        return ClearOp.of(() -> ScanHandle.of(view).prefix(keyPrefix));
     }
 
     Op<KeyReport> explain(K key) {

@@ -23,6 +23,7 @@ import io.whorl.internal.request.PreparedOp;
 import io.whorl.internal.request.RequestDispatcher;
 import io.whorl.internal.request.RequestSender;
 import io.whorl.internal.request.SingleRequest;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -39,6 +40,7 @@ import java.util.function.Function;
  * @param definition the cluster-wide definition of the bucket
  * @param encoding the codecs and size limits
  * @param resolver the handle's resolver, if it has one
+ * @param keepsExpiry whether updates and adds leave the expiry of an existing value as it is
  * @param defaultTimeoutNanos the node's request timeout
  */
 public record BucketView<K, V>(
@@ -49,6 +51,7 @@ public record BucketView<K, V>(
         Optional<Resolver<V>> resolver,
         ReadOptions reading,
         WriteOptions writing,
+        boolean keepsExpiry,
         long defaultTimeoutNanos) {
 
     /** Returns the bucket's current options, which may have changed since the handle was opened. */
@@ -58,15 +61,45 @@ public record BucketView<K, V>(
 
     BucketView<K, V> resolvedBy(Resolver<V> other) {
         return new BucketView<>(
-                requests, cluster, definition, encoding, Optional.of(other), reading, writing, defaultTimeoutNanos);
+                requests,
+                cluster,
+                definition,
+                encoding,
+                Optional.of(other),
+                reading,
+                writing,
+                keepsExpiry,
+                defaultTimeoutNanos);
     }
 
     BucketView<K, V> with(ReadOptions other) {
-        return new BucketView<>(requests, cluster, definition, encoding, resolver, other, writing, defaultTimeoutNanos);
+        return withOptions(other, writing, keepsExpiry);
     }
 
     BucketView<K, V> with(WriteOptions other) {
-        return new BucketView<>(requests, cluster, definition, encoding, resolver, reading, other, defaultTimeoutNanos);
+        return withOptions(reading, other, false);
+    }
+
+    BucketView<K, V> strict() {
+        return withOptions(reading.strict(), writing.strict(), keepsExpiry);
+    }
+
+    BucketView<K, V> timeout(Duration timeout) {
+        Objects.requireNonNull(timeout, "timeout");
+        return withOptions(reading.timeout(timeout), writing.timeout(timeout), keepsExpiry);
+    }
+
+    BucketView<K, V> expireAfter(Duration time) {
+        return withOptions(reading, writing.expireAfter(Objects.requireNonNull(time, "expireAfter")), keepsExpiry);
+    }
+
+    BucketView<K, V> keepingExpiry() {
+        return withOptions(reading, writing, true);
+    }
+
+    private BucketView<K, V> withOptions(ReadOptions reads, WriteOptions writes, boolean keeps) {
+        return new BucketView<>(
+                requests, cluster, definition, encoding, resolver, reads, writes, keeps, defaultTimeoutNanos);
     }
 
     /** Returns the request options for a read with the given timeout. */
@@ -137,9 +170,21 @@ public record BucketView<K, V>(
 
     /** Returns a write of an update's result, on the condition that the key still has the values that were read. */
     Mutation update(V value, ReadResult seen) {
-        DotSetBuilder readDots = DotSet.builder();
-        seen.siblings().forEach(sibling -> readDots.add(sibling.dot()));
-        return new Mutation(encoding.value(value), seen.history(), expiry(), readDots.build(), false);
+        long expiry = keepsExpiry && !seen.siblings().isEmpty()
+                ? lastExpiry(seen.siblings()).map(Instant::toEpochMilli).orElse(0L)
+                : expiry();
+        return new Mutation(encoding.value(value), seen.history(), expiry, dots(seen), false);
+    }
+
+    /** Returns a delete on the condition that the key still has the values that were read. */
+    Mutation deleteIfUnchanged(ReadResult seen) {
+        return new Mutation(null, seen.history(), 0, dots(seen), false);
+    }
+
+    private static DotSet dots(ReadResult seen) {
+        DotSetBuilder dots = DotSet.builder();
+        seen.siblings().forEach(sibling -> dots.add(sibling.dot()));
+        return dots.build();
     }
 
     /** Returns a write that gives one of the read siblings the expiry of this handle. */
@@ -192,17 +237,21 @@ public record BucketView<K, V>(
         return Optional.of(Objects.requireNonNull(resolver.get().resolve(values), "the resolver returned null"));
     }
 
-    /** Applies an update's function to the result of a read, and returns the value to write. */
-    V apply(ReadResult seen, Function<? super Optional<V>, ? extends V> function) {
+    /**
+     * Like {@link #resolve}, for a call that replaces all siblings with a value derived from the result.
+     *
+     * @param call the name of the call, for the message
+     * @throws UnresolvedSiblingsException if there are siblings and no resolver
+     */
+    Optional<V> resolveForUpdate(ReadResult seen, String call) {
         int siblings = seen.siblings().size();
         if (siblings > 1 && resolver.isEmpty()) {
             throw new UnresolvedSiblingsException(
                     siblings,
-                    "update found " + siblings + " siblings in bucket '" + definition.name()
-                            + "', and picking the latest would lose the others; use resolvedBy(...).update(...)");
+                    call + " found " + siblings + " siblings in bucket '" + definition.name()
+                            + "', and picking the latest would lose the others; use resolvedBy(...)." + call + "(...)");
         }
-        return Objects.requireNonNull(
-                function.apply(resolve(seen)), "the function of update returned null; use delete to remove a key");
+        return resolve(seen);
     }
 
     List<Holder> replicaNodes(byte[] key) {

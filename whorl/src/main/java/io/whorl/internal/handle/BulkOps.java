@@ -58,7 +58,7 @@ final class BulkOps<K, V> {
 
     PreparedOp<Map<K, V>> getAll(Collection<? extends K> keys) {
         KeyList<K> list = list(keys);
-        long nanos = timeout(list, view.reading().timeout().isPresent(), view.readNanos());
+        long nanos = timeout(list.requestCount(), view.reading().timeout().isPresent(), view.readNanos());
         return PartitionMultiGet.isApplicable(view, list)
                 ? new PartitionMultiGet<>(view, list, nanos, this::getEach, this::collectValues)
                 : getEach(list, nanos);
@@ -107,7 +107,7 @@ final class BulkOps<K, V> {
                 view.requests(),
                 kind,
                 list.requestCount(),
-                timeout(list, view.writing().timeout().isPresent(), view.writeNanos()),
+                timeout(list.requestCount(), view.writing().timeout().isPresent(), view.writeNanos()),
                 (node, index, nanos, callback) -> node.submit(
                         view.definition(),
                         new WriteRequest(list.bytes(index), mutations.get(index)),
@@ -117,8 +117,8 @@ final class BulkOps<K, V> {
     }
 
     /** Returns the timeout for all requests together. */
-    private static long timeout(KeyList<?> list, boolean hasOwnTimeout, long nanos) {
-        return hasOwnTimeout ? nanos : nanos + list.requestCount() * NANOS_PER_KEY;
+    static long timeout(int requests, boolean hasOwnTimeout, long nanos) {
+        return hasOwnTimeout ? nanos : nanos + requests * NANOS_PER_KEY;
     }
 
     /** @param outcomes the outcome of each request by index: a result or an exception */

@@ -7,6 +7,7 @@ import io.whorl.api.ReadOptions;
 import io.whorl.api.Scan;
 import io.whorl.api.WriteOptions;
 import io.whorl.core.version.Subtotal;
+import java.time.Duration;
 import java.util.Objects;
 
 /** The blocking handle of a bucket of counters. Each method waits for an operation of {@link CounterOps}. */
@@ -47,6 +48,21 @@ public final class CountersHandle<K> implements Counters<K> {
     @Override
     public Scan<K, Long> scan() {
         return ScanHandle.of(view, (key, result) -> Subtotal.total(result.siblings()));
+    }
+
+    @Override
+    public Counters<K> strict() {
+        return new CountersHandle<>(view.strict());
+    }
+
+    @Override
+    public Counters<K> timeout(Duration timeout) {
+        return new CountersHandle<>(view.timeout(timeout));
+    }
+
+    @Override
+    public Counters<K> expireAfter(Duration time) {
+        return new CountersHandle<>(view.expireAfter(time));
     }
 
     @Override

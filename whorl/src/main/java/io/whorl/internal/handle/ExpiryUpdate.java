@@ -24,7 +24,7 @@ final class ExpiryUpdate extends ReadModifyWrite<Boolean> {
     /** @throws IllegalArgumentException if the duration is out of bounds */
     ExpiryUpdate(BucketView<?, ?> view, Duration expireAfter) {
         super(view, "touch");
-        this.view = view.with(view.writing().expireAfter(expireAfter));
+        this.view = view.expireAfter(expireAfter);
     }
 
     @Override

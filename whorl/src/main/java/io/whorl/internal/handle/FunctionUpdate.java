@@ -3,23 +3,58 @@ package io.whorl.internal.handle;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Mutation;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * An update: writes the result of the application's function, provided that the key still has the values that the
- * function was given.
+ * An update or a compute: writes the result of the application's function, provided that the key still has the values
+ * that the function was given.
+ *
+ * @param <V> the type of the values
+ * @param <R> the result of the call
  */
-final class FunctionUpdate<V> extends ReadModifyWrite<V> {
+final class FunctionUpdate<V, R> extends ReadModifyWrite<R> {
     private final BucketView<?, V> view;
-    private final Function<? super Optional<V>, ? extends V> function;
-    private V value;
+    private final Function<Optional<V>, Optional<V>> function;
+    private final Function<Optional<V>, R> toResult;
+    private Optional<V> value = Optional.empty();
     private boolean readForSiblings;
 
-    FunctionUpdate(BucketView<?, V> view, Function<? super Optional<V>, ? extends V> function) {
-        super(view, "update");
+    private FunctionUpdate(
+            BucketView<?, V> view,
+            String name,
+            Function<Optional<V>, Optional<V>> function,
+            Function<Optional<V>, R> toResult) {
+        super(view, name);
         this.view = view;
         this.function = function;
+        this.toResult = toResult;
+    }
+
+    /** Returns an update, which always writes a value. */
+    static <V> FunctionUpdate<V, V> update(BucketView<?, V> view, Function<? super Optional<V>, ? extends V> function) {
+        Objects.requireNonNull(function, "function");
+        return new FunctionUpdate<>(
+                view,
+                "update",
+                current -> Optional.of(Objects.requireNonNull(
+                        function.apply(current),
+                        "the function of update returned null; use compute or delete to remove a key")),
+                Optional::orElseThrow);
+    }
+
+    /** Returns a compute, which may also delete the key or write nothing. */
+    static <V> FunctionUpdate<V, Optional<V>> compute(
+            BucketView<?, V> view, Function<? super Optional<V>, Optional<V>> function) {
+        Objects.requireNonNull(function, "function");
+        return new FunctionUpdate<>(
+                view,
+                "compute",
+                current -> Objects.requireNonNull(
+                        function.apply(current),
+                        "the function of compute returned null; return Optional.empty() to remove a key"),
+                Function.identity());
     }
 
     /**
@@ -37,8 +72,13 @@ final class FunctionUpdate<V> extends ReadModifyWrite<V> {
     /** @throws io.whorl.api.UnresolvedSiblingsException if there are siblings and no resolver */
     @Override
     Optional<Mutation> writeAfter(ReadResult result) {
-        value = view.apply(result, function);
-        return Optional.of(view.update(value, result));
+        Optional<V> current = view.resolveForUpdate(result, name());
+        value = function.apply(current);
+        if (value.isEmpty()) {
+            return current.map(deleted -> view.deleteIfUnchanged(result));
+        }
+        // Identity, not equality: the function may have modified the value in place, or may mean to renew its expiry.
+        return value == current ? Optional.empty() : Optional.of(view.update(value.get(), result));
     }
 
     @Override
@@ -47,7 +87,7 @@ final class FunctionUpdate<V> extends ReadModifyWrite<V> {
     }
 
     @Override
-    V result() {
-        return value;
+    R result() {
+        return toResult.apply(value);
     }
 }

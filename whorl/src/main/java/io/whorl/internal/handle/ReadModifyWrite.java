@@ -10,8 +10,8 @@ import io.whorl.internal.request.UpdateQueues.UpdateTurn;
 import java.util.Optional;
 
 /**
- * The state of a call that reads a key and then writes something that depends on the result: a {@link FunctionUpdate}
- * or an {@link ExpiryUpdate}. If the key has changed in between, the write is not applied, and the call retries with
+ * The state of a call that reads a key and then writes something that depends on the result: a {@link FunctionUpdate},
+ * an {@link AbsentKeyUpdate} or an {@link ExpiryUpdate}. If the key has changed in between, the write is not applied, and the call retries with
  * the values that the coordinator returned. The blocking and the asynchronous handle send the requests. Not
  * thread-safe.
  *

@@ -137,9 +137,9 @@ record ScanHandle<K, V>(
         return Op.counted(view.requests(), RequestKind.GET, () -> fetch(limit, true, this::decoded));
     }
 
-    /** Prepares a fetch of the next page without values, for counting the keys. */
-    private PreparedOp<RawPage> fetchKeys() {
-        return fetch(MAX_PAGE_KEYS, false, Function.identity());
+    /** Returns the fetch of the next page without values and without decoding, for counting or deleting the keys. */
+    Op<RawPage> keyPage() {
+        return Op.counted(view.requests(), RequestKind.GET, () -> fetch(MAX_PAGE_KEYS, false, Function.identity()));
     }
 
     private <R> PreparedOp<R> fetch(int keys, boolean values, Function<RawPage, R> decode) {
@@ -166,7 +166,8 @@ record ScanHandle<K, V>(
                 entries, raw.next().map(next -> ScanToken.of(view.definition().number(), next)));
     }
 
-    private ScanHandle<K, V> at(PageFetcher.ScanPosition next) {
+    /** Returns this scan, continued at a position. */
+    ScanHandle<K, V> at(PageFetcher.ScanPosition next) {
         return new ScanHandle<>(view, decoder, firstPartition, bounds, next, limit, partitionPart);
     }
 
@@ -180,7 +181,7 @@ record ScanHandle<K, V>(
         long count = 0;
         Optional<PageFetcher.ScanPosition> next = Optional.of(startPosition());
         while (next.isPresent()) {
-            RawPage raw = Op.uncounted(at(next.get())::fetchKeys).await();
+            RawPage raw = at(next.get()).keyPage().await();
             count += raw.entries().size();
             next = raw.next();
         }
@@ -252,14 +253,12 @@ record ScanHandle<K, V>(
         }
 
         private static <K, V> CompletableFuture<Long> count(ScanHandle<K, V> scan, long before) {
-            return Op.counted(scan.view.requests(), RequestKind.GET, scan::fetchKeys)
-                    .start()
-                    .thenCompose(raw -> {
-                        long count = before + raw.entries().size();
-                        return raw.next()
-                                .map(next -> count(scan.at(next), count))
-                                .orElseGet(() -> CompletableFuture.completedFuture(count));
-                    });
+            return scan.keyPage().start().thenCompose(raw -> {
+                long count = before + raw.entries().size();
+                return raw.next()
+                        .map(next -> count(scan.at(next), count))
+                        .orElseGet(() -> CompletableFuture.completedFuture(count));
+            });
         }
 
         @Override

@@ -8,16 +8,23 @@ import io.whorl.api.ReadOptions;
 import io.whorl.api.Scan;
 import io.whorl.api.Sets;
 import io.whorl.api.WriteOptions;
+import io.whorl.internal.request.Op;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /** The blocking handle of a bucket of sets. Each element is a composite key with an empty value. */
 public final class SetsHandle<K, E> implements Sets<K, E> {
     static final byte[] NOTHING = new byte[0];
 
-    private final Bucket<CompositeKey<K, E>, byte[]> bucket;
+    private final BucketHandle<CompositeKey<K, E>, byte[]> bucket;
 
+    /** @param bucket a bucket of a node or a client */
     public SetsHandle(Bucket<CompositeKey<K, E>, byte[]> bucket) {
-        this.bucket = bucket;
+        this.bucket = (BucketHandle<CompositeKey<K, E>, byte[]>) bucket;
     }
 
     @Override
@@ -36,8 +43,30 @@ public final class SetsHandle<K, E> implements Sets<K, E> {
     }
 
     @Override
+    public void addAll(K key, Collection<? extends E> elements) {
+        addAllOp(key, elements).await();
+    }
+
+    Op<Void> addAllOp(K key, Collection<? extends E> elements) {
+        Objects.requireNonNull(key, "key");
+        Map<CompositeKey<K, E>, byte[]> entries = new LinkedHashMap<>();
+        Objects.requireNonNull(elements, "elements")
+                .forEach(element -> entries.put(CompositeKey.of(key, element), NOTHING));
+        return bucket.ops().putAll(entries);
+    }
+
+    @Override
     public void remove(K key, E element) {
         bucket.delete(CompositeKey.of(key, element));
+    }
+
+    @Override
+    public void clear(K key) {
+        clearOp(key).await();
+    }
+
+    Op<Void> clearOp(K key) {
+        return bucket.ops().clear(CompositeKey.of(key));
     }
 
     @Override
@@ -57,6 +86,21 @@ public final class SetsHandle<K, E> implements Sets<K, E> {
 
     private Scan<CompositeKey<K, E>, byte[]> scan(K key) {
         return bucket.scan().prefix(CompositeKey.of(key));
+    }
+
+    @Override
+    public Sets<K, E> strict() {
+        return new SetsHandle<>(bucket.strict());
+    }
+
+    @Override
+    public Sets<K, E> timeout(Duration timeout) {
+        return new SetsHandle<>(bucket.timeout(timeout));
+    }
+
+    @Override
+    public Sets<K, E> expireAfter(Duration time) {
+        return new SetsHandle<>(bucket.expireAfter(time));
     }
 
     @Override

@@ -25,6 +25,12 @@ class HandleOverridesTest {
     }
 
     @Test
+    void the_handles_of_sets_and_counters_override_every_unsupported_default_method() {
+        assertThat(List.of(SetsHandle.class, AsyncSetsHandle.class, CountersHandle.class, AsyncCountersHandle.class))
+                .allSatisfy(handle -> assertThat(unsupportedMethods(handle)).isEmpty());
+    }
+
+    @Test
     void detects_an_unsupported_default_method() {
         assertThat(unsupportedMethods(Bucket.class)).contains("explain");
     }

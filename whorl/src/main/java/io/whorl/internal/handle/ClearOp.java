@@ -1,0 +1,131 @@
+package io.whorl.internal.handle;
+
+import io.whorl.api.Outcome;
+import io.whorl.api.PartialFailureException;
+import io.whorl.api.RequestKind;
+import io.whorl.api.WhorlException;
+import io.whorl.core.coordinate.WriteResult;
+import io.whorl.core.request.KeyRequest.WriteRequest;
+import io.whorl.internal.handle.PageFetcher.RawPage;
+import io.whorl.internal.request.BulkSender;
+import io.whorl.internal.request.Op;
+import io.whorl.internal.request.OpCompletion;
+import io.whorl.internal.request.PreparedOp;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Deletes every key that a scan lists. It fetches one page of keys, waits for their deletes, and continues with the next
+ * page, so no delete is unacknowledged when it succeeds. Keys stay encoded and values are not read, so data that the
+ * handle's codecs reject is deleted too. The steps run one at a time.
+ */
+final class ClearOp implements PreparedOp<Void> {
+    private final BucketView<?, ?> view;
+    private final ScanHandle<?, ?> scan;
+    private boolean mayHaveDeleted;
+
+    private ClearOp(ScanHandle<?, ?> scan) {
+        this.view = scan.view();
+        this.scan = scan;
+    }
+
+    /** Returns the operation. Each page counts as a get in the request metrics, and each key as a delete. */
+    static Op<Void> of(Supplier<ScanHandle<?, ?>> scan) {
+        return Op.uncounted(() -> new ClearOp(scan.get()));
+    }
+
+    @Override
+    public Void await() {
+        try {
+            Optional<ScanHandle<?, ?>> rest = Optional.of(scan);
+            while (rest.isPresent()) {
+                RawPage page = rest.get().keyPage().await();
+                BulkSender<WriteResult> deletes = deletes(page);
+                deletes.await();
+                rest = after(page, deletes);
+            }
+            return null;
+        } catch (WhorlException e) {
+            throw failure(e);
+        }
+    }
+
+    @Override
+    public void start(OpCompletion<Void> completion) {
+        clearFrom(scan, completion);
+    }
+
+    private void clearFrom(ScanHandle<?, ?> rest, OpCompletion<Void> completion) {
+        rest.keyPage().start().whenComplete((page, thrown) -> {
+            if (thrown == null) {
+                deletePage(page, completion);
+            } else {
+                completion.fail(thrown instanceof WhorlException e ? failure(e) : thrown);
+            }
+        });
+    }
+
+    private void deletePage(RawPage page, OpCompletion<Void> completion) {
+        BulkSender<WriteResult> deletes = deletes(page);
+        deletes.start(() -> after(page, deletes), new OpCompletion<Optional<ScanHandle<?, ?>>>() {
+            @Override
+            public void complete(Optional<ScanHandle<?, ?>> rest) {
+                rest.ifPresentOrElse(next -> clearFrom(next, completion), () -> completion.complete(null));
+            }
+
+            @Override
+            public void fail(Throwable thrown) {
+                completion.fail(thrown instanceof WhorlException e ? failure(e) : thrown);
+            }
+        });
+    }
+
+    private BulkSender<WriteResult> deletes(RawPage page) {
+        int keys = page.entries().size();
+        return new BulkSender<>(
+                view.requests(),
+                RequestKind.DELETE,
+                keys,
+                BulkOps.timeout(keys, view.writing().timeout().isPresent(), view.writeNanos()),
+                (node, index, nanos, callback) -> node.submit(
+                        view.definition(),
+                        new WriteRequest(page.entries().get(index).key(), view.delete()),
+                        view.writing(nanos),
+                        callback));
+    }
+
+    /**
+     * Returns the rest of the scan once the deletes of a page have completed.
+     *
+     * @throws WhorlException the failure of the first delete that failed
+     */
+    private Optional<ScanHandle<?, ?>> after(RawPage page, BulkSender<WriteResult> deletes) {
+        WhorlException first = null;
+        for (int index = 0; index < page.entries().size(); index++) {
+            if (deletes.outcome(index) instanceof WhorlException failure) {
+                first = first == null ? failure : first;
+                mayHaveDeleted |= failure.outcome() != Outcome.NOT_APPLIED;
+            } else {
+                mayHaveDeleted = true;
+            }
+        }
+        if (first != null) {
+            throw first;
+        }
+        return page.next().map(scan::at);
+    }
+
+    /** The outcome of a single request would hide that earlier requests have deleted keys. */
+    private WhorlException failure(WhorlException cause) {
+        String bucket = view.definition().name();
+        return mayHaveDeleted
+                ? new PartialFailureException(
+                        Outcome.UNKNOWN,
+                        Map.of(bucket, cause),
+                        Map.of(),
+                        "clear may have deleted only some keys of bucket '" + bucket
+                                + "'; call it again to delete the rest. The reason is: " + cause.getMessage())
+                : cause;
+    }
+}

@@ -1,0 +1,39 @@
+package io.whorl.internal.handle;
+
+import io.whorl.internal.request.OpCompletion;
+import io.whorl.internal.request.PreparedOp;
+import java.util.Optional;
+
+/**
+ * Reads a key, and runs a second operation only if the key is absent. {@code computeIfAbsent} starts this way, so that
+ * the callers that find a value do not wait for each other in the key's update queue.
+ */
+record GetOrElseOp<V>(PreparedOp<Optional<V>> get, PreparedOp<V> ifAbsent) implements PreparedOp<V> {
+    @Override
+    public V await() {
+        return get.await().orElseGet(ifAbsent::await);
+    }
+
+    @Override
+    public void start(OpCompletion<V> completion) {
+        get.start(new OpCompletion<>() {
+            @Override
+            public void complete(Optional<V> value) {
+                if (value.isPresent()) {
+                    completion.complete(value.get());
+                    return;
+                }
+                try {
+                    ifAbsent.start(completion);
+                } catch (RuntimeException | Error e) {
+                    completion.fail(e);
+                }
+            }
+
+            @Override
+            public void fail(Throwable thrown) {
+                completion.fail(thrown);
+            }
+        });
+    }
+}
