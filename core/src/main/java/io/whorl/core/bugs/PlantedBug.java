@@ -160,6 +160,10 @@ public enum PlantedBug {
     AGE_KEPT_ON_CHANGE,
     /** A replica that reaches no majority accepts operations on registers instead of rejecting them. */
     CUT_OFF_WRITER_ACCEPTS,
+    /** A scan of registers takes the keys from the first replica that responds, instead of from a majority. */
+    REGISTERS_LISTED_BY_ONE,
+    /** A scan of registers trusts the newest listed record, although only a minority of the replicas has it. */
+    MINORITY_RECORD_LISTED,
     /**
      * A replica overwrites its record without reading it, although the write has not seen everything that the replica
      * has.

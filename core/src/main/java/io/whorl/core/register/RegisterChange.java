@@ -74,7 +74,7 @@ final class RegisterChange implements RegisterRequestTable.ResponseListener {
         }
     }
 
-    private static Failure unavailable(RegisterContext context, RegisterSlots slots) {
+    static Failure unavailable(RegisterContext context, RegisterSlots slots) {
         long reachable =
                 slots.replicaNodes().stream().filter(context::isReachable).count();
         int majority = majorityOf(slots);
@@ -87,7 +87,7 @@ final class RegisterChange implements RegisterRequestTable.ResponseListener {
                         + " can be reached; nothing was done. Bring nodes back online");
     }
 
-    private static int majorityOf(RegisterSlots slots) {
+    static int majorityOf(RegisterSlots slots) {
         return slots.slots().size() / 2 + 1;
     }
 

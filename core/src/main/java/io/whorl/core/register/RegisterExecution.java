@@ -66,6 +66,9 @@ final class RegisterExecution implements WriterTask {
             end(RegisterWriterStatus.REFUSED, 0, null);
             return;
         }
+        if (request.type() == RegisterOperationType.PUT_IF_ABSENT) {
+            writer.skipVersionsUpTo(request.expected());
+        }
         TermWriter.KnownVersion known = writer.cachedVersion(key);
         PlantedBugs bugs = context.bugs();
         if (bugs.has(PlantedBug.WRITER_TRUSTS_ITSELF)) {

@@ -293,7 +293,7 @@ final class RegisterPartition {
         if (replica == null || !slots.completeNodes().contains(context.self())) {
             reject(operation, "node " + context.self() + " has no complete replica of partition " + id.partition());
         } else if (!isUsable()) {
-            respond(operation, RegisterWriterStatus.UNABLE, majorityLostMessage());
+            respond(operation, RegisterWriterStatus.UNABLE, majorityLostMessage(id));
         } else if (request.type() != RegisterOperationType.SETTLE && !reachesMajority()) {
             // Not for SETTLE, whose caller takes UNABLE from all replicas to mean that the registers are lost.
             respond(operation, RegisterWriterStatus.UNABLE, noMajorityMessage());
@@ -353,13 +353,13 @@ final class RegisterPartition {
                                 value,
                                 switch (reply) {
                                     case REFUSED -> "the operation timed out in the queue, or the term ended first";
-                                    case UNABLE -> majorityLostMessage();
+                                    case UNABLE -> majorityLostMessage(id);
                                     default -> "";
                                 },
                                 age))));
     }
 
-    private String majorityLostMessage() {
+    static String majorityLostMessage(ReplicaId id) {
         return "a majority of the replicas of the registers of partition " + id.partition()
                 + " was lost, so their values are unknown; accept the loss on each node, or drop the bucket";
     }

@@ -51,7 +51,7 @@ public final class RegisterService {
      * The callers' operations in flight. They are compared by identity and kept in insertion order, so iteration is
      * deterministic.
      */
-    private final Set<WaitingOperation> inFlight = new LinkedHashSet<>();
+    private final Set<WaitingOperation<?>> inFlight = new LinkedHashSet<>();
     /**
      * By replica, the epoch of the slots that the writer has confirmed as settled; 0 while the request to the writer is
      * in flight.
@@ -152,13 +152,25 @@ public final class RegisterService {
 
     /** Starts a caller's operation. */
     public void begin(RegisterCommand command, Callback<RegisterResult> callback) {
-        WaitingOperation waiting = new WaitingOperation(command, callback);
+        boolean isRead = command.type() == RegisterOperationType.GET;
+        WaitingOperation<RegisterResult> waiting = new WaitingOperation<>(isRead, callback);
         inFlight.add(waiting);
-        if (command.type() == RegisterOperationType.GET) {
+        if (isRead) {
             RegisterGet.begin(context, command, waiting);
         } else {
             RegisterChange.begin(context, command, waiting);
         }
+    }
+
+    /**
+     * Starts a caller's scan of one page of a partition's registers.
+     *
+     * @param deadlineNanos the deadline, in the lane's monotonic time
+     */
+    public void scan(ReplicaId id, RegisterRange range, long deadlineNanos, Callback<RegisterPage> callback) {
+        WaitingOperation<RegisterPage> waiting = new WaitingOperation<>(true, callback);
+        inFlight.add(waiting);
+        RegisterScan.begin(context, id, range, deadlineNanos, waiting);
     }
 
     /**
@@ -187,27 +199,23 @@ public final class RegisterService {
 
     /** Fails all operations in flight with the outcome that is known, because the node stops. */
     public void abort(FailureType kind, String detail) {
-        List<WaitingOperation> operations = List.copyOf(inFlight);
-        operations.forEach(operation -> operation.onFailure(new Failure(
-                kind,
-                operation.command.type() == RegisterOperationType.GET ? Outcome.NOT_APPLIED : Outcome.UNKNOWN,
-                0,
-                0,
-                detail)));
+        List<WaitingOperation<?>> operations = List.copyOf(inFlight);
+        operations.forEach(operation -> operation.onFailure(
+                new Failure(kind, operation.isRead ? Outcome.NOT_APPLIED : Outcome.UNKNOWN, 0, 0, detail)));
     }
 
     /** An operation in flight. Notifies its caller exactly once. */
-    private final class WaitingOperation implements Callback<RegisterResult> {
-        private final RegisterCommand command;
-        private final Callback<RegisterResult> callback;
+    private final class WaitingOperation<R> implements Callback<R> {
+        private final boolean isRead;
+        private final Callback<R> callback;
 
-        WaitingOperation(RegisterCommand command, Callback<RegisterResult> callback) {
-            this.command = command;
+        WaitingOperation(boolean isRead, Callback<R> callback) {
+            this.isRead = isRead;
             this.callback = callback;
         }
 
         @Override
-        public void onSuccess(RegisterResult result) {
+        public void onSuccess(R result) {
             if (inFlight.remove(this)) {
                 callback.onSuccess(result);
             }

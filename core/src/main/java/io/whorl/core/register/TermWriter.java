@@ -31,6 +31,8 @@ final class TermWriter {
     private static final long NO_MAJORITY_TIMEOUT_NANOS = 10_000_000_000L;
     /** The same timeout when the missing replicas are unreachable or suspected. */
     private static final long CUT_OFF_TIMEOUT_NANOS = 1_000_000_000L;
+    /** No real version is this high. The limit keeps a made-up version from causing an overflow. */
+    private static final long MAX_SKIPPED_VERSION = 1L << 60;
 
     private final RegisterContext context;
     private final RegisterReplica localReplica;
@@ -201,6 +203,16 @@ final class TermWriter {
     /** Returns a version that is greater than every version that a majority has stored. */
     long nextVersion() {
         return nextVersion++;
+    }
+
+    /**
+     * Makes the following versions higher than one that a caller has seen. They are higher anyway, unless the caller
+     * saw the version in another cluster, as a restore from a backup does.
+     */
+    void skipVersionsUpTo(long version) {
+        if (version < MAX_SKIPPED_VERSION) {
+            nextVersion = Math.max(nextVersion, version + 1);
+        }
     }
 
     // ---- background maintenance

@@ -13,6 +13,8 @@ import io.whorl.core.message.Callback;
 import io.whorl.core.message.KeyedMutation;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.register.RegisterOperation;
+import io.whorl.core.register.RegisterPage;
+import io.whorl.core.register.RegisterRange;
 import io.whorl.core.register.RegisterResult;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterLevel;
@@ -85,7 +87,7 @@ public sealed interface KeyRequest<R> {
         WRITE,
         /** Queries replicas in another way, and counts as neither a read nor a write. */
         QUERY,
-        /** Operates on a register. This is the only type that a linearizable bucket accepts. */
+        /** Operates on registers. This is the only type that a linearizable bucket accepts. */
         REGISTER
     }
 
@@ -106,6 +108,8 @@ public sealed interface KeyRequest<R> {
         T explain(ExplainRequest request);
 
         T register(RegisterRequest request);
+
+        T registerScan(RegisterScanRequest request);
     }
 
     /** Reads a key. If the local replica alone can answer, the callback is called on the submitting thread. */
@@ -359,6 +363,45 @@ public sealed interface KeyRequest<R> {
         @Override
         public <T> T accept(KeyRequestVisitor<T> visitor) {
             return visitor.register(this);
+        }
+    }
+
+    /** Reads a page of the registers of one partition. Of the request's options, only the timeout applies. */
+    record RegisterScanRequest(int partition, RegisterRange range) implements KeyRequest<RegisterPage> {
+        @Override
+        public int partition(BucketDefinition bucket, Ring ring) {
+            return partition;
+        }
+
+        @Override
+        public long bytes() {
+            return range.prefix().length + range.after().length;
+        }
+
+        /** Every replica of registers can list them, because its repairs need that. */
+        @Override
+        public int requiredLevel() {
+            return ClusterLevel.FIRST;
+        }
+
+        @Override
+        public RequestType type() {
+            return RequestType.REGISTER;
+        }
+
+        @Override
+        public void start(ShardRequests shard, PendingRequest<RegisterPage> pending) {
+            shard.registers().scan(pending.replicaId(), range, pending.deadline(), pending);
+        }
+
+        @Override
+        public long newestTimestamp(RegisterPage result) {
+            return 0;
+        }
+
+        @Override
+        public <T> T accept(KeyRequestVisitor<T> visitor) {
+            return visitor.registerScan(this);
         }
     }
 

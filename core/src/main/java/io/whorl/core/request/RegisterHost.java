@@ -8,6 +8,8 @@ import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.RegisterMessage;
 import io.whorl.core.register.RegisterCommand;
 import io.whorl.core.register.RegisterContext;
+import io.whorl.core.register.RegisterPage;
+import io.whorl.core.register.RegisterRange;
 import io.whorl.core.register.RegisterRequestTable;
 import io.whorl.core.register.RegisterResult;
 import io.whorl.core.register.RegisterService;
@@ -102,6 +104,10 @@ public final class RegisterHost implements RegisterContext {
 
     void begin(RegisterCommand command, Callback<RegisterResult> callback) {
         registers.begin(command, callback);
+    }
+
+    void scan(ReplicaId id, RegisterRange range, long deadlineNanos, Callback<RegisterPage> callback) {
+        registers.scan(id, range, deadlineNanos, callback);
     }
 
     /**

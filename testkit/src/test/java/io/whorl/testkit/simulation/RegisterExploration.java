@@ -10,6 +10,8 @@ import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.message.consensus.RegisterRecord;
 import io.whorl.core.message.consensus.Term;
 import io.whorl.core.register.RegisterCommand;
+import io.whorl.core.register.RegisterPage;
+import io.whorl.core.register.RegisterRange;
 import io.whorl.core.register.RegisterResult;
 import io.whorl.core.register.RegisterSlots;
 import io.whorl.core.register.RegisterSlots.RegisterSlot;
@@ -20,6 +22,7 @@ import io.whorl.core.store.StoredRegisters.StoredPromise;
 import io.whorl.testkit.simulation.checks.RegisterHistory;
 import io.whorl.testkit.simulation.checks.RegisterHistory.RecordedRegisterCall;
 import io.whorl.testkit.simulation.checks.RegisterHistory.RegisterCallType;
+import io.whorl.testkit.simulation.checks.RegisterScanHistory;
 import io.whorl.testkit.simulation.world.Kernel;
 import io.whorl.testkit.simulation.world.SplitMixRandom;
 import java.nio.ByteBuffer;
@@ -348,6 +351,12 @@ final class RegisterExploration {
         run();
     }
 
+    /** Runs like {@link #runWithCallers}, and also scans the registers. */
+    void runWithScans() {
+        scheduleRepeating(300 * Kernel.MILLI, this::scan);
+        runWithCallers();
+    }
+
     private void run() {
         scheduleRepeating(gossipInterval, this::gossip);
         scheduleRepeating(100 * Kernel.MILLI, this::completeMove);
@@ -543,6 +552,37 @@ final class RegisterExploration {
                                 RegisterOperationType.REMOVE,
                                 RegisterOperationType.PUT_IF_ABSENT));
         startOperation(randomNode(), key, operationType);
+    }
+
+    private void scan() {
+        RegisterNode node = randomNode();
+        if (node.isPaused() || node.self().equals(severed)) {
+            return;
+        }
+        byte[] none = new byte[0];
+        byte[] someKey = bytes(random.below(histories.size()));
+        RegisterRange range = new RegisterRange(
+                random.pick(List.of(none, none, none, new byte[1], someKey)),
+                random.pick(List.of(none, none, none, someKey)),
+                random.pick(List.of(1, 2, 1_000, 1_000)),
+                random.chance(0.5));
+        long startedAt = kernel.now();
+        RegisterScanHistory scan = new RegisterScanHistory(range);
+        histories.forEach((key, history) -> scan.watch(bytes(key), history, ++lastOperationId, startedAt));
+        node.registers().scan(PARTITION, range, startedAt + 4 * Kernel.SECOND, new Callback<>() {
+            @Override
+            public void onSuccess(RegisterPage page) {
+                scan.onPage(page, kernel.now());
+            }
+
+            @Override
+            public void onFailure(Failure failure) {
+                scan.onFailure(kernel.now());
+                if (startedAt >= HEALED_AT) {
+                    failuresAfterHealing.add("the scan at " + startedAt + ": " + failure);
+                }
+            }
+        });
     }
 
     private void startOperation(RegisterNode node, int key, RegisterOperationType operationType) {

@@ -4,27 +4,32 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.core.bugs.PlantedBug;
 import java.util.Arrays;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 class RegisterExplorationTest {
     private static final int HISTORIES = Integer.getInteger("whorl.test.histories", 300);
     private static final int LOCK_SEEDS = Integer.getInteger("whorl.test.locks", 40);
     private static final int MAX_SEEDS = 200;
+    private static final Set<PlantedBug> SCAN_BUGS =
+            Set.of(PlantedBug.REGISTERS_LISTED_BY_ONE, PlantedBug.MINORITY_RECORD_LISTED);
 
-    @Test
-    void register_histories_are_linearizable() {
+    @ParameterizedTest(name = "with scans: {0}")
+    @ValueSource(booleans = {false, true})
+    void register_histories_are_linearizable(boolean withScans) {
         int histories = 0;
         int inconclusive = 0;
         long seed = 0;
         for (; histories < HISTORIES; seed++) {
             RegisterExploration exploration = new RegisterExploration(seed, null);
-            exploration.runWithCallers();
+            run(exploration, withScans);
             assertThat(exploration.violations()).as("seed %d", seed).isEmpty();
             assertThat(exploration.failuresAfterHealing)
                     .as("failures of seed %d after the faults had healed", seed)
@@ -94,7 +99,7 @@ class RegisterExplorationTest {
                 PlantedBugCatalog.entries().get(bug).checkers().contains(Checker.UNAVAILABLE);
         for (int tried = 1; tried <= 2 * MAX_SEEDS; tried++) {
             RegisterExploration exploration = new RegisterExploration(first + tried - 1, bug);
-            exploration.runWithCallers();
+            run(exploration, SCAN_BUGS.contains(bug));
             if (breaksAvailability
                     ? !exploration.failuresAfterHealing.isEmpty()
                     : !exploration.violations().isEmpty()) {
@@ -102,5 +107,13 @@ class RegisterExplorationTest {
             }
         }
         return 2 * MAX_SEEDS + 1;
+    }
+
+    private static void run(RegisterExploration exploration, boolean withScans) {
+        if (withScans) {
+            exploration.runWithScans();
+        } else {
+            exploration.runWithCallers();
+        }
     }
 }

@@ -8,6 +8,7 @@ import io.whorl.core.message.KeyedMutation;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.register.RegisterOperation;
+import io.whorl.core.register.RegisterRange;
 import io.whorl.core.ring.BucketDefinition;
 import java.time.Duration;
 import java.util.Arrays;
@@ -97,6 +98,15 @@ final class CallValidator {
         require(hasValue == (operation.value() != null), "an unexpected or missing value");
         require(!hasValue || operation.value().length <= MAX_VALUE_BYTES, "a value that is too long");
         require(operation.operationId() != 0 && operation.expected() >= 0, "an invalid operation id or version");
+    }
+
+    static void validateRegisterRange(BucketDefinition bucket, RegisterRange range, int partition, int partitions) {
+        require(bucket != null && bucket.options().linearizable(), "a scan of registers in a bucket without registers");
+        require(partition >= 0 && partition < partitions, "a partition that does not exist");
+        require(
+                range != null && range.prefix().length <= MAX_KEY_BYTES && range.after().length <= MAX_KEY_BYTES,
+                "a key out of bounds");
+        require(range.maxKeys() >= 1 && range.maxKeys() <= MAX_SCAN_KEYS, "an invalid number of keys");
     }
 
     static void validateBatch(BucketDefinition bucket, List<KeyedMutation> writes) {

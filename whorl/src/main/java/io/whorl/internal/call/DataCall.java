@@ -13,6 +13,8 @@ import io.whorl.core.message.Mutation;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.message.consensus.RegisterAge;
 import io.whorl.core.register.RegisterOperation;
+import io.whorl.core.register.RegisterPage;
+import io.whorl.core.register.RegisterRange;
 import io.whorl.core.register.RegisterResult;
 import io.whorl.core.replica.ClusterClock;
 import io.whorl.core.request.Gateway;
@@ -22,6 +24,7 @@ import io.whorl.core.request.KeyRequest.ExplainRequest;
 import io.whorl.core.request.KeyRequest.KeyRequestVisitor;
 import io.whorl.core.request.KeyRequest.ReadRequest;
 import io.whorl.core.request.KeyRequest.RegisterRequest;
+import io.whorl.core.request.KeyRequest.RegisterScanRequest;
 import io.whorl.core.request.KeyRequest.ScanRequest;
 import io.whorl.core.request.KeyRequest.WriteRequest;
 import io.whorl.core.ring.BucketDefinition;
@@ -111,6 +114,11 @@ public sealed interface DataCall<R> extends ClientCall<R> {
             @Override
             public DataCall<RegisterResult> register(RegisterRequest register) {
                 return new RegisterCall(bucket, register.operation(), options);
+            }
+
+            @Override
+            public DataCall<RegisterPage> registerScan(RegisterScanRequest scan) {
+                return new RegisterScanCall(bucket, scan.partition(), scan.range(), options);
             }
         });
     }
@@ -297,6 +305,28 @@ public sealed interface DataCall<R> extends ClientCall<R> {
             member.submit(
                     definition,
                     new RegisterRequest(operation),
+                    CallValidator.validateOptions(options, timeoutNanos),
+                    callback);
+        }
+    }
+
+    /** See {@link RegisterScanRequest}. */
+    @WireName("ScanRegisters")
+    record RegisterScanCall(long bucket, int partition, RegisterRange range, CoordinatorOptions options)
+            implements DataCall<RegisterPage> {
+        @Override
+        public Set<Right> rights() {
+            return Set.of(Right.READ);
+        }
+
+        @Override
+        public void submit(
+                Gateway member, BucketDefinition definition, long timeoutNanos, Callback<RegisterPage> callback) {
+            int partitions = member.state().orElseThrow().ring().partitions();
+            CallValidator.validateRegisterRange(definition, range, partition, partitions);
+            member.submit(
+                    definition,
+                    new RegisterScanRequest(partition, range),
                     CallValidator.validateOptions(options, timeoutNanos),
                     callback);
         }

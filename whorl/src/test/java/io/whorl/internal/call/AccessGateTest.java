@@ -10,12 +10,14 @@ import io.whorl.core.message.KeyedMutation;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.register.RegisterOperation;
+import io.whorl.core.register.RegisterRange;
 import io.whorl.core.version.DotSet;
 import io.whorl.internal.call.DataCall.BatchCall;
 import io.whorl.internal.call.DataCall.CreateBucketCall;
 import io.whorl.internal.call.DataCall.ExplainCall;
 import io.whorl.internal.call.DataCall.ReadCall;
 import io.whorl.internal.call.DataCall.RegisterCall;
+import io.whorl.internal.call.DataCall.RegisterScanCall;
 import io.whorl.internal.call.DataCall.ScanCall;
 import io.whorl.internal.call.DataCall.StateCall;
 import io.whorl.internal.call.DataCall.WriteCall;
@@ -72,6 +74,7 @@ class AccessGateTest {
                         1,
                         new RegisterOperation(KEY, RegisterOperationType.REMOVE, 1, 1, null, false),
                         REQUEST_OPTIONS),
+                new RegisterScanCall(1, 0, new RegisterRange(KEY, KEY, 1, true), REQUEST_OPTIONS),
                 new CreateBucketCall("carts", OPTIONS),
                 new StatusCall(),
                 new MetricsCall(),

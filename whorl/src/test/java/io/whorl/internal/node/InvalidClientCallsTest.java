@@ -16,6 +16,7 @@ import io.whorl.core.message.KeyedMutation;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.register.RegisterOperation;
+import io.whorl.core.register.RegisterRange;
 import io.whorl.core.ring.Address;
 import io.whorl.core.version.Actor;
 import io.whorl.core.version.ActorRole;
@@ -27,6 +28,7 @@ import io.whorl.internal.call.DataCall.CreateBucketCall;
 import io.whorl.internal.call.DataCall.ExplainCall;
 import io.whorl.internal.call.DataCall.ReadCall;
 import io.whorl.internal.call.DataCall.RegisterCall;
+import io.whorl.internal.call.DataCall.RegisterScanCall;
 import io.whorl.internal.call.DataCall.ScanCall;
 import io.whorl.internal.call.DataCall.WriteCall;
 import io.whorl.internal.client.ConnectedClient;
@@ -119,6 +121,10 @@ class InvalidClientCallsTest {
                     register(owners, KEY, RegisterOperationType.REPLACE, 1, 1, null),
                     register(owners, KEY, RegisterOperationType.PUT_IF_ABSENT, -1, 1, KEY),
                     register(owners, KEY, RegisterOperationType.REMOVE, 1, 0, null),
+                    new RegisterScanCall(plain, 0, new RegisterRange(KEY, KEY, 1, true), OPTIONS),
+                    new RegisterScanCall(owners, 8, new RegisterRange(KEY, KEY, 1, true), OPTIONS),
+                    new RegisterScanCall(owners, 0, new RegisterRange(KEY, KEY, 0, true), OPTIONS),
+                    new RegisterScanCall(owners, 0, null, OPTIONS),
                     new CreateBucketCall("no name", BucketOptions.defaults()),
                     new CreateBucketCall("nothing", null));
             for (ClientCall<?> call : calls) {

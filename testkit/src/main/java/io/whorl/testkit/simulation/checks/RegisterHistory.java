@@ -18,6 +18,9 @@ import java.util.Set;
  * (Testing for Linearizability, 2017). It requires that every written value is unique.
  */
 public final class RegisterHistory {
+    /** The value of a read that learned only the version, and that the register had a value. */
+    static final long UNREAD_VALUE = -1;
+
     /** The search is abandoned after this many steps. */
     private static final int MAX_STEPS = 200_000;
 
@@ -164,7 +167,8 @@ public final class RegisterHistory {
         Map<Long, Long> versions = new HashMap<>();
         List<RecordedRegisterCall> relevant = new ArrayList<>();
         for (RecordedRegisterCall operation : operations) {
-            Long other = operation.value == 0 ? null : versions.put(operation.value, operation.version);
+            boolean showsValue = operation.value != 0 && operation.value != UNREAD_VALUE;
+            Long other = showsValue ? versions.put(operation.value, operation.version) : null;
             if (other != null && other != operation.version || operation.isFalselyRejected()) {
                 return Linearizability.NOT_LINEARIZABLE; // one value with two versions, or a false rejection
             }
@@ -239,6 +243,13 @@ public final class RegisterHistory {
         /** Returns the state after the operation, or null if the operation cannot be linearized next. */
         private SearchState after(SearchState state, RecordedRegisterCall next, long done) {
             long latest = Math.max(state.latest, next.calledAt);
+            if (next.value == UNREAD_VALUE) {
+                // If no caller learned the version of the current value, any version that does not go back fits.
+                boolean fits = state.value != 0
+                        && versions.getOrDefault(state.value, next.version) == next.version
+                        && next.version >= state.highestVersion;
+                return fits ? new SearchState(done, state.value, next.version, latest) : null;
+            }
             if (next.outcome == RegisterCallOutcome.UNCHANGED) {
                 return state.value == next.value
                         ? new SearchState(done, state.value, state.highestVersion, latest)

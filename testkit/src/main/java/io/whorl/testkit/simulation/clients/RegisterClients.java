@@ -8,8 +8,11 @@ import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.register.RegisterOperation;
+import io.whorl.core.register.RegisterPage;
+import io.whorl.core.register.RegisterRange;
 import io.whorl.core.register.RegisterResult;
 import io.whorl.core.request.KeyRequest.RegisterRequest;
+import io.whorl.core.request.KeyRequest.RegisterScanRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.KeyHash;
 import io.whorl.core.ring.ReplicaId;
@@ -18,6 +21,7 @@ import io.whorl.testkit.simulation.SimulationOptions;
 import io.whorl.testkit.simulation.checks.RegisterHistory;
 import io.whorl.testkit.simulation.checks.RegisterHistory.RecordedRegisterCall;
 import io.whorl.testkit.simulation.checks.RegisterHistory.RegisterCallType;
+import io.whorl.testkit.simulation.checks.RegisterScanHistory;
 import io.whorl.testkit.simulation.world.HostRegistry;
 import io.whorl.testkit.simulation.world.Kernel;
 import io.whorl.testkit.simulation.world.Probe;
@@ -33,7 +37,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Clients that read and change linearizable registers, and race for them. Their results must be linearizable, with
+ * Clients that read, scan and change linearizable registers, and race for them. Their results must be linearizable, with
  * increasing versions: a client that uses versions as fencing tokens never sees a lower one after a higher one.
  */
 public final class RegisterClients {
@@ -42,6 +46,7 @@ public final class RegisterClients {
     private static final int THINK_TIME_FACTOR = 2;
 
     private static final double RACE_PROBABILITY = 0.3;
+    private static final double SCAN_PROBABILITY = 0.15;
 
     private final Kernel kernel;
     private final SimulationOptions options;
@@ -121,6 +126,10 @@ public final class RegisterClients {
 
     private void sendRequest(SimulatedHost host, SplitMixRandom clientRandom) {
         TrackedRegister register = pickRegister(clientRandom);
+        if (clientRandom.chance(SCAN_PROBABILITY)) {
+            scan(host, partitionOf(register), clientRandom);
+            return;
+        }
         RegisterResult last = register.lastResult;
         boolean empty = last.value() == null;
         RegisterOperationType operationType = clientRandom.pick(
@@ -143,6 +152,33 @@ public final class RegisterClients {
                 startOperation(rival, register, operationType, last.version());
             }
         }
+    }
+
+    private int partitionOf(TrackedRegister register) {
+        return KeyHash.partition(KeyHash.of(register.key), options.partitions());
+    }
+
+    private void scan(SimulatedHost host, int partition, SplitMixRandom clientRandom) {
+        RegisterRange range = new RegisterRange(
+                new byte[0], new byte[0], clientRandom.pick(List.of(1, 1_000, 1_000)), clientRandom.chance(0.5));
+        RegisterScanHistory history = new RegisterScanHistory(range);
+        registers.stream()
+                .filter(register -> partitionOf(register) == partition)
+                .forEach(register -> history.watch(register.key, register.history, ++lastOperationId, kernel.now()));
+        Callback<RegisterPage> callback = new Callback<>() {
+            @Override
+            public void onSuccess(RegisterPage page) {
+                history.onPage(page, kernel.now());
+            }
+
+            @Override
+            public void onFailure(Failure failure) {
+                history.onFailure(kernel.now());
+            }
+        };
+        RegisterScanRequest request = new RegisterScanRequest(partition, range);
+        CoordinatorOptions requestOptions = CoordinatorOptions.of(0, options.timeout());
+        kernel.causedBy(Kernel.NO_CAUSE, () -> host.node().submit(buckets.get(0), request, requestOptions, callback));
     }
 
     private void startOperation(
@@ -217,8 +253,7 @@ public final class RegisterClients {
      */
     public boolean check(Predicate<ReplicaId> lossAccepted) {
         for (TrackedRegister register : registers) {
-            int partition = KeyHash.partition(KeyHash.of(register.key), options.partitions());
-            boolean correct = lossAccepted.test(new ReplicaId(buckets.get(0).number(), partition))
+            boolean correct = lossAccepted.test(new ReplicaId(buckets.get(0).number(), partitionOf(register)))
                     ? isLinearizable(register) && responds(register)
                     : responds(register) && isLinearizable(register);
             if (!correct) {
