@@ -156,11 +156,11 @@ public interface Transport extends AutoCloseable {
 
         /**
          * Called when several messages have arrived together from a connected node, in this order. The node may process
-         * them as a batch.
+         * them as a batch. It must not retain the list.
          */
         default void onReceived(NodeId from, long incarnation, List<Envelope> envelopes) {
-            for (Envelope envelope : envelopes) {
-                onReceived(from, incarnation, envelope);
+            for (int i = 0; i < envelopes.size(); i++) {
+                onReceived(from, incarnation, envelopes.get(i));
             }
         }
     }

@@ -18,9 +18,9 @@ import java.util.Objects;
 public final class ByteReader {
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
-    private final byte[] buffer;
-    private final int start;
-    private final int end;
+    private byte[] buffer;
+    private int start;
+    private int end;
     private int position;
 
     /** Creates a reader of the whole array. */
@@ -37,11 +37,21 @@ public final class ByteReader {
      * @throws IndexOutOfBoundsException if the range is out of bounds
      */
     public ByteReader(byte[] buffer, int start, int end) {
+        reset(buffer, start, end);
+    }
+
+    /**
+     * Starts to read another range, so that a decoder of many small parts needs only one reader.
+     *
+     * @throws IndexOutOfBoundsException if the range is out of bounds
+     */
+    public ByteReader reset(byte[] buffer, int start, int end) {
         Objects.checkFromToIndex(start, end, buffer.length);
         this.buffer = buffer;
         this.start = start;
         this.end = end;
         this.position = start;
+        return this;
     }
 
     /** Returns the number of bytes read so far. */

@@ -10,10 +10,22 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Objects;
 
-/** A growable byte buffer. Fixed-width numbers are big-endian, and all input is copied. Not thread-safe. */
+/**
+ * A byte buffer that either grows, or passes its content to a {@link ByteSink} when it is full. Fixed-width numbers are
+ * big-endian, and all input is copied. Not thread-safe.
+ */
 public final class ByteWriter {
     private static final int MAX_SIZE = Integer.MAX_VALUE - 8; // the largest array that every JVM can allocate
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
+    /** Receives the output of a {@linkplain #streamingTo streaming} writer. */
+    public interface ByteSink {
+        /** Consumes a range of an array, which it must neither modify nor retain. */
+        void write(byte[] bytes, int offset, int length);
+    }
+
+    /** Null if the buffer grows instead. */
+    private ByteSink sink;
 
     private byte[] buffer;
     private int size;
@@ -34,6 +46,24 @@ public final class ByteWriter {
             throw new IllegalArgumentException("capacity must not be negative, but was " + capacity);
         }
         buffer = new byte[capacity];
+    }
+
+    /**
+     * Returns a writer that passes its output to a sink, whenever its buffer is full and at each {@link #flush}. An
+     * array that does not fit into the buffer reaches the sink without a copy. The methods that return or revisit
+     * earlier output, such as {@link #size} and {@link #prefixLength}, see only what has not been passed on yet.
+     */
+    public static ByteWriter streamingTo(ByteSink sink, int capacity) {
+        ByteWriter writer = new ByteWriter(capacity);
+        writer.sink = Objects.requireNonNull(sink, "sink");
+        return writer;
+    }
+
+    /** Passes the buffered bytes of a {@linkplain #streamingTo streaming} writer to its sink. */
+    public void flush() {
+        int length = size;
+        size = 0;
+        sink.write(buffer, 0, length);
     }
 
     /**
@@ -106,6 +136,11 @@ public final class ByteWriter {
 
     /** Writes the bytes without their length. */
     public ByteWriter raw(byte[] value) {
+        if (sink != null && value.length > buffer.length - size) {
+            flush();
+            sink.write(value, 0, value.length);
+            return this;
+        }
         reserve(value.length);
         System.arraycopy(value, 0, buffer, size, value.length);
         size += value.length;
@@ -183,6 +218,7 @@ public final class ByteWriter {
             throw new IllegalArgumentException("count must not be negative, but was " + count);
         }
         reserve(count);
+        Arrays.fill(buffer, size, size + count, (byte) 0);
         size += count;
         return this;
     }
@@ -207,6 +243,12 @@ public final class ByteWriter {
     }
 
     private void grow(int additionalBytes) {
+        if (sink != null) {
+            flush();
+            if (additionalBytes <= buffer.length) {
+                return;
+            }
+        }
         long needed = (long) size + additionalBytes;
         if (needed > MAX_SIZE) {
             throw new IllegalStateException("an encoding of " + needed + " bytes; expected at most " + MAX_SIZE);

@@ -36,14 +36,14 @@ public final class GeneratedCodec {
      * message would, because building them takes as long again.
      */
     public static void load() {
-        encode(new Envelope(0, 0, new ClusterMessage.EpochBeacon()), 0);
+        encode(new Envelope(0, 0, new ClusterMessage.EpochBeacon()));
     }
 
-    static byte[] encode(Envelope envelope, int headroom) {
+    static byte[] encode(Envelope envelope) {
         MessageLite message = MessageKindTable.of(envelope.message()).encoder().apply(envelope);
         int size = message.getSerializedSize();
-        byte[] bytes = new byte[Math.addExact(headroom, size)];
-        CodedOutputStream out = CodedOutputStream.newInstance(bytes, headroom, size);
+        byte[] bytes = new byte[size];
+        CodedOutputStream out = CodedOutputStream.newInstance(bytes);
         try {
             message.writeTo(out);
         } catch (IOException e) {

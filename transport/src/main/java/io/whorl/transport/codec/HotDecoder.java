@@ -12,9 +12,11 @@ import io.whorl.core.message.ReplicaMessage.Read;
 import io.whorl.core.message.ReplicaMessage.ReadResponse;
 import io.whorl.core.message.ReplicaMessage.Replicate;
 import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.version.ByteReader;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.DotSetCodec;
 import io.whorl.core.version.MalformedBytesException;
+import io.whorl.core.version.Record;
 import io.whorl.core.version.RecordCodec;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -52,6 +54,11 @@ public final class HotDecoder {
             super("left to the generated codec", null, false, false);
         }
     }
+
+    private static final byte[] NO_BYTES = {};
+
+    /** Reads the records and dot sets within a message. */
+    private final ByteReader part = new ByteReader(NO_BYTES);
 
     private byte[] bytes;
     private int position;
@@ -106,7 +113,9 @@ public final class HotDecoder {
         } catch (FallBackException | MalformedBytesException | IllegalArgumentException e) {
             return null;
         } finally {
-            bytes = null; // do not retain a possibly large array
+            // Do not retain a possibly large array.
+            bytes = null;
+            part.reset(NO_BYTES, 0, 0);
         }
     }
 
@@ -257,21 +266,16 @@ public final class HotDecoder {
         ReplicaId replica = new ReplicaId(bucket, partition);
         return switch (kind) {
             case HotEncoder.READ -> new Read(number1, replica, fixed3, key(), number5 != 0, number6 != 0, number7);
-            case HotEncoder.READ_ANSWER ->
-                new ReadResponse(
-                        number1,
-                        replica,
-                        RecordCodec.decode(bytes, start3, end3),
-                        DotSetCodec.decode(bytes, start4, end4));
+            case HotEncoder.READ_ANSWER -> new ReadResponse(number1, replica, record(start3, end3), dots(start4, end4));
             case HotEncoder.REPLICATE ->
                 new Replicate(
                         number1,
                         replica,
                         fixed3,
                         key(),
-                        RecordCodec.decode(bytes, start5, end5),
-                        DotSetCodec.decode(bytes, start6, end6),
-                        DotSetCodec.decode(bytes, start7, end7),
+                        record(start5, end5),
+                        dots(start6, end6),
+                        dots(start7, end7),
                         number8,
                         number9 != 0,
                         AcknowledgementContent.of(number10));
@@ -287,16 +291,11 @@ public final class HotDecoder {
                         number7,
                         fixed8,
                         (int) number10);
-            case HotEncoder.FORWARD_DONE ->
-                new ForwardDone(number1, replica, DotSetCodec.decode(bytes, start3, end3), fixed4);
+            case HotEncoder.FORWARD_DONE -> new ForwardDone(number1, replica, dots(start3, end3), fixed4);
             default ->
                 start3 == end3
                         ? new Acknowledge(number1, replica)
-                        : new Acknowledge(
-                                number1,
-                                replica,
-                                RecordCodec.decode(bytes, start3, end3),
-                                DotSetCodec.decode(bytes, start4, end4));
+                        : new Acknowledge(number1, replica, record(start3, end3), dots(start4, end4));
         };
     }
 
@@ -337,7 +336,22 @@ public final class HotDecoder {
     private DotSet dots() {
         int length = length();
         position += length;
-        return DotSetCodec.decode(bytes, position - length, position);
+        return dots(position - length, position);
+    }
+
+    private DotSet dots(int from, int to) {
+        DotSet dots = DotSetCodec.read(part.reset(bytes, from, to));
+        part.expectEnd();
+        return dots;
+    }
+
+    private Record record(int from, int to) {
+        if (part.reset(bytes, from, to).u8() != RecordCodec.FORMAT) {
+            throw FallBackException.INSTANCE;
+        }
+        Record record = RecordCodec.read(part);
+        part.expectEnd();
+        return record;
     }
 
     private byte[] key() {

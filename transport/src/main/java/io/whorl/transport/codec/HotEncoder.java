@@ -19,8 +19,8 @@ import io.whorl.core.version.Record;
 import io.whorl.core.version.RecordCodec;
 
 /**
- * Encodes the messages of a put and a get directly into an array of the exact size. It writes the same bytes as
- * {@link GeneratedCodec}, without intermediate objects. Used through {@link MessageCodec}.
+ * Encodes the messages of a put and a get by hand. It writes the same bytes as
+ * {@link GeneratedCodec}, without intermediate objects. Used through {@link OutgoingEnvelope}.
  *
  * <p>Like the generated code, it writes fields in the order of their numbers, and omits zeros and empty byte strings. A
  * length precedes its content, so the encoder computes all sizes first and then writes.
@@ -46,121 +46,159 @@ final class HotEncoder {
     /** The envelope's only field whose number lies among those of the messages. */
     private static final int AS_OF = 98;
 
+    /** The result of {@link #messageSize} for a message that only the generated code encodes. */
+    static final long NOT_HOT = -1;
+
     private HotEncoder() {}
 
-    /**
-     * Returns the encoded envelope, preceded by {@code headroom} unused bytes, or null if the message is one that
-     * only the generated code encodes.
-     */
-    static byte[] encode(Envelope envelope, int headroom) {
-        Message message = envelope.message();
+    /** Returns the size of a message's own fields, or {@link #NOT_HOT}. */
+    static long messageSize(Message message) {
         if (message instanceof Replicate m) {
-            return replicate(envelope, m, headroom);
+            return replicateSize(m);
         } else if (message instanceof Acknowledge m) {
-            return acknowledge(envelope, m, headroom);
+            return headSize(m.request(), m.replica()) + (m.record() == null ? 0 : excerptSize(m.record(), m.bases()));
         } else if (message instanceof Read m) {
-            return read(envelope, m, headroom);
+            return readSize(m);
         } else if (message instanceof ReadResponse m) {
-            return readAnswer(envelope, m, headroom);
+            return headSize(m.request(), m.replica()) + excerptSize(m.record(), m.bases());
         } else if (message instanceof Forward m
                 && !m.write().adds()
                 && !m.write().isTouch()) {
-            return forward(envelope, m, headroom);
+            return forwardSize(m);
         } else if (message instanceof ForwardDone m) {
-            return forwardDone(envelope, m, headroom);
+            return headSize(m.request(), m.replica()) + dotsSize(m.history()) + fixed64Size(m.timestamp());
         } else if (message instanceof Call m) {
-            return call(envelope, m, headroom);
+            return varintSize(m.request()) + varintSize(m.timeoutNanos()) + bytesSize(m.body());
         } else if (message instanceof CallResponse m) {
-            return callAnswer(envelope, m, headroom);
+            return varintSize(m.request()) + bytesSize(m.body());
         }
-        return null;
+        return NOT_HOT;
     }
 
-    private static byte[] replicate(Envelope envelope, Replicate m, int headroom) {
-        int record = RecordCodec.size(m.record());
-        int bases = DotSetCodec.size(m.bases());
-        int announced = DotSetCodec.size(m.announced());
-        long body = headSize(m.request(), m.replica())
+    /** Returns the size of an envelope whose message has the given {@link #messageSize}. */
+    static long envelopeSize(Envelope envelope, long messageSize) {
+        // The field numbers of a client's messages are the only ones that need a tag of two bytes.
+        boolean isOfClient = envelope.message() instanceof Call || envelope.message() instanceof CallResponse;
+        return fixed64Size(envelope.toIncarnation())
+                + varintSize(envelope.epoch())
+                + (isOfClient ? 1 : 0)
+                + partSize(messageSize)
+                + (envelope.asOf() == 0 ? 0 : 2 + ByteWriter.varintSize(envelope.asOf()));
+    }
+
+    /** Writes an envelope whose message has the given {@link #messageSize}, which must not be {@link #NOT_HOT}. */
+    static void write(ByteWriter out, Envelope envelope, int messageSize) {
+        fixed64(out, 1, envelope.toIncarnation());
+        varint(out, 2, envelope.epoch());
+        if (envelope.message() instanceof Call m) {
+            asOf(out, envelope);
+            call(out.varint(CALL * FIELD + LENGTH_DELIMITED).varint(messageSize), m);
+        } else if (envelope.message() instanceof CallResponse m) {
+            asOf(out, envelope);
+            callAnswer(out.varint(CALL_ANSWER * FIELD + LENGTH_DELIMITED).varint(messageSize), m);
+        } else {
+            replicaMessage(out, envelope.message(), messageSize);
+            asOf(out, envelope);
+        }
+    }
+
+    private static void replicaMessage(ByteWriter out, Message message, int size) {
+        if (message instanceof Replicate m) {
+            replicate(part(out, REPLICATE, size), m);
+        } else if (message instanceof Acknowledge m) {
+            acknowledge(part(out, ACKNOWLEDGE, size), m);
+        } else if (message instanceof Read m) {
+            read(part(out, READ, size), m);
+        } else if (message instanceof ReadResponse m) {
+            readAnswer(part(out, READ_ANSWER, size), m);
+        } else if (message instanceof Forward m) {
+            forward(part(out, FORWARD, size), m);
+        } else {
+            forwardDone(part(out, FORWARD_DONE, size), (ForwardDone) message);
+        }
+    }
+
+    private static long replicateSize(Replicate m) {
+        return headSize(m.request(), m.replica())
                 + fixed64Size(m.fingerprint())
                 + bytesSize(m.key())
-                + partSize(record)
-                + partSize(bases)
-                + partSize(announced)
+                + excerptSize(m.record(), m.bases())
+                + dotsSize(m.announced())
                 + varintSize(m.timeoutNanos())
                 + flagSize(m.reportConcurrent())
                 + varintSize(m.report().ordinal());
-        ByteWriter out = begin(envelope, REPLICATE, body, headroom);
+    }
+
+    private static void replicate(ByteWriter out, Replicate m) {
         head(out, m.request(), m.replica());
         fixed64(out, 3, m.fingerprint());
         bytes(out, 4, m.key());
-        RecordCodec.encode(part(out, 5, record), m.record());
-        dots(out, 6, bases, m.bases());
-        dots(out, 7, announced, m.announced());
+        excerpt(out, 5, m.record(), m.bases());
+        dots(out, 7, m.announced());
         varint(out, 8, m.timeoutNanos());
         varint(out, 9, m.reportConcurrent() ? 1 : 0);
         varint(out, 10, m.report().ordinal());
-        return end(out, envelope);
     }
 
-    private static byte[] acknowledge(Envelope envelope, Acknowledge m, int headroom) {
-        if (m.record() != null) {
-            return withRecord(envelope, ACKNOWLEDGE, m.request(), m.replica(), m.record(), m.bases(), headroom);
-        }
-        ByteWriter out = begin(envelope, ACKNOWLEDGE, headSize(m.request(), m.replica()), headroom);
+    private static void acknowledge(ByteWriter out, Acknowledge m) {
         head(out, m.request(), m.replica());
-        return end(out, envelope);
+        if (m.record() != null) {
+            excerpt(out, 3, m.record(), m.bases());
+        }
     }
 
-    private static byte[] read(Envelope envelope, Read m, int headroom) {
-        long body = headSize(m.request(), m.replica())
+    private static long readSize(Read m) {
+        return headSize(m.request(), m.replica())
                 + fixed64Size(m.fingerprint())
                 + bytesSize(m.key())
                 + flagSize(m.values())
                 + flagSize(m.strict())
                 + varintSize(m.timeoutNanos());
-        ByteWriter out = begin(envelope, READ, body, headroom);
+    }
+
+    private static void read(ByteWriter out, Read m) {
         head(out, m.request(), m.replica());
         fixed64(out, 3, m.fingerprint());
         bytes(out, 4, m.key());
         varint(out, 5, m.values() ? 1 : 0);
         varint(out, 6, m.strict() ? 1 : 0);
         varint(out, 7, m.timeoutNanos());
-        return end(out, envelope);
     }
 
-    private static byte[] readAnswer(Envelope envelope, ReadResponse m, int headroom) {
-        return withRecord(envelope, READ_ANSWER, m.request(), m.replica(), m.record(), m.bases(), headroom);
+    private static void readAnswer(ByteWriter out, ReadResponse m) {
+        head(out, m.request(), m.replica());
+        excerpt(out, 3, m.record(), m.bases());
     }
 
-    private static byte[] forward(Envelope envelope, Forward m, int headroom) {
-        long write = mutationSize(m.write());
-        long body = headSize(m.request(), m.replica())
+    private static long forwardSize(Forward m) {
+        return headSize(m.request(), m.replica())
                 + fixed64Size(m.fingerprint())
                 + bytesSize(m.key())
-                + partSize(write)
+                + partSize(mutationSize(m.write()))
                 + varintSize(Integer.toUnsignedLong(m.quorum()))
                 + varintSize(m.timeoutNanos())
                 + fixed64Size(m.latestTimestamp())
                 + flagSize(m.strict())
                 + varintSize(Integer.toUnsignedLong(m.zones()));
-        ByteWriter out = begin(envelope, FORWARD, body, headroom);
+    }
+
+    private static void forward(ByteWriter out, Forward m) {
         head(out, m.request(), m.replica());
         fixed64(out, 3, m.fingerprint());
         bytes(out, 4, m.key());
-        mutation(part(out, 5, (int) write), m.write());
+        mutation(part(out, 5, (int) mutationSize(m.write())), m.write());
         varint(out, 6, Integer.toUnsignedLong(m.quorum()));
         varint(out, 7, m.timeoutNanos());
         fixed64(out, 8, m.latestTimestamp());
         varint(out, 9, m.strict() ? 1 : 0);
         varint(out, 10, Integer.toUnsignedLong(m.zones()));
-        return end(out, envelope);
     }
 
     private static long mutationSize(Mutation write) {
         return (write.isDelete() ? 0 : partSize(write.value().length))
-                + (write.context() == null ? 0 : partSize(DotSetCodec.size(write.context())))
+                + (write.context() == null ? 0 : dotsSize(write.context()))
                 + varintSize(write.expiry())
-                + (write.read() == null ? 0 : partSize(DotSetCodec.size(write.read())))
+                + (write.read() == null ? 0 : dotsSize(write.read()))
                 + flagSize(write.untrusted());
     }
 
@@ -170,81 +208,40 @@ final class HotEncoder {
             part(out, 1, write.value().length).raw(write.value());
         }
         if (write.context() != null) {
-            dots(out, 2, DotSetCodec.size(write.context()), write.context());
+            dots(out, 2, write.context());
         }
         varint(out, 3, write.expiry());
         if (write.read() != null) {
-            dots(out, 4, DotSetCodec.size(write.read()), write.read());
+            dots(out, 4, write.read());
         }
         varint(out, 6, write.untrusted() ? 1 : 0);
     }
 
-    private static byte[] forwardDone(Envelope envelope, ForwardDone m, int headroom) {
-        int history = DotSetCodec.size(m.history());
-        long body = headSize(m.request(), m.replica()) + partSize(history) + fixed64Size(m.timestamp());
-        ByteWriter out = begin(envelope, FORWARD_DONE, body, headroom);
+    private static void forwardDone(ByteWriter out, ForwardDone m) {
         head(out, m.request(), m.replica());
-        dots(out, 3, history, m.history());
+        dots(out, 3, m.history());
         fixed64(out, 4, m.timestamp());
-        return end(out, envelope);
     }
 
-    private static byte[] call(Envelope envelope, Call m, int headroom) {
-        long body = varintSize(m.request()) + varintSize(m.timeoutNanos()) + bytesSize(m.body());
-        ByteWriter out = begin(envelope, CALL, body, headroom);
+    private static void call(ByteWriter out, Call m) {
         varint(out, 1, m.request());
         varint(out, 2, m.timeoutNanos());
         bytes(out, 3, m.body());
-        return out.finish();
     }
 
-    private static byte[] callAnswer(Envelope envelope, CallResponse m, int headroom) {
-        ByteWriter out = begin(envelope, CALL_ANSWER, varintSize(m.request()) + bytesSize(m.body()), headroom);
+    private static void callAnswer(ByteWriter out, CallResponse m) {
         varint(out, 1, m.request());
         bytes(out, 2, m.body());
-        return out.finish();
     }
 
-    /**
-     * Encodes a response with a record and the bases that fill it. Both kinds of response use the same field numbers.
-     */
-    private static byte[] withRecord(
-            Envelope envelope, int kind, long request, ReplicaId replica, Record record, DotSet bases, int headroom) {
-        int recordSize = RecordCodec.size(record);
-        int basesSize = DotSetCodec.size(bases);
-        long body = headSize(request, replica) + partSize(recordSize) + partSize(basesSize);
-        ByteWriter out = begin(envelope, kind, body, headroom);
-        head(out, request, replica);
-        RecordCodec.encode(part(out, 3, recordSize), record);
-        dots(out, 4, basesSize, bases);
-        return end(out, envelope);
+    private static long excerptSize(Record record, DotSet bases) {
+        return partSize(RecordCodec.size(record)) + dotsSize(bases);
     }
 
-    /**
-     * Returns a writer of the envelope's exact size, with everything before the message's own fields already written.
-     */
-    private static ByteWriter begin(Envelope envelope, int message, long body, int headroom) {
-        int tag = message * FIELD + LENGTH_DELIMITED;
-        long size = headroom
-                + fixed64Size(envelope.toIncarnation())
-                + varintSize(envelope.epoch())
-                + ByteWriter.varintSize(tag)
-                + ByteWriter.varintSize(body)
-                + body
-                + (envelope.asOf() == 0 ? 0 : 2 + ByteWriter.varintSize(envelope.asOf()));
-        ByteWriter out = new ByteWriter(Math.toIntExact(size)).skip(headroom);
-        fixed64(out, 1, envelope.toIncarnation());
-        varint(out, 2, envelope.epoch());
-        if (message > AS_OF) {
-            asOf(out, envelope);
-        }
-        return out.varint(tag).varint(body);
-    }
-
-    /** Completes the envelope of a message whose field number is below {@link #AS_OF}. */
-    private static byte[] end(ByteWriter out, Envelope envelope) {
-        asOf(out, envelope);
-        return out.finish();
+    /** Writes a record into the given field, and the bases that fill it into the next. */
+    private static void excerpt(ByteWriter out, int field, Record record, DotSet bases) {
+        RecordCodec.encode(part(out, field, RecordCodec.size(record)), record);
+        dots(out, field + 1, bases);
     }
 
     private static void asOf(ByteWriter out, Envelope envelope) {
@@ -303,8 +300,12 @@ final class HotEncoder {
         }
     }
 
-    private static void dots(ByteWriter out, int field, int size, DotSet dots) {
-        DotSetCodec.write(part(out, field, size), dots);
+    private static long dotsSize(DotSet dots) {
+        return partSize(DotSetCodec.size(dots));
+    }
+
+    private static void dots(ByteWriter out, int field, DotSet dots) {
+        DotSetCodec.write(part(out, field, DotSetCodec.size(dots)), dots);
     }
 
     private static long partSize(long size) {

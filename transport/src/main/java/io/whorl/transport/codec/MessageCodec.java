@@ -29,17 +29,7 @@ public final class MessageCodec {
      * @throws IllegalArgumentException if the message has more than {@link #MAX_ENTRIES} entries
      */
     public static byte[] encode(Envelope envelope) {
-        return encode(envelope, 0);
-    }
-
-    /**
-     * Encodes an envelope, preceded by {@code headroom} unused bytes for a frame header.
-     *
-     * @throws IllegalArgumentException if the message has more than {@link #MAX_ENTRIES} entries
-     */
-    public static byte[] encode(Envelope envelope, int headroom) {
-        byte[] bytes = HotEncoder.encode(envelope, headroom);
-        return bytes != null ? bytes : GeneratedCodec.encode(envelope, headroom);
+        return OutgoingEnvelope.of(envelope).toBytes();
     }
 
     /**
@@ -63,13 +53,16 @@ public final class MessageCodec {
      * @throws IndexOutOfBoundsException if the range is outside the array
      */
     static Optional<Envelope> decode(byte[] bytes, int start, int end) {
-        return decode(new HotDecoder(), bytes, start, end);
+        return Optional.ofNullable(decodeOrNull(new HotDecoder(), bytes, start, end));
     }
 
-    /** Decodes an envelope from a range of an array, with a decoder that the calling thread reuses. */
-    public static Optional<Envelope> decode(HotDecoder decoder, byte[] bytes, int start, int end) {
+    /**
+     * Decodes an envelope from a range of an array, with a decoder that the calling thread reuses. Returns null where
+     * {@link #decode(byte[])} returns empty.
+     */
+    public static Envelope decodeOrNull(HotDecoder decoder, byte[] bytes, int start, int end) {
         Objects.checkFromToIndex(start, end, bytes.length);
         Envelope hot = decoder.decode(bytes, start, end);
-        return hot != null ? Optional.of(hot) : GeneratedCodec.decode(bytes, start, end);
+        return hot != null ? hot : GeneratedCodec.decode(bytes, start, end).orElse(null);
     }
 }

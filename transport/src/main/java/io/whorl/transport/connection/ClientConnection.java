@@ -3,8 +3,7 @@ package io.whorl.transport.connection;
 import io.whorl.core.message.Envelope;
 import io.whorl.core.spi.Transport;
 import io.whorl.core.spi.Transport.SendResult;
-import io.whorl.transport.codec.MessageCodec;
-import io.whorl.transport.frame.FrameEncoder;
+import io.whorl.transport.codec.OutgoingEnvelope;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,7 +16,6 @@ record ClientConnection(Connection connection, Optional<List<String>> names, Str
         if (connection.isClosed()) {
             return SendResult.UNREACHABLE;
         }
-        byte[] frame = MessageCodec.encode(envelope, FrameEncoder.HEADROOM);
-        return connection.respond(frame) ? SendResult.SENT : SendResult.FULL;
+        return connection.respond(OutgoingEnvelope.of(envelope)) ? SendResult.SENT : SendResult.FULL;
     }
 }

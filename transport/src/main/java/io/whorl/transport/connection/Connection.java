@@ -10,9 +10,9 @@ import io.whorl.core.ring.NodeId;
 import io.whorl.core.version.MalformedBytesException;
 import io.whorl.transport.codec.HotDecoder;
 import io.whorl.transport.codec.MessageCodec;
+import io.whorl.transport.codec.OutgoingEnvelope;
 import io.whorl.transport.connection.Handshake.HandshakeComplete;
 import io.whorl.transport.connection.Handshake.HandshakeResult;
-import io.whorl.transport.frame.FrameEncoder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -59,7 +59,7 @@ public final class Connection {
     private final HotDecoder decoder = new HotDecoder();
     private final List<byte[]> buffered = new ArrayList<>();
     // The batch of received messages that has not been delivered to the node yet.
-    private List<Envelope> batch = new ArrayList<>();
+    private final List<Envelope> batch = new ArrayList<>();
     private long batchBytes;
     private volatile boolean closed;
     private boolean renewedDuringHandshake;
@@ -131,21 +131,18 @@ public final class Connection {
         });
     }
 
-    /**
-     * Sends an encoded envelope that is preceded by a frame's headroom. Returns false if too many bytes are in flight.
-     * May be called on any thread.
-     */
-    boolean send(byte[] frame) {
-        if (!inFlight.reserve(frame.length - FrameEncoder.HEADROOM)) {
+    /** Sends an envelope. Returns false if too many bytes are in flight. May be called on any thread. */
+    boolean send(OutgoingEnvelope envelope) {
+        if (!inFlight.reserve(envelope.size())) {
             return false;
         }
-        pipe.send(frame, inFlight);
+        pipe.send(envelope, inFlight);
         return true;
     }
 
     /** Sends the response to a client's call, like {@link #send}. */
-    boolean respond(byte[] frame) {
-        boolean sent = send(frame);
+    boolean respond(OutgoingEnvelope envelope) {
+        boolean sent = send(envelope);
         if (sent) {
             pendingCalls.decrementAndGet();
         }
@@ -383,10 +380,12 @@ public final class Connection {
     /** Delivers the pending batch of messages to the node. Called at the end of each read. */
     public void deliverBatch() {
         if (!batch.isEmpty()) {
-            List<Envelope> envelopes = batch;
-            batch = new ArrayList<>();
-            batchBytes = 0;
-            registry.deliver(this, envelopes);
+            try {
+                registry.deliver(this, batch);
+            } finally {
+                batch.clear();
+                batchBytes = 0;
+            }
         }
     }
 
@@ -394,20 +393,20 @@ public final class Connection {
         if (phase != ConnectionPhase.OPEN) {
             return;
         }
-        Optional<Envelope> envelope;
+        Envelope envelope;
         try {
-            envelope = MessageCodec.decode(decoder, bytes, start, end);
+            envelope = MessageCodec.decodeOrNull(decoder, bytes, start, end);
         } catch (MalformedBytesException e) {
             onViolation("a malformed message: " + e.getMessage());
             return;
         }
-        if (envelope.isEmpty()) {
+        if (envelope == null) {
             registry.errorLog()
                     .unknownMessage(client == null ? "node " + node : "the client at " + pipe.remoteAddress());
             return;
         }
         if (client != null) {
-            if (envelope.get().message() instanceof ClientMessage.Call call) {
+            if (envelope.message() instanceof ClientMessage.Call call) {
                 pendingCalls.incrementAndGet();
                 registry.deliverCall(client, call);
             } else {
@@ -415,7 +414,7 @@ public final class Connection {
             }
             return;
         }
-        batch.add(envelope.get());
+        batch.add(envelope);
         batchBytes += end - start;
         if (batch.size() == MAX_BATCH_MESSAGES || batchBytes >= MAX_BATCH_BYTES) {
             deliverBatch();

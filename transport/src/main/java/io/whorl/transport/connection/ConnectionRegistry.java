@@ -10,9 +10,8 @@ import io.whorl.core.spi.Transport;
 import io.whorl.core.spi.Transport.SendResult;
 import io.whorl.core.spi.Transport.Sink;
 import io.whorl.transport.TransportOptions;
-import io.whorl.transport.codec.MessageCodec;
+import io.whorl.transport.codec.OutgoingEnvelope;
 import io.whorl.transport.connection.InFlightBytes.InFlightTotal;
-import io.whorl.transport.frame.FrameEncoder;
 import io.whorl.transport.frame.FrameLimits;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -131,16 +130,16 @@ public final class ConnectionRegistry {
         if (closed || peer == null || !peer.isConnected()) {
             return SendResult.UNREACHABLE;
         }
-        byte[] frame = MessageCodec.encode(envelope, FrameEncoder.HEADROOM);
-        return isTooLarge(frame, to) ? SendResult.FULL : peer.send(frame);
+        OutgoingEnvelope outgoing = OutgoingEnvelope.of(envelope);
+        return isTooLarge(outgoing, to) ? SendResult.FULL : peer.send(outgoing);
     }
 
     public void send(Address to, Envelope envelope) {
         if (closed || to.equals(carrier.address())) {
             return;
         }
-        byte[] frame = MessageCodec.encode(envelope, FrameEncoder.HEADROOM);
-        if (isTooLarge(frame, to)) {
+        OutgoingEnvelope outgoing = OutgoingEnvelope.of(envelope);
+        if (isTooLarge(outgoing, to)) {
             return;
         }
         carrier.resolve(to);
@@ -156,12 +155,12 @@ public final class ConnectionRegistry {
             }
             contactPoints
                     .computeIfAbsent(to, address -> new ContactConnection(address, carrier, this))
-                    .send(frame);
+                    .send(outgoing);
         });
     }
 
-    private boolean isTooLarge(byte[] frame, Object to) {
-        int bytes = frame.length - FrameEncoder.HEADROOM;
+    private boolean isTooLarge(OutgoingEnvelope outgoing, Object to) {
+        int bytes = outgoing.size();
         if (bytes <= FrameLimits.MAX_MESSAGE) {
             return false;
         }
@@ -231,9 +230,9 @@ public final class ConnectionRegistry {
         }
     }
 
-    SendResult send(NodeId to, byte[] frame) {
+    SendResult send(NodeId to, OutgoingEnvelope outgoing) {
         PeerConnections peer = peers.get(to);
-        return peer == null ? SendResult.UNREACHABLE : peer.send(frame);
+        return peer == null ? SendResult.UNREACHABLE : peer.send(outgoing);
     }
 
     public boolean isDialing(NodeId node) {

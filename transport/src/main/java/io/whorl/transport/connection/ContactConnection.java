@@ -2,6 +2,7 @@ package io.whorl.transport.connection;
 
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.NodeId;
+import io.whorl.transport.codec.OutgoingEnvelope;
 import io.whorl.transport.connection.Dialer.DialerOwner;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -15,11 +16,11 @@ final class ContactConnection implements DialerOwner {
     /**
      * When the queue is full, the oldest message is dropped. Messages to a contact point are resent until it responds.
      */
-    private static final int MAX_QUEUED_FRAMES = 8;
+    private static final int MAX_QUEUED_ENVELOPES = 8;
 
     private final ConnectionRegistry registry;
     private final Dialer dialer;
-    private final Deque<byte[]> queued = new ArrayDeque<>();
+    private final Deque<OutgoingEnvelope> queued = new ArrayDeque<>();
     private NodeId node;
     private Connection connection;
     private long lastUsedNanos;
@@ -29,17 +30,17 @@ final class ContactConnection implements DialerOwner {
         this.dialer = new Dialer(carrier, registry.options(), address, this);
     }
 
-    /** Sends a frame now, or as soon as the contact point is connected. */
-    void send(byte[] frame) {
+    /** Sends an envelope now, or as soon as the contact point is connected. */
+    void send(OutgoingEnvelope envelope) {
         lastUsedNanos = System.nanoTime();
         if (node != null && registry.isConnected(node)) {
-            registry.send(node, frame);
+            registry.send(node, envelope);
             return;
         }
-        if (queued.size() == MAX_QUEUED_FRAMES) {
+        if (queued.size() == MAX_QUEUED_ENVELOPES) {
             queued.removeFirst();
         }
-        queued.addLast(frame);
+        queued.addLast(envelope);
         dialer.dial();
     }
 
@@ -47,7 +48,7 @@ final class ContactConnection implements DialerOwner {
         return candidate == dialer;
     }
 
-    /** Sends the queued frames. Called when the connection to this contact point has been registered. */
+    /** Sends the queued envelopes. Called when the connection to this contact point has been registered. */
     void onConnected(Connection established) {
         connection = established;
         node = established.node();
@@ -73,7 +74,7 @@ final class ContactConnection implements DialerOwner {
     }
 
     /**
-     * Drops the queued frames, and closes the connection unless the node has been registered as a peer in the meantime.
+     * Drops the queued envelopes, and closes the connection unless the node has been registered as a peer in the meantime.
      */
     void close() {
         queued.clear();

@@ -5,6 +5,7 @@ import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Transport.SendResult;
 import io.whorl.core.spi.Transport.Sink;
 import io.whorl.transport.TransportOptions;
+import io.whorl.transport.codec.OutgoingEnvelope;
 import io.whorl.transport.connection.Dialer.DialerOwner;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,13 +49,13 @@ final class PeerConnections implements DialerOwner {
         return !isConnected() && current != null && (current.isDialing() || current.isTlsRequired());
     }
 
-    /** Sends an encoded envelope that is preceded by a frame's headroom. May be called on any thread. */
-    SendResult send(byte[] frame) {
+    /** Sends an envelope. May be called on any thread. */
+    SendResult send(OutgoingEnvelope envelope) {
         Connection connection = active;
         if (connection == null) {
             return SendResult.UNREACHABLE;
         }
-        return connection.send(frame) ? SendResult.SENT : SendResult.FULL;
+        return connection.send(envelope) ? SendResult.SENT : SendResult.FULL;
     }
 
     /** Starts maintaining a connection to the peer at the given address. */

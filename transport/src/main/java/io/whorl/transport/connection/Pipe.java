@@ -1,5 +1,6 @@
 package io.whorl.transport.connection;
 
+import io.whorl.transport.codec.OutgoingEnvelope;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -12,13 +13,8 @@ public interface Pipe {
     /** Sends a handshake message. Must be called on the connection's thread. */
     void sendHandshake(byte[] message);
 
-    /**
-     * Sends an envelope, and releases its in-flight bytes once they are written. May be called on any thread.
-     *
-     * @param frame the encoded envelope, preceded by {@link io.whorl.transport.frame.FrameEncoder#HEADROOM} bytes that
-     *     the pipe may overwrite
-     */
-    void send(byte[] frame, InFlightBytes inFlight);
+    /** Sends an envelope, and releases its in-flight bytes once they are written. May be called on any thread. */
+    void send(OutgoingEnvelope envelope, InFlightBytes inFlight);
 
     /**
      * Sends a signal of {@link ConnectionRotation}. Must be called on the connection's thread. A pipe without

@@ -20,7 +20,7 @@ public final class FrameDecoder {
     /** The size of the length and the checksum, which precede the payload. */
     static final int HEADER = 8;
 
-    /** The maximum size of one read. A larger buffer is released once it is empty. */
+    /** Only a frame of more than this size needs a larger buffer, which is released once it is empty. */
     private static final int MAX_RETAINED_BYTES = 64 << 10;
 
     private static final byte[] EMPTY = {};
@@ -61,11 +61,13 @@ public final class FrameDecoder {
         if (failed) {
             return;
         }
-        int count = in.readableBytes();
-        ensureCapacity(count);
-        in.readBytes(buffer, writeIndex, count);
-        writeIndex += count;
-        while (decodeNext()) {}
+        while (in.isReadable()) {
+            makeSpace(in.readableBytes());
+            int count = Math.min(in.readableBytes(), buffer.length - writeIndex);
+            in.readBytes(buffer, writeIndex, count);
+            writeIndex += count;
+            while (decodeNext()) {}
+        }
         if (readIndex == writeIndex) {
             readIndex = 0;
             writeIndex = 0;
@@ -101,13 +103,17 @@ public final class FrameDecoder {
         return true;
     }
 
-    private void ensureCapacity(int additional) {
+    /** Makes space for at least one more byte, and for all of them if the buffer may grow that far. */
+    private void makeSpace(int additional) {
         if (buffer.length - writeIndex >= additional) {
             return;
         }
         int remaining = writeIndex - readIndex;
         int needed = Math.addExact(remaining, additional);
-        byte[] target = needed <= buffer.length ? buffer : new byte[Math.max(needed, 2 * remaining)];
+        int capacity = remaining < MAX_RETAINED_BYTES
+                ? Math.min(MAX_RETAINED_BYTES, Math.max(needed, 2 * buffer.length))
+                : Math.max(needed, 2 * remaining);
+        byte[] target = Math.min(needed, capacity) <= buffer.length ? buffer : new byte[capacity];
         System.arraycopy(buffer, readIndex, target, 0, remaining);
         buffer = target;
         readIndex = 0;

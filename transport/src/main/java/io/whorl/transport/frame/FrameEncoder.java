@@ -1,40 +1,33 @@
 package io.whorl.transport.frame;
 
 import io.netty.buffer.ByteBuf;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
+import io.whorl.core.version.ByteWriter;
 import java.util.zip.CRC32C;
 
 /** Encodes the frames that {@link FrameDecoder} decodes. An instance is not thread-safe. */
 public final class FrameEncoder {
-    /** The number of bytes that precede a frame's body: the header and the kind. */
-    public static final int HEADROOM = FrameDecoder.HEADER + 1;
     /**
      * The number of bytes that precede a chunk's data: the message number, the chunk index, and the last-chunk flag.
      */
     public static final int CHUNK_HEADER = 4 + 4 + 1;
 
-    private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+    /** Small fields are collected in a buffer of this size, because each write to a {@link ByteBuf} has a fixed cost. */
+    private static final int STAGING_BYTES = 512;
 
     private final CRC32C crc = new CRC32C();
+    private final ByteWriter staging = ByteWriter.streamingTo(this::append, STAGING_BYTES);
+
+    // The frame that is being written, and the index of its first byte.
+    private ByteBuf frames;
+    private int frameStart;
+
+    // How many bytes of the message still precede the frame's part of it, and how many of that part remain.
+    private int bytesToSkip;
+    private int bytesToAppend;
 
     /** Returns the size of a frame with a body of the given size. */
     public static int size(int body) {
-        return HEADROOM + body;
-    }
-
-    /**
-     * Turns an array into a frame in place, by writing its first {@link #HEADROOM} bytes. The remaining bytes are the
-     * body. May be called on any thread.
-     */
-    public static void seal(byte[] frame, byte kind) {
-        int payload = frame.length - FrameDecoder.HEADER;
-        frame[FrameDecoder.HEADER] = kind;
-        CRC32C checksum = new CRC32C();
-        checksum.update(frame, FrameDecoder.HEADER, payload);
-        INTS.set(frame, 0, payload);
-        INTS.set(frame, 4, (int) checksum.getValue());
+        return FrameDecoder.HEADER + 1 + body;
     }
 
     /** Appends a frame with the given kind and body. */
@@ -44,11 +37,49 @@ public final class FrameEncoder {
         end(out, start);
     }
 
-    /** Appends a frame with one chunk of a message. */
-    public void writeChunk(ByteBuf out, int message, int index, boolean last, byte[] bytes, int offset, int length) {
-        int start = begin(out, FrameKind.CHUNK, CHUNK_HEADER + length);
-        out.writeInt(message).writeInt(index).writeBoolean(last).writeBytes(bytes, offset, length);
-        end(out, start);
+    /** Begins a frame with a whole message. The caller writes the message to the result, and then calls {@link #finish}. */
+    public ByteWriter beginMessage(ByteBuf out, int length) {
+        frameStart = begin(out, FrameKind.MESSAGE, length);
+        return writerOfRange(out, 0, length);
+    }
+
+    /**
+     * Begins a frame with one chunk of a message. The caller writes the whole message to the result, which keeps only the
+     * given range, and then calls {@link #finish}. Large arrays outside the range are skipped without being read.
+     */
+    public ByteWriter beginChunk(ByteBuf out, int message, int index, boolean last, int offset, int length) {
+        frameStart = begin(out, FrameKind.CHUNK, CHUNK_HEADER + length);
+        out.writeInt(message).writeInt(index).writeBoolean(last);
+        return writerOfRange(out, offset, length);
+    }
+
+    /**
+     * Completes the frame that was begun last.
+     *
+     * @throws IllegalStateException if the message was shorter than announced
+     */
+    public void finish() {
+        staging.flush();
+        if (bytesToAppend != 0) {
+            throw new IllegalStateException("a message ended " + bytesToAppend + " bytes before the end of its frame");
+        }
+        end(frames, frameStart);
+        frames = null;
+    }
+
+    private ByteWriter writerOfRange(ByteBuf out, int offset, int length) {
+        frames = out;
+        bytesToSkip = offset;
+        bytesToAppend = length;
+        return staging;
+    }
+
+    private void append(byte[] bytes, int offset, int length) {
+        int skipped = Math.min(bytesToSkip, length);
+        int appended = Math.min(bytesToAppend, length - skipped);
+        bytesToSkip -= skipped;
+        bytesToAppend -= appended;
+        frames.writeBytes(bytes, offset + skipped, appended);
     }
 
     private static int begin(ByteBuf out, byte kind, int body) {

@@ -1,10 +1,10 @@
 package io.whorl.transport.inprocess;
 
 import io.whorl.core.ring.Address;
+import io.whorl.transport.codec.OutgoingEnvelope;
 import io.whorl.transport.connection.Connection;
 import io.whorl.transport.connection.InFlightBytes;
 import io.whorl.transport.connection.Pipe;
-import io.whorl.transport.frame.FrameEncoder;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -68,15 +68,16 @@ final class MemoryPipe implements Pipe {
     }
 
     @Override
-    public void send(byte[] frame, InFlightBytes inFlight) {
-        int size = frame.length - FrameEncoder.HEADROOM;
+    public void send(OutgoingEnvelope envelope, InFlightBytes inFlight) {
+        int size = envelope.size();
         if (network.shouldDrop(local.address(), remote.address(), true)) {
             inFlight.release(size);
             return;
         }
+        byte[] bytes = envelope.toBytes();
         transmit(() -> {
             inFlight.release(size);
-            other.connection.onMessage(frame, FrameEncoder.HEADROOM, frame.length);
+            other.connection.onMessage(bytes, 0, bytes.length);
             other.connection.deliverBatch();
         });
     }

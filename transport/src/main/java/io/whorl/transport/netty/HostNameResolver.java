@@ -16,10 +16,17 @@ import java.util.stream.Stream;
  * down. Numeric addresses need no lookup. The resolver's thread exists only while there is work.
  */
 final class HostNameResolver {
-    private final ThreadPoolExecutor executor;
+    /** Finds the addresses of a host. May block. */
+    interface HostLookup {
+        InetAddress[] addressesOf(String host) throws UnknownHostException;
+    }
 
-    HostNameResolver(JoinableThreadFactory threads) {
-        executor = threads.newBlockingExecutor();
+    private final ThreadPoolExecutor executor;
+    private final HostLookup lookup;
+
+    HostNameResolver(JoinableThreadFactory threads, HostLookup lookup) {
+        this.lookup = lookup;
+        this.executor = threads.newBlockingExecutor();
     }
 
     static boolean isNumeric(Address address) {
@@ -38,10 +45,10 @@ final class HostNameResolver {
         }
     }
 
-    private static void lookUp(Address address, BiConsumer<List<InetSocketAddress>, UnknownHostException> callback) {
+    private void lookUp(Address address, BiConsumer<List<InetSocketAddress>, UnknownHostException> callback) {
         try {
             callback.accept(
-                    Stream.of(InetAddress.getAllByName(address.host()))
+                    Stream.of(lookup.addressesOf(address.host()))
                             .map(ip -> new InetSocketAddress(ip, address.port()))
                             .toList(),
                     null);

@@ -19,6 +19,7 @@ import io.whorl.transport.tls.TlsException;
 import io.whorl.transport.tls.TlsRole;
 import io.whorl.transport.tls.TlsSettings;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -100,7 +101,7 @@ public final class NettyTransport implements Transport {
             ThreadFactory factory,
             NettyMemory memory,
             Optional<TlsSettings> tls) {
-        this(Optional.of(bind), options, factory, memory, tls, SocketProvider.best());
+        this(Optional.of(bind), options, factory, memory, tls, SocketProvider.best(), InetAddress::getAllByName);
     }
 
     /**
@@ -109,17 +110,19 @@ public final class NettyTransport implements Transport {
      */
     public static NettyTransport ofClient(
             TransportOptions options, ThreadFactory factory, NettyMemory memory, Optional<TlsSettings> tls) {
-        return new NettyTransport(Optional.empty(), options, factory, memory, tls, SocketProvider.best());
+        return new NettyTransport(
+                Optional.empty(), options, factory, memory, tls, SocketProvider.best(), InetAddress::getAllByName);
     }
 
-    /** Creates a transport with the given socket implementation. */
+    /** Creates a transport with the given socket implementation and source of host addresses. */
     NettyTransport(
             Optional<Address> bind,
             TransportOptions options,
             ThreadFactory factory,
             NettyMemory memory,
             Optional<TlsSettings> tls,
-            SocketProvider sockets) {
+            SocketProvider sockets,
+            HostNameResolver.HostLookup lookup) {
         this.tls = tls.map(settings -> TlsContext.open(settings, bind.isPresent() ? TlsRole.NODE : TlsRole.CLIENT));
         this.memory = memory;
         loopThreads = new JoinableThreadFactory(factory);
@@ -129,7 +132,12 @@ public final class NettyTransport implements Transport {
         ByteBufAllocator buffers = memory.acquire();
         try {
             carrier = new NettyCarrier(
-                    bind, options, ownedGroup, new HostNameResolver(resolverThreads), buffers, this::createTlsChannels);
+                    bind,
+                    options,
+                    ownedGroup,
+                    new HostNameResolver(resolverThreads, lookup),
+                    buffers,
+                    this::createTlsChannels);
         } catch (RuntimeException | Error e) {
             releaseResources();
             throw e;
@@ -161,7 +169,7 @@ public final class NettyTransport implements Transport {
                     Optional.of(bind),
                     options,
                     group,
-                    new HostNameResolver(resolverThreads),
+                    new HostNameResolver(resolverThreads, InetAddress::getAllByName),
                     buffers,
                     this::createTlsChannels);
         } catch (RuntimeException | Error e) {

@@ -2,6 +2,7 @@ package io.whorl.transport.netty;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.whorl.transport.codec.OutgoingEnvelope;
 import io.whorl.transport.connection.InFlightBytes;
 import io.whorl.transport.frame.FrameEncoder;
 import io.whorl.transport.frame.FrameKind;
@@ -9,13 +10,12 @@ import io.whorl.transport.frame.FrameLimits;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The outgoing messages of one connection. Any thread may enqueue. The connection's thread writes everything that has
- * accumulated with one flush, and coalesces small frames into one buffer.
+ * The outgoing messages of one connection. Any thread may enqueue. The connection's thread encodes everything that has
+ * accumulated, coalesces small frames into one buffer, and writes them with one flush.
  *
  * <p>The queue writes to the channel only while the channel is writable. A small message therefore waits for at most
  * the current chunk of a large message, never for all of its chunks. Large messages are sent one at a time.
@@ -27,61 +27,59 @@ final class OutboundQueue {
     /** The size of the largest buffer that Netty's thread caches hold. */
     private static final int BATCH_BYTES = 32 << 10;
 
-    /** An encoded envelope, preceded by {@link io.whorl.transport.frame.FrameEncoder#HEADROOM} bytes. */
-    private static final class QueuedFrame {
-        private final byte[] frame;
-        private final InFlightBytes inFlight;
-        private QueuedFrame next;
-
-        QueuedFrame(byte[] frame, InFlightBytes inFlight) {
-            this.frame = frame;
-            this.inFlight = inFlight;
-        }
-
-        int length() {
-            return frame.length - FrameEncoder.HEADROOM;
-        }
-    }
-
     private final Channel channel;
     private final FrameEncoder encoder = new FrameEncoder();
-    /**
-     * A lock-free stack of enqueued messages, newest first. The thread that pushes onto an empty stack schedules the
-     * write task.
-     */
-    private final AtomicReference<QueuedFrame> inbox = new AtomicReference<>();
-    /** The messages removed from the stack, oldest first. */
-    private QueuedFrame ready;
-
-    private final Deque<QueuedFrame> large = new ArrayDeque<>();
     private final Runnable write = this::write;
+
+    /** Guards {@link #inbox}. It is held only to add one message, or to swap the two queues. */
+    private final Object lock = new Object();
+
+    /** The enqueued messages. The thread that adds the first one schedules the write task. */
+    private Deque<OutgoingEnvelope> inbox = new ArrayDeque<>();
+
+    /** The messages that the connection's thread has taken from the inbox. */
+    private Deque<OutgoingEnvelope> ready = new ArrayDeque<>();
+
+    /** Whether {@link #ready} has held so many messages that its array should not be kept. */
+    private boolean isReadyOversized;
+
+    /** The counter in which the bytes of all messages are reserved. Written under the lock, before it is first read. */
+    private InFlightBytes inFlight;
+
+    private final Deque<OutgoingEnvelope> large = new ArrayDeque<>();
     private boolean writing;
     private int messageNumber;
     private int chunkIndex;
-    // The frames not yet written to the channel, the size of their envelopes, and the counter that those bytes are
-    // reserved in.
+    private long lastWriteNanos = System.nanoTime();
+
+    // The frames not yet written to the channel, and the size of their envelopes.
     private ByteBuf batch;
     private long batchedBytes;
-    private InFlightBytes batchInFlight;
 
     OutboundQueue(Channel channel) {
         this.channel = channel;
     }
 
     /**
-     * Enqueues an envelope. May be called on any thread; the calling thread computes the frame's header and checksum.
+     * Enqueues an envelope. May be called on any thread.
+     *
+     * @param reservedIn the connection's counter, which is the same for all envelopes
      */
-    void send(byte[] frame, InFlightBytes inFlight) {
-        QueuedFrame added = new QueuedFrame(frame, inFlight);
-        if (added.length() <= FrameLimits.CHUNK) {
-            FrameEncoder.seal(frame, FrameKind.MESSAGE);
+    void send(OutgoingEnvelope envelope, InFlightBytes reservedIn) {
+        boolean wasEmpty;
+        synchronized (lock) {
+            inFlight = reservedIn;
+            wasEmpty = inbox.isEmpty();
+            inbox.addLast(envelope);
         }
-        do {
-            added.next = inbox.get();
-        } while (!inbox.compareAndSet(added.next, added));
-        if (added.next == null) {
+        if (wasEmpty) {
             schedule();
         }
+    }
+
+    /** Returns the time since a message was last written to the channel. */
+    long idleNanos() {
+        return System.nanoTime() - lastWriteNanos;
     }
 
     /** Sends a handshake message immediately. */
@@ -141,51 +139,46 @@ final class OutboundQueue {
     }
 
     private boolean writeNext() {
-        QueuedFrame next = poll();
+        OutgoingEnvelope next = poll();
         if (next == null) {
             return writeChunk();
         }
-        if (next.length() > FrameLimits.CHUNK) {
+        int size = next.size();
+        if (size > FrameLimits.CHUNK) {
             large.addLast(next);
             return true;
         }
-        ensureCapacity(next.frame.length);
-        batch.writeBytes(next.frame);
-        batchedBytes += next.length();
-        batchInFlight = next.inFlight;
+        ensureCapacity(FrameEncoder.size(size));
+        next.writeTo(encoder.beginMessage(batch, size));
+        encoder.finish();
+        batchedBytes += size;
         return true;
     }
 
-    private QueuedFrame poll() {
-        if (ready == null) {
-            QueuedFrame newest = inbox.getAndSet(null);
-            while (newest != null) {
-                QueuedFrame older = newest.next;
-                newest.next = ready;
-                ready = newest;
-                newest = older;
+    private OutgoingEnvelope poll() {
+        if (ready.isEmpty()) {
+            Deque<OutgoingEnvelope> empty = isReadyOversized ? new ArrayDeque<>() : ready;
+            synchronized (lock) {
+                ready = inbox;
+                inbox = empty;
             }
+            isReadyOversized = ready.size() > MAX_FRAMES_PER_TURN;
         }
-        QueuedFrame oldest = ready;
-        if (oldest != null) {
-            ready = oldest.next;
-            oldest.next = null;
-        }
-        return oldest;
+        return ready.pollFirst();
     }
 
     private boolean writeChunk() {
-        QueuedFrame next = large.peekFirst();
+        OutgoingEnvelope next = large.peekFirst();
         if (next == null) {
             return false;
         }
         int offset = chunkIndex * FrameLimits.CHUNK;
-        int length = Math.min(FrameLimits.CHUNK, next.length() - offset);
-        boolean last = offset + length == next.length();
+        int length = Math.min(FrameLimits.CHUNK, next.size() - offset);
+        boolean last = offset + length == next.size();
         ensureCapacity(FrameEncoder.size(length) + FrameEncoder.CHUNK_HEADER);
-        encoder.writeChunk(batch, messageNumber, chunkIndex, last, next.frame, FrameEncoder.HEADROOM + offset, length);
+        next.writeTo(encoder.beginChunk(batch, messageNumber, chunkIndex, last, offset, length));
+        encoder.finish();
         batchedBytes += length;
-        batchInFlight = next.inFlight;
         writeBatch(); // so that writability is up to date before the next chunk
         chunkIndex++;
         if (last) {
@@ -205,7 +198,7 @@ final class OutboundQueue {
             writeBatch();
         }
         if (batch == null) {
-            batch = channel.alloc().directBuffer(ready == null ? size : Math.max(size, BATCH_BYTES));
+            batch = channel.alloc().directBuffer(ready.isEmpty() ? size : Math.max(size, BATCH_BYTES));
         }
     }
 
@@ -216,7 +209,7 @@ final class OutboundQueue {
         }
         ByteBuf frames = batch;
         long size = batchedBytes;
-        InFlightBytes inFlight = batchInFlight;
+        lastWriteNanos = System.nanoTime();
         batch = null;
         batchedBytes = 0;
         channel.write(frames).addListener(done -> inFlight.release(size));
@@ -226,7 +219,9 @@ final class OutboundQueue {
         try {
             channel.eventLoop().execute(write);
         } catch (RejectedExecutionException e) {
-            inbox.set(null); // the transport is closed, so its in-flight bytes need no release
+            synchronized (lock) {
+                inbox.clear(); // the transport is closed, so its in-flight bytes need no release
+            }
         }
     }
 }

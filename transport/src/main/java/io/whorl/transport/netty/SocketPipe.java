@@ -4,12 +4,12 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.handler.timeout.IdleState;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.ReferenceCountUtil;
 import io.whorl.api.DurationText;
 import io.whorl.transport.TransportOptions;
+import io.whorl.transport.codec.OutgoingEnvelope;
 import io.whorl.transport.connection.Connection;
 import io.whorl.transport.connection.ConnectionRegistry;
 import io.whorl.transport.connection.Dialer;
@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -43,6 +44,7 @@ final class SocketPipe extends ChannelInboundHandlerAdapter implements Pipe, Fra
     private final OutboundQueue outbound;
     private String remote = "an unknown address";
     private String closeReason;
+    private Future<?> heartbeatTimer;
 
     private SocketPipe(Channel channel, ConnectionRegistry registry, Dialer dialer) {
         this.channel = channel;
@@ -58,11 +60,7 @@ final class SocketPipe extends ChannelInboundHandlerAdapter implements Pipe, Fra
     static void install(Channel channel, ConnectionRegistry registry, Dialer dialer) {
         SocketPipe pipe = new SocketPipe(channel, registry, dialer);
         channel.pipeline()
-                .addLast(new IdleStateHandler(
-                        registry.options().deadAfter().toNanos(),
-                        registry.options().heartbeat().toNanos(),
-                        0,
-                        TimeUnit.NANOSECONDS))
+                .addLast(new IdleStateHandler(registry.options().deadAfter().toNanos(), 0, 0, TimeUnit.NANOSECONDS))
                 .addLast(pipe);
     }
 
@@ -70,6 +68,23 @@ final class SocketPipe extends ChannelInboundHandlerAdapter implements Pipe, Fra
     public void channelActive(ChannelHandlerContext context) {
         remote = remote(channel);
         connection.start();
+        scheduleHeartbeat(options.heartbeat().toNanos());
+    }
+
+    /** {@link IdleStateHandler} could detect an idle writer too, but it would add a listener to every write. */
+    private void scheduleHeartbeat(long delayNanos) {
+        heartbeatTimer = channel.eventLoop().schedule(this::sendHeartbeatIfIdle, delayNanos, TimeUnit.NANOSECONDS);
+    }
+
+    private void sendHeartbeatIfIdle() {
+        long intervalNanos = options.heartbeat().toNanos();
+        long remainingNanos = intervalNanos - outbound.idleNanos();
+        scheduleHeartbeat(remainingNanos > 0 ? remainingNanos : intervalNanos);
+        // Until the first byte arrives, the acceptor does not know whether the dialer uses TLS. A plaintext heartbeat
+        // would break the TLS handshake.
+        if (remainingNanos <= 0 && connection.isHandshakeOver()) {
+            outbound.sendHeartbeat();
+        }
     }
 
     /** Returns the peer's address, for logs. */
@@ -129,15 +144,10 @@ final class SocketPipe extends ChannelInboundHandlerAdapter implements Pipe, Fra
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
-        if (event instanceof IdleStateEvent idle) {
-            // Until the first byte arrives, the acceptor does not know whether the dialer uses TLS. A plaintext
-            // heartbeat would break the TLS handshake.
-            if (idle.state() == IdleState.WRITER_IDLE && connection.isHandshakeOver()) {
-                outbound.sendHeartbeat();
-            } else if (idle.state() == IdleState.READER_IDLE) {
-                closeReason = "nothing arrived for " + DurationText.of(options.deadAfter());
-                channel.close();
-            }
+        if (event instanceof IdleStateEvent) {
+            closeReason = "nothing arrived for " + DurationText.of(options.deadAfter());
+            channel.close();
+
         } else if (event == TlsPeerVerifier.VerificationEvent.CERTIFICATE_RENEWED) {
             connection.onCertificateRenewed();
         } else if (event == TlsPeerVerifier.VerificationEvent.CLOSED_AFTER_HANDSHAKE) {
@@ -163,6 +173,9 @@ final class SocketPipe extends ChannelInboundHandlerAdapter implements Pipe, Fra
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
+        if (heartbeatTimer != null) {
+            heartbeatTimer.cancel(false);
+        }
         connection.onClosed(closeReason);
     }
 
@@ -172,8 +185,8 @@ final class SocketPipe extends ChannelInboundHandlerAdapter implements Pipe, Fra
     }
 
     @Override
-    public void send(byte[] frame, InFlightBytes inFlight) {
-        outbound.send(frame, inFlight);
+    public void send(OutgoingEnvelope envelope, InFlightBytes inFlight) {
+        outbound.send(envelope, inFlight);
     }
 
     @Override

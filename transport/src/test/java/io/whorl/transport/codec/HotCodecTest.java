@@ -46,10 +46,10 @@ class HotCodecTest {
     void writes_the_same_bytes_as_the_generated_code() {
         for (int i = 0; i < 20_000; i++) {
             Envelope envelope = hot();
-            int headroom = random.nextInt(20);
-            byte[] bytes = HotEncoder.encode(envelope, headroom);
-            assertThat(bytes).isEqualTo(GeneratedCodec.encode(envelope, headroom));
-            assertThat(Arrays.copyOf(bytes, headroom)).isEqualTo(new byte[headroom]);
+            OutgoingEnvelope outgoing = OutgoingEnvelope.of(envelope);
+            assertThat(outgoing.toBytes())
+                    .isEqualTo(GeneratedCodec.encode(envelope))
+                    .hasSize(outgoing.size());
         }
     }
 
@@ -80,8 +80,9 @@ class HotCodecTest {
         for (int kind = 0; kind < generator.kinds(); kind++) {
             Envelope envelope = generator.envelope(kind);
             boolean hot = isHot(envelope);
-            assertThat(HotEncoder.encode(envelope, 0) != null).isEqualTo(hot);
-            byte[] bytes = GeneratedCodec.encode(envelope, 0);
+            assertThat(HotEncoder.messageSize(envelope.message()) != HotEncoder.NOT_HOT)
+                    .isEqualTo(hot);
+            byte[] bytes = GeneratedCodec.encode(envelope);
             assertThat(new HotDecoder().decode(bytes, 0, bytes.length) != null).isEqualTo(hot);
         }
     }
@@ -153,7 +154,7 @@ class HotCodecTest {
         try {
             Envelope expected = generated(bytes).orElseThrow();
             // Compare the encodings, which are canonical, because messages that contain arrays have no usable equals.
-            if (!Arrays.equals(GeneratedCodec.encode(handDecoded, 0), GeneratedCodec.encode(expected, 0))) {
+            if (!Arrays.equals(GeneratedCodec.encode(handDecoded), GeneratedCodec.encode(expected))) {
                 throw new AssertionError("read as " + handDecoded + " instead of " + expected);
             }
         } catch (RuntimeException | Error e) {

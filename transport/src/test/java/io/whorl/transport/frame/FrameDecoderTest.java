@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.whorl.core.version.ByteWriter;
 import io.whorl.transport.RawPeer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -56,7 +57,8 @@ class FrameDecoderTest {
     void the_raw_peer_and_the_encoder_produce_the_same_bytes() {
         ByteBuf frames = Unpooled.buffer();
         encoder.writeFrame(frames, FrameKind.HANDSHAKE, new byte[] {1, 2});
-        encoder.writeChunk(frames, 3, 4, true, new byte[] {9, 8, 7, 6}, 1, 2);
+        encoder.beginChunk(frames, 3, 4, true, 1, 2).raw(new byte[] {9, 8, 7, 6});
+        encoder.finish();
         encoder.writeFrame(frames, FrameKind.HEARTBEAT, new byte[0]);
         assertThat(ByteBufUtil.getBytes(frames))
                 .isEqualTo(ByteBufUtil.getBytes(Unpooled.wrappedBuffer(
@@ -66,15 +68,43 @@ class FrameDecoderTest {
     }
 
     @Test
-    void sealing_an_array_with_headroom_produces_the_same_frame() {
+    void a_streamed_message_produces_the_same_frames_whole_and_in_chunks() {
         SplittableRandom random = new SplittableRandom(3);
-        for (int length = 0; length < 100; length++) {
-            byte[] frame = new byte[FrameEncoder.HEADROOM + length];
-            random.nextBytes(frame);
-            byte[] body = Arrays.copyOfRange(frame, FrameEncoder.HEADROOM, frame.length);
-            FrameEncoder.seal(frame, FrameKind.MESSAGE);
-            assertThat(frame).isEqualTo(RawPeer.frame(FrameKind.MESSAGE, body));
+        for (int round = 0; round < 300; round++) {
+            long seed = random.nextLong();
+            byte[] message = writeFields(new ByteWriter(), seed).toByteArray();
+            int offset = random.nextInt(message.length);
+            int length = 1 + random.nextInt(message.length - offset);
+            ByteBuf frames = Unpooled.buffer();
+
+            writeFields(encoder.beginMessage(frames, message.length), seed);
+            encoder.finish();
+            writeFields(encoder.beginChunk(frames, 3, 4, true, offset, length), seed);
+            encoder.finish();
+
+            assertThat(ByteBufUtil.getBytes(frames))
+                    .isEqualTo(ByteBufUtil.getBytes(Unpooled.wrappedBuffer(
+                            RawPeer.frame(FrameKind.MESSAGE, message),
+                            RawPeer.chunk(3, 4, 1, Arrays.copyOfRange(message, offset, offset + length)))));
         }
+    }
+
+    /** Writes numbers, and arrays that are smaller and larger than the encoder's own buffer. */
+    private static ByteWriter writeFields(ByteWriter out, long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        for (int i = random.nextInt(40); i >= 0; i--) {
+            byte[] value = new byte[random.nextInt(random.nextInt(8) == 0 ? 2_000 : 50)];
+            random.nextBytes(value);
+            out.varint(random.nextLong()).i64(random.nextLong()).bytes(value);
+        }
+        return out;
+    }
+
+    @Test
+    void does_not_complete_a_frame_whose_message_is_shorter_than_announced() {
+        encoder.beginMessage(Unpooled.buffer(), 2).u8(1);
+
+        assertThatThrownBy(encoder::finish).isInstanceOf(IllegalStateException.class);
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.whorl.core.spi.Transport;
 import io.whorl.core.spi.TransportCounters;
 import io.whorl.transport.TransportContract;
 import io.whorl.transport.TransportOptions;
+import java.net.InetAddress;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 
@@ -21,7 +22,8 @@ class JdkSocketsTest extends TransportContract {
                 new DefaultThreadFactory("jdk", true),
                 NettyMemory.defaults(),
                 Optional.empty(),
-                SocketProvider.JDK);
+                SocketProvider.JDK,
+                InetAddress::getAllByName);
     }
 
     @Override

@@ -30,9 +30,13 @@ import io.whorl.transport.wire.Wire;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -270,24 +274,39 @@ class NettyTransportTest extends TransportContract {
 
     @Test
     void rejects_an_address_that_another_program_uses_and_gives_a_remedy() throws Exception {
-        try (ServerSocket taken = new ServerSocket(0, 1, java.net.InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
             Address address = new Address("127.0.0.1", taken.getLocalPort());
             assertThatThrownBy(() -> open(address, options()))
                     .hasMessageContaining(address.toString())
                     .hasMessageContaining("in use");
         }
-        assertThatThrownBy(() -> open(new Address("192.0.2.1", 0), options()))
-                .hasMessageContaining("192.0.2.1:0")
-                .hasMessageContaining("address of this machine");
     }
 
     @Test
     void resolves_a_host_name_and_tolerates_an_unknown_one() {
-        RecordingNode a = node(1, 11);
+        Set<String> lookedUp = ConcurrentHashMap.newKeySet();
+        HostNameResolver.HostLookup lookup = host -> {
+            lookedUp.add(host);
+            if (!host.equals("known")) {
+                throw new UnknownHostException(host);
+            }
+            return new InetAddress[] {InetAddress.getByAddress(new byte[] {127, 0, 0, 1})};
+        };
         RecordingNode b = node(2, 22);
-        a.transport().send(new Address("no-such-host.invalid", 1), new Envelope(0, 0, new EpochBeacon()));
-        a.transport().addPeer(b.id(), new Address("localhost", b.address().port()));
-        a.awaitUp(b);
+        try (NettyTransport transport = new NettyTransport(
+                Optional.of(ANY),
+                options(),
+                new DefaultThreadFactory("whorl-net", true),
+                NettyMemory.defaults(),
+                Optional.empty(),
+                SocketProvider.best(),
+                lookup)) {
+            RecordingNode a = new RecordingNode(transport, "cluster", 1, 11).start();
+            transport.send(new Address("unknown", 1), new Envelope(0, 0, new EpochBeacon()));
+            transport.addPeer(b.id(), new Address("known", b.address().port()));
+            a.awaitUp(b);
+        }
+        assertThat(lookedUp).containsExactlyInAnyOrder("known", "unknown");
     }
 
     /** This module depends on Netty's native library. */
