@@ -8,7 +8,6 @@ import io.whorl.core.spi.StorageMemory;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.spi.WriteBatch.BatchOperation;
 import io.whorl.storage.cache.CacheSegment;
-import io.whorl.storage.cache.ChangedRecords;
 import io.whorl.storage.cache.RecordCache;
 import java.util.List;
 import java.util.Objects;
@@ -98,16 +97,13 @@ public final class CachingStorageEngine implements StorageEngine {
     public void apply(WriteBatch batch) {
         boolean deletesRange = false;
         List<BatchOperation> changes = batch.changes();
-        ChangedRecords changed = new ChangedRecords(cache, countRecordChanges(changes));
         for (int i = 0; i < changes.size(); i++) {
             BatchOperation change = changes.get(i);
-            if (change instanceof WriteBatch.PutEntry put && put.space() == Space.RECORDS) {
-                changed.add(put.key(), put.value());
-            } else if (change instanceof WriteBatch.DeleteEntry delete && delete.space() == Space.RECORDS) {
-                changed.add(delete.key(), null);
-            } else if (change instanceof WriteBatch.DeleteRange range && range.space() == Space.RECORDS) {
-                deletesRange = true;
+            byte[] key = recordKey(change);
+            if (key != null) {
+                cache.beginChange(key, cache.hash(key), batch);
             }
+            deletesRange |= change instanceof WriteBatch.DeleteRange && change.space() == Space.RECORDS;
         }
         boolean applied = false;
         if (deletesRange) {
@@ -120,16 +116,31 @@ public final class CachingStorageEngine implements StorageEngine {
             if (deletesRange) {
                 cache.clear();
             }
-            changed.complete(applied);
+            endChanges(batch, applied);
         }
     }
 
-    private static int countRecordChanges(List<BatchOperation> changes) {
-        int count = 0;
+    /** Caches the new values of a batch that was applied, and otherwise drops its keys. */
+    private void endChanges(WriteBatch batch, boolean applied) {
+        List<BatchOperation> changes = batch.changes();
         for (int i = 0; i < changes.size(); i++) {
-            count += changes.get(i).space() == Space.RECORDS ? 1 : 0;
+            byte[] key = recordKey(changes.get(i));
+            if (key != null) {
+                WriteBatch.PutEntry stored = applied && changes.get(i) instanceof WriteBatch.PutEntry put ? put : null;
+                cache.endChange(key, cache.hash(key), batch, stored);
+            }
         }
-        return count;
+    }
+
+    /** Returns the key of a change to a single record, or null for any other change. */
+    private static byte[] recordKey(BatchOperation change) {
+        if (change.space() != Space.RECORDS) {
+            return null;
+        }
+        if (change instanceof WriteBatch.PutEntry put) {
+            return put.key();
+        }
+        return change instanceof WriteBatch.DeleteEntry delete ? delete.key() : null;
     }
 
     @Override

@@ -51,14 +51,9 @@ final class DotJournal {
      */
     private static final int TRUNCATION_STEPS = 16;
 
-    /** Writes changes to RocksDB as one atomic batch. */
-    interface BatchSink {
-        /** @param journalChanges changes to the journal's column family; the space that they name is ignored */
-        void write(List<BatchOperation> changes, List<BatchOperation> journalChanges) throws RocksDBException;
-    }
-
     private final RocksHandles rocks;
-    private final BatchSink writer;
+    private final RocksBatches batches;
+    private final StallAwareWriter writer;
     private final long maxBytes;
     private final ReadWriteLock lock = new ReentrantReadWriteLock(true);
     private final JournalIndex index = new JournalIndex();
@@ -80,8 +75,9 @@ final class DotJournal {
      * @param maxBytes the maximum size of the journal in bytes, both on disk and on the heap
      * @throws io.whorl.core.version.MalformedBytesException if a page is corrupt
      */
-    DotJournal(RocksHandles rocks, BatchSink writer, long maxBytes) throws RocksDBException {
+    DotJournal(RocksHandles rocks, StallAwareWriter writer, long maxBytes) throws RocksDBException {
         this.rocks = rocks;
+        this.batches = new RocksBatches(rocks);
         this.writer = writer;
         this.maxBytes = maxBytes;
         try (RocksIterator pages = rocks.db().newIterator(rocks.journal())) {
@@ -125,14 +121,14 @@ final class DotJournal {
         int otherDotChanges = 0;
         for (int i = 0; i < changes.size(); i++) {
             BatchOperation change = changes.get(i);
-            if (isEntry(change)) {
+            if (JournalPage.isEntry(change)) {
                 entries++;
             } else if (change.space() == Space.DOTS) {
                 otherDotChanges++;
             }
         }
         if (entries + otherDotChanges == 0) {
-            writer.write(changes, List.of());
+            writeWithoutPage(changes);
             return;
         }
         if (entries > 0 && end.get() - start > maxBytes) {
@@ -144,9 +140,9 @@ final class DotJournal {
         requiredLock.lock();
         try {
             if (enabled) {
-                writeWithPage(changes, entries + otherDotChanges);
+                writeWithPage(changes);
             } else {
-                writer.write(changes, List.of());
+                writeWithoutPage(changes);
             }
             if (otherDotChanges > 0) {
                 indexPendingPages(); // releases the pages whose entries have all been deleted
@@ -156,34 +152,31 @@ final class DotJournal {
         }
     }
 
-    private static boolean isEntry(BatchOperation change) {
-        return change instanceof WriteBatch.PutEntry put
-                && put.space() == Space.DOTS
-                && put.key().length == JournalPage.KEY_BYTES;
-    }
-
-    private void writeWithPage(List<BatchOperation> changes, int dotChanges) throws RocksDBException {
-        List<BatchOperation> paged = new ArrayList<>(dotChanges);
-        List<BatchOperation> direct = new ArrayList<>(changes.size() - dotChanges);
-        for (int i = 0; i < changes.size(); i++) {
-            BatchOperation change = changes.get(i);
-            if (change.space() != Space.DOTS) {
-                direct.add(change);
-            } else if (isEntry(change)) {
-                paged.add(change);
-            } else if (change instanceof WriteBatch.PutEntry) {
-                familyIsEmpty = false;
-                direct.add(change);
-            } else {
-                paged.add(change);
-                if (!familyIsEmpty) {
-                    direct.add(change);
-                }
+    private void writeWithoutPage(List<BatchOperation> changes) throws RocksDBException {
+        try (org.rocksdb.WriteBatch batch = batches.newBatch(changes)) {
+            if (batches.addAll(batch, changes)) {
+                writer.write(batch);
             }
         }
-        byte[] bytes = JournalPage.encode(paged);
+    }
+
+    private void writeWithPage(List<BatchOperation> changes) throws RocksDBException {
+        byte[] bytes = JournalPage.encode(changes);
         JournalPage page = new JournalPage(end.getAndAdd(bytes.length + PAGE_OVERHEAD_BYTES), bytes);
-        writer.write(direct, List.of(new WriteBatch.PutEntry(Space.DOTS, key(page.position()), bytes)));
+        try (org.rocksdb.WriteBatch batch = batches.newBatch(changes)) {
+            for (int i = 0; i < changes.size(); i++) {
+                BatchOperation change = changes.get(i);
+                boolean isPut = change instanceof WriteBatch.PutEntry;
+                if (!JournalPage.includes(change) || (!isPut && !familyIsEmpty)) {
+                    batches.add(batch, change);
+                    if (isPut && change.space() == Space.DOTS) {
+                        familyIsEmpty = false;
+                    }
+                }
+            }
+            batch.put(rocks.journal(), key(page.position()), bytes);
+            writer.write(batch);
+        }
         pendingPages.add(page);
     }
 
@@ -216,9 +209,11 @@ final class DotJournal {
                 WriteBatch liveEntries = new WriteBatch();
                 index.copyOlder(position, liveEntries);
                 familyIsEmpty = liveEntries.isEmpty() && (familyIsEmpty || isFamilyEmpty());
-                writer.write(
-                        liveEntries.changes(),
-                        List.of(new WriteBatch.DeleteRange(Space.DOTS, key(start), key(position))));
+                try (org.rocksdb.WriteBatch batch = batches.newBatch(liveEntries.changes())) {
+                    batches.addAll(batch, liveEntries.changes());
+                    batch.deleteRange(rocks.journal(), key(start), key(position));
+                    writer.write(batch);
+                }
                 if (!liveEntries.isEmpty()) {
                     index.removeOlder(position);
                 }

@@ -30,17 +30,41 @@ final class JournalIndex {
     private final NavigableMap<byte[], DotSeries> seriesInOrder = new TreeMap<>(Arrays::compareUnsigned);
     private final Map<SeriesId, DotSeries> seriesById = new HashMap<>();
 
-    /** The key prefix of a series, unpacked into primitives for use as a hash key. */
-    private record SeriesId(long first, long second, long third, byte last) {
+    /** The key of every lookup in {@link #seriesById}. It is never stored there. */
+    private final SeriesId wanted = new SeriesId();
 
+    /** The key prefix of a series, unpacked into primitives for use as a hash key. */
+    private static final class SeriesId {
         private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
-        static SeriesId read(byte[] bytes, int index) {
-            return new SeriesId(
-                    (long) LONGS.get(bytes, index),
-                    (long) LONGS.get(bytes, index + Long.BYTES),
-                    (long) LONGS.get(bytes, index + 2 * Long.BYTES),
-                    bytes[index + 3 * Long.BYTES]);
+        private long first;
+        private long second;
+        private long third;
+        private byte last;
+
+        /** Sets this id to that of the key at the given index, and returns it. */
+        SeriesId read(byte[] bytes, int index) {
+            first = (long) LONGS.get(bytes, index);
+            second = (long) LONGS.get(bytes, index + Long.BYTES);
+            third = (long) LONGS.get(bytes, index + 2 * Long.BYTES);
+            last = bytes[index + 3 * Long.BYTES];
+            return this;
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof SeriesId that
+                    && first == that.first
+                    && second == that.second
+                    && third == that.third
+                    && last == that.last;
+        }
+
+        @Override
+        public int hashCode() {
+            // A small multiplier would make neighbouring buckets and partitions collide.
+            long multiplier = 0x9E3779B97F4A7C15L;
+            return Long.hashCode((((first * multiplier + second) * multiplier + third) + last) * multiplier);
         }
     }
 
@@ -151,11 +175,10 @@ final class JournalIndex {
 
     /** Adds the entry at the given offset of a page, replacing any entry with the same key. */
     void put(JournalPage page, int offset) {
-        SeriesId id = SeriesId.read(page.bytes(), offset);
-        DotSeries series = seriesById.get(id);
+        DotSeries series = seriesById.get(wanted.read(page.bytes(), offset));
         if (series == null) {
             series = new DotSeries();
-            seriesById.put(id, series);
+            seriesById.put(new SeriesId().read(page.bytes(), offset), series);
             seriesInOrder.put(Arrays.copyOfRange(page.bytes(), offset, offset + SERIES_BYTES), series);
         }
         series.put(page, offset);
@@ -168,7 +191,7 @@ final class JournalIndex {
             return;
         }
         // Pruning always removes such a range, which needs no search among the series.
-        SeriesId id = SeriesId.read(from, 0);
+        SeriesId id = wanted.read(from, 0);
         DotSeries series = seriesById.get(id);
         if (series != null) {
             series.remove(from, to);
@@ -208,7 +231,7 @@ final class JournalIndex {
             Map.Entry<byte[], DotSeries> next = iterator.next();
             removal.accept(next.getValue());
             if (next.getValue().size == 0) {
-                seriesById.remove(SeriesId.read(next.getKey(), 0));
+                seriesById.remove(wanted.read(next.getKey(), 0));
                 iterator.remove();
             }
         }

@@ -1,5 +1,6 @@
 package io.whorl.storage;
 
+import io.whorl.core.spi.Space;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.spi.WriteBatch.BatchOperation;
 import io.whorl.core.version.ByteReader;
@@ -29,17 +30,31 @@ record JournalPage(long position, byte[] bytes) {
     private static final int PUT = 1;
     private static final int DELETE = 2;
 
-    /** Encodes the changes as a page. The key of every put must have {@value #KEY_BYTES} bytes. */
+    /** Returns true if the change adds an entry to a dot log. */
+    static boolean isEntry(BatchOperation change) {
+        return change instanceof WriteBatch.PutEntry put && put.space() == Space.DOTS && put.key().length == KEY_BYTES;
+    }
+
+    /** Returns true if the page of a batch includes this change: a new entry of a dot log, or a delete in that space. */
+    static boolean includes(BatchOperation change) {
+        return change instanceof WriteBatch.PutEntry ? isEntry(change) : change.space() == Space.DOTS;
+    }
+
+    /** Encodes the changes that a page {@linkplain #includes includes}, and skips the others. */
     static byte[] encode(List<BatchOperation> changes) {
         int size = 0;
         for (int i = 0; i < changes.size(); i++) {
-            size += size(changes.get(i));
+            size += includes(changes.get(i)) ? size(changes.get(i)) : 0;
         }
         ByteWriter out = ChecksumEnvelope.begin(FORMAT, size);
         for (int i = 0; i < changes.size(); i++) {
             BatchOperation change = changes.get(i);
+            if (!includes(change)) {
+                continue;
+            }
             if (change instanceof WriteBatch.PutEntry put) {
-                out.u8(PUT).raw(put.key()).bytes(put.value());
+                int start = out.u8(PUT).raw(put.key()).varint(put.valueLength()).size();
+                put.copyValue(out.skip(put.valueLength()).array(), start, put.valueLength());
             } else if (change instanceof WriteBatch.DeleteEntry delete) {
                 out.u8(DELETE).bytes(delete.key()).bytes(Arrays.copyOf(delete.key(), delete.key().length + 1));
             } else if (change instanceof WriteBatch.DeleteRange range) {
@@ -51,7 +66,7 @@ record JournalPage(long position, byte[] bytes) {
 
     private static int size(BatchOperation change) {
         if (change instanceof WriteBatch.PutEntry put) {
-            return 1 + KEY_BYTES + sizeWithLength(put.value().length);
+            return 1 + KEY_BYTES + sizeWithLength(put.valueLength());
         }
         if (change instanceof WriteBatch.DeleteEntry delete) {
             return 1 + sizeWithLength(delete.key().length) + sizeWithLength(delete.key().length + 1);

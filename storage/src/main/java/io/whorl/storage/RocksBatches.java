@@ -4,70 +4,83 @@ import io.whorl.core.spi.WriteBatch.BatchOperation;
 import io.whorl.core.spi.WriteBatch.DeleteEntry;
 import io.whorl.core.spi.WriteBatch.DeleteRange;
 import io.whorl.core.spi.WriteBatch.PutEntry;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
 /**
- * Creates RocksDB's native batches, in the cheaper of two ways. {@link RocksBatchEncoder} needs only one JNI call, but
- * first copies all keys and values into one array on the heap. Adding the changes one by one needs no such copy, but a
- * JNI call for each. The second way is cheaper for very few changes and for large values.
+ * Translates changes into RocksDB's native batches. Thread-safe.
+ *
+ * <p>RocksDB needs a value in one piece, so the parts of a {@link PutEntry} are joined in a direct buffer, which RocksDB
+ * reads in place. An array would cost two copies instead of one: the first to join the parts, and the second to pass
+ * through JNI. An array is used only if the entry is too large for the buffer, or another thread is using the buffer.
  */
 final class RocksBatches {
-    /** Adding this many changes one by one costs no more than passing an encoded batch, however small they are. */
-    private static final int FREE_CALLS = 2;
+    static final int MAX_BUFFERED_KEY_BYTES = 2 << 10;
+    static final int MAX_BUFFERED_VALUE_BYTES = 128 << 10;
 
-    /** Each further JNI call costs about as much as encoding this many bytes. */
-    private static final int BYTES_PER_CALL = 1_024;
+    /** The bytes that a native batch needs for its header, and at most for each change besides its key and value. */
+    private static final int OVERHEAD_BYTES = 12;
 
-    private RocksBatches() {}
+    private final RocksHandles rocks;
+    private final ReentrantLock buffers = new ReentrantLock();
+    private final ByteBuffer key = ByteBuffer.allocateDirect(MAX_BUFFERED_KEY_BYTES);
+    private final ByteBuffer value = ByteBuffer.allocateDirect(MAX_BUFFERED_VALUE_BYTES);
 
-    /**
-     * Returns a batch that the caller must close, or null if nothing would change.
-     *
-     * @param journalChanges changes to the journal's column family; the space that they name is ignored
-     */
-    static WriteBatch of(List<BatchOperation> changes, List<BatchOperation> journalChanges, RocksHandles rocks)
-            throws RocksDBException {
-        long size = RocksBatchEncoder.size(changes, rocks.familyIds(), journalChanges);
-        if (size == RocksBatchEncoder.HEADER_BYTES) {
-            return null;
-        }
-        long calls = changes.size() + journalChanges.size();
-        // The encoder rejects a batch whose size exceeds an int.
-        return size >= (calls - FREE_CALLS) * BYTES_PER_CALL && size <= Integer.MAX_VALUE
-                ? oneByOne(changes, journalChanges, rocks, (int) size)
-                : new WriteBatch(RocksBatchEncoder.encode(changes, rocks.familyIds(), journalChanges));
+    RocksBatches(RocksHandles rocks) {
+        this.rocks = rocks;
     }
 
-    /** Adds the changes to a new batch with a capacity of {@code size} bytes. */
-    static WriteBatch oneByOne(
-            List<BatchOperation> changes, List<BatchOperation> journalChanges, RocksHandles rocks, int size)
-            throws RocksDBException {
-        WriteBatch batch = new WriteBatch(size);
-        try {
-            for (int i = 0; i < changes.size(); i++) {
-                add(batch, rocks.family(changes.get(i).space()), changes.get(i));
-            }
-            for (int i = 0; i < journalChanges.size(); i++) {
-                add(batch, rocks.journal(), journalChanges.get(i));
-            }
-            return batch;
-        } catch (RocksDBException | RuntimeException | Error e) {
-            batch.close();
-            throw e;
+    /** Returns an empty batch with enough capacity for the puts among the changes. The caller must close it. */
+    WriteBatch newBatch(List<BatchOperation> changes) {
+        long bytes = OVERHEAD_BYTES;
+        for (int i = 0; i < changes.size(); i++) {
+            bytes += OVERHEAD_BYTES;
+            bytes += changes.get(i) instanceof PutEntry put ? (long) put.key().length + put.valueLength() : 0;
         }
+        return new WriteBatch((int) Math.min(Integer.MAX_VALUE, bytes));
     }
 
-    private static void add(WriteBatch batch, ColumnFamilyHandle family, BatchOperation change)
-            throws RocksDBException {
+    /** Adds changes to a batch. Returns false if they change nothing. */
+    boolean addAll(WriteBatch batch, List<BatchOperation> changes) throws RocksDBException {
+        boolean added = false;
+        for (int i = 0; i < changes.size(); i++) {
+            added |= add(batch, changes.get(i));
+        }
+        return added;
+    }
+
+    /** Adds a change to a batch. Returns false for a range without keys, which RocksDB would reject if it is inverted. */
+    boolean add(WriteBatch batch, BatchOperation change) throws RocksDBException {
+        ColumnFamilyHandle family = rocks.family(change.space());
         if (change instanceof PutEntry put) {
-            batch.put(family, put.key(), put.value());
+            put(batch, family, put);
         } else if (change instanceof DeleteEntry delete) {
             batch.delete(family, delete.key());
-        } else if (change instanceof DeleteRange range && !RocksBatchEncoder.isEmpty(range)) {
+        } else if (change instanceof DeleteRange range && Arrays.compareUnsigned(range.from(), range.to()) < 0) {
             batch.deleteRange(family, range.from(), range.to());
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    private void put(WriteBatch batch, ColumnFamilyHandle family, PutEntry put) throws RocksDBException {
+        boolean fits = put.key().length <= key.capacity() && put.valueLength() <= value.capacity();
+        if (!fits || !buffers.tryLock()) {
+            batch.put(family, put.key(), put.value());
+            return;
+        }
+        try {
+            key.clear().put(put.key());
+            put.copyValue(value.clear());
+            batch.put(family, key.flip(), value.flip());
+        } finally {
+            buffers.unlock();
         }
     }
 }

@@ -34,7 +34,6 @@ final class RocksHandles implements AutoCloseable {
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
 
     private final ColumnFamilyHandle[] families = new ColumnFamilyHandle[SPACES.length];
-    private final int[] familyIds = new int[SPACES.length];
     private RocksDB db;
     private List<ColumnFamilyHandle> allFamilies;
     private ReadOptions readOptions;
@@ -82,7 +81,6 @@ final class RocksHandles implements AutoCloseable {
         }
         for (Space space : SPACES) {
             families[space.ordinal()] = handles.get(space.ordinal() + 1);
-            familyIds[space.ordinal()] = handles.get(space.ordinal() + 1).getID();
         }
         allFamilies = List.copyOf(handles);
         readOptions = register(new ReadOptions());
@@ -143,11 +141,6 @@ final class RocksHandles implements AutoCloseable {
     /** Returns all column families: the journal's, followed by those of the spaces. */
     List<ColumnFamilyHandle> families() {
         return allFamilies;
-    }
-
-    /** Returns the column family ids, indexed by the ordinal of their space. */
-    int[] familyIds() {
-        return familyIds;
     }
 
     ReadOptions readOptions() {

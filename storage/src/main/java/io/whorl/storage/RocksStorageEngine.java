@@ -204,7 +204,7 @@ public final class RocksStorageEngine implements StorageEngine {
 
     private DotJournal openJournal() {
         try {
-            return new DotJournal(rocks, this::write, memory.journalBytesPerEngine());
+            return new DotJournal(rocks, writer, memory.journalBytesPerEngine());
         } catch (RocksDBException e) {
             throw errors.translateOpen(e);
         } catch (MalformedBytesException e) {
@@ -365,14 +365,6 @@ public final class RocksStorageEngine implements StorageEngine {
         }
     }
 
-    private void write(List<BatchOperation> changes, List<BatchOperation> journalChanges) throws RocksDBException {
-        try (org.rocksdb.WriteBatch rocksBatch = RocksBatches.of(changes, journalChanges, rocks)) {
-            if (rocksBatch != null) {
-                writer.write(rocksBatch);
-            }
-        }
-    }
-
     private boolean drainJournalIfOpen() {
         int stripe = guard.tryEnter();
         if (stripe < 0) {
@@ -424,7 +416,7 @@ public final class RocksStorageEngine implements StorageEngine {
         List<BatchOperation> changes = batch.changes();
         for (int i = 0; i < changes.size(); i++) {
             if (changes.get(i) instanceof WriteBatch.PutEntry put && put.space() != Space.META) {
-                bytes += 1L + put.key().length + put.value().length;
+                bytes += 1L + put.key().length + put.valueLength();
             }
         }
         return bytes;

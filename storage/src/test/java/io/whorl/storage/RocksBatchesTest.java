@@ -4,89 +4,63 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.WriteBatch;
-import io.whorl.core.spi.WriteBatch.BatchOperation;
+import io.whorl.core.version.ChecksumEnvelope;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
 
 class RocksBatchesTest {
+    private static final byte FORMAT = 1;
+
     @TempDir
     Path directory;
 
     @Test
-    void adding_changes_one_by_one_stores_the_same_entries_as_encoding_them() throws RocksDBException {
-        try (RocksHandles added = open("added");
-                RocksHandles encoded = open("encoded")) {
-            for (int seed = 0; seed < 200; seed++) {
-                SplittableRandom random = new SplittableRandom(seed);
-                List<BatchOperation> changes = changes(random);
-                List<BatchOperation> journal = changes(random);
-                byte[] bytes = RocksBatchEncoder.encode(changes, encoded.familyIds(), journal);
-                write(encoded, new org.rocksdb.WriteBatch(bytes));
-                write(added, RocksBatches.oneByOne(changes, journal, added, bytes.length));
-                assertThat(entries(added)).as("seed %d", seed).isEqualTo(entries(encoded));
-                assertThat(added.db().getLatestSequenceNumber())
-                        .isEqualTo(encoded.db().getLatestSequenceNumber());
+    void stores_a_value_in_parts_whether_or_not_it_fits_in_the_buffers() {
+        int maxKey = RocksBatches.MAX_BUFFERED_KEY_BYTES;
+        int maxBody = RocksBatches.MAX_BUFFERED_VALUE_BYTES - ChecksumEnvelope.OVERHEAD;
+        SplittableRandom random = new SplittableRandom(1);
+        try (RocksStorageEngine engine = RocksStorageEngine.open(directory, RocksOptions.defaults())) {
+            for (int keyLength : new int[] {0, 1, maxKey, maxKey + 1}) {
+                for (int bodyLength : new int[] {0, maxBody, 1, maxBody + 1}) {
+                    byte[] key = bytes(random, keyLength);
+                    byte[] body = bytes(random, bodyLength);
+
+                    engine.apply(new WriteBatch().putSealed(Space.RECORDS, key, new byte[] {FORMAT}, body));
+
+                    assertThat(engine.get(Space.RECORDS, key)).isEqualTo(ChecksumEnvelope.seal(FORMAT, body));
+                }
             }
         }
     }
 
     @Test
-    void there_is_no_batch_if_nothing_would_change() throws RocksDBException {
-        try (RocksHandles rocks = open("empty")) {
-            WriteBatch inverted = new WriteBatch().deleteRange(Space.META, new byte[] {2}, new byte[] {1});
-            assertThat(RocksBatches.of(inverted.changes(), List.of(), rocks)).isNull();
-        }
-    }
-
-    private RocksHandles open(String name) throws RocksDBException {
-        NativeLibrary.load();
-        return RocksHandles.open(directory.resolve(name), RocksOptions.defaults(), RocksMemory.defaults(), true);
-    }
-
-    private static void write(RocksHandles rocks, org.rocksdb.WriteBatch batch) throws RocksDBException {
-        try (batch) {
-            rocks.db().write(rocks.blockingWriteOptions(), batch);
-        }
-    }
-
-    private static List<BatchOperation> changes(SplittableRandom random) {
-        WriteBatch batch = new WriteBatch();
-        for (int i = random.nextInt(6); i > 0; i--) {
-            Space space = Space.values()[random.nextInt(Space.values().length)];
-            switch (random.nextInt(5)) {
-                case 0 -> batch.delete(space, bytes(random));
-                case 1 -> batch.deleteRange(space, bytes(random), bytes(random));
-                default -> batch.put(space, bytes(random), bytes(random));
-            }
-        }
-        return batch.changes();
-    }
-
-    /** Returns one of a few short arrays, possibly the empty one, so that changes often concern the same key. */
-    private static byte[] bytes(SplittableRandom random) {
-        int number = random.nextInt(16);
-        return number == 0 ? new byte[0] : new byte[] {(byte) (number * 16)};
-    }
-
-    private static List<String> entries(RocksHandles rocks) {
-        List<String> entries = new ArrayList<>();
-        HexFormat hex = HexFormat.of();
-        for (ColumnFamilyHandle family : rocks.families()) {
-            try (RocksIterator iterator = rocks.db().newIterator(family)) {
-                for (iterator.seekToFirst(); iterator.isValid(); iterator.next()) {
-                    entries.add(family.getID() + " " + hex.formatHex(iterator.key()) + "="
-                            + hex.formatHex(iterator.value()));
+    void concurrent_batches_do_not_mix_their_values() {
+        try (RocksStorageEngine engine = RocksStorageEngine.open(directory, RocksOptions.defaults())) {
+            IntStream.range(0, 32).parallel().forEach(seed -> {
+                SplittableRandom random = new SplittableRandom(seed);
+                List<byte[]> bodies = new ArrayList<>();
+                WriteBatch batch = new WriteBatch();
+                for (int i = 0; i < 100; i++) {
+                    bodies.add(bytes(random, 1_000));
+                    batch.putSealed(Space.RECORDS, bodies.get(i), new byte[] {FORMAT}, bodies.get(i));
                 }
-            }
+
+                engine.apply(batch);
+
+                bodies.forEach(body ->
+                        assertThat(engine.get(Space.RECORDS, body)).isEqualTo(ChecksumEnvelope.seal(FORMAT, body)));
+            });
         }
-        return entries;
+    }
+
+    private static byte[] bytes(SplittableRandom random, int length) {
+        byte[] bytes = new byte[length];
+        random.nextBytes(bytes);
+        return bytes;
     }
 }

@@ -50,11 +50,11 @@ public class TallyBenchmark {
     public void write(Blackhole sink) {
         SlotTally tally = SlotTally.of(required, slots, false);
         for (NodeId node : nodes) {
-            tally = tally.ask(node, List.of(node));
+            tally.ask(node, List.of(node));
         }
         sink.consume(tally.firstUncovered());
         for (NodeId node : nodes) {
-            tally = tally.acknowledge(node);
+            tally.acknowledge(node);
             if (tally.verdict(0) == QuorumVerdict.SATISFIED) {
                 sink.consume(tally.reliesOnFallbacks());
                 sink.consume(tally.isComplete());

@@ -26,6 +26,9 @@ public final class GroupCommit {
 
     private static final long MAX_BYTES = 1 << 20;
 
+    /** The initial capacity of a batch: the record and the dot log entry of each of a few writes. */
+    private static final int USUAL_CHANGES = 8;
+
     private final Lane lane;
     private final StorageEngine storage;
     private final Runnable onQuarantine;
@@ -37,6 +40,9 @@ public final class GroupCommit {
 
     /** The staged changes, or null if there are none. */
     private WriteBatch batch;
+
+    /** How many changes of the batch are staged. Only the executing step may have added further ones. */
+    private int stagedChanges;
 
     private long bytes;
     private boolean staging;
@@ -118,6 +124,9 @@ public final class GroupCommit {
             step.change();
         } finally {
             staging = false;
+            if (batch != null) {
+                batch.truncate(stagedChanges);
+            }
         }
         steps.add(new StepOutcome(step, lane.trace(), null));
         if (batch != null && (batch.changes().size() >= MAX_CHANGES || bytes >= MAX_BYTES)) {
@@ -165,17 +174,23 @@ public final class GroupCommit {
         return staging;
     }
 
+    /**
+     * Returns the batch of the next commit. The executing step may add changes to it and then {@linkplain #stage stage}
+     * it, instead of creating a batch of its own. Changes that the step does not stage are discarded.
+     */
+    public WriteBatch batch() {
+        batch = batch == null ? new WriteBatch(USUAL_CHANGES) : batch;
+        return batch;
+    }
+
     /** Stages changes of the executing step. The caller must not use the batch afterwards. */
     public void stage(WriteBatch changes) {
-        List<BatchOperation> operations = changes.changes();
-        for (int i = 0; i < operations.size(); i++) {
-            bytes += operations.get(i) instanceof WriteBatch.PutEntry put ? put.value().length : 0;
+        if (changes != batch()) {
+            batch.addAll(changes);
         }
-        Lane.Trace trace = lane.trace();
-        if (batch == null && trace == Lane.Trace.NONE) {
-            batch = changes; // often the only step, whose changes then need no second batch
-        } else {
-            batch = (batch == null ? new WriteBatch() : batch).addAll(changes, trace);
+        batch.markPart(stagedChanges, lane.trace());
+        for (List<BatchOperation> all = batch.changes(); stagedChanges < all.size(); stagedChanges++) {
+            bytes += all.get(stagedChanges) instanceof WriteBatch.PutEntry put ? put.valueLength() : 0;
         }
     }
 
@@ -194,6 +209,7 @@ public final class GroupCommit {
         }
         WriteBatch changes = batch;
         batch = null;
+        stagedChanges = 0;
         bytes = 0;
         participants.forEach(StagedState::committing);
         if (changes == null || changes.isEmpty() || applyUnlessFull(changes)) {

@@ -5,9 +5,8 @@ import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.version.DotSet;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -20,7 +19,7 @@ public final class SyncScheduler {
     private final StorageEngine storage;
     private final long interval;
     private final Consumer<StorageException> onFailure;
-    private final Set<Participant> dirty = new LinkedHashSet<>();
+    private List<Participant> dirty = new ArrayList<>();
     private List<SyncWaiter> waiting = new ArrayList<>();
     private boolean syncing;
     private boolean syncQueued;
@@ -38,9 +37,6 @@ public final class SyncScheduler {
     }
 
     private record SyncWaiter(Runnable task, Lane.Trace trace) {}
-
-    /** The seen-set that a replica had when a sync began. */
-    private record SyncMark(Participant replica, DotSet seen) {}
 
     /**
      * @param interval how long a write may remain unsynced if no task waits for it, in nanoseconds
@@ -63,7 +59,7 @@ public final class SyncScheduler {
 
     /** Unregisters a dropped replica, so that later syncs are not reported to it. */
     public void forget(Participant replica) {
-        dirty.remove(replica);
+        dirty.removeIf(replica::equals);
         scheduleSync();
     }
 
@@ -109,17 +105,15 @@ public final class SyncScheduler {
         syncing = true;
         List<SyncWaiter> tasks = waiting;
         waiting = new ArrayList<>();
-        List<SyncMark> marks = new ArrayList<>(dirty.size());
-
-        for (Participant replica : dirty.toArray(Participant[]::new)) {
-            marks.add(new SyncMark(replica, replica.syncing()));
-            dirty.remove(replica);
-        }
+        List<Participant> replicas = dirty;
+        dirty = new ArrayList<>(replicas.size());
+        DotSet[] seenSets = new DotSet[replicas.size()];
+        Arrays.setAll(seenSets, i -> replicas.get(i).syncing());
         unsynced = !dirty.isEmpty();
         storage.sync(new StorageEngine.SyncCallback() {
             @Override
             public void onSuccess() {
-                lane.execute(() -> onSynced(marks, tasks));
+                lane.execute(() -> onSynced(replicas, seenSets, tasks));
             }
 
             @Override
@@ -129,9 +123,12 @@ public final class SyncScheduler {
         });
     }
 
-    private void onSynced(List<SyncMark> marks, List<SyncWaiter> tasks) {
+    /** @param seenSets the seen-set that each of the replicas had when the sync began */
+    private void onSynced(List<Participant> replicas, DotSet[] seenSets, List<SyncWaiter> tasks) {
         syncing = false;
-        marks.forEach(mark -> mark.replica.markDurable(mark.seen));
+        for (int i = 0; i < seenSets.length; i++) {
+            replicas.get(i).markDurable(seenSets[i]);
+        }
         tasks.forEach(waiter -> waiter.trace.run(waiter.task));
         if (!waiting.isEmpty()) {
             startSync();

@@ -1,6 +1,6 @@
 package io.whorl.core.coordinate;
 
-import io.whorl.core.quorum.SlotTally;
+import io.whorl.core.quorum.SlotCover;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
@@ -15,16 +15,15 @@ import java.util.Optional;
  * @param bucket the bucket's definition in the cluster state; empty if the state has no bucket with that number
  * @param slots the slots according to that definition, or according to the request's definition if the state has none
  * @param fallbacks the fallback nodes in order of preference; immutable
- * @param initialTally the initial tally of a write that uses the bucket's W
+ * @param cover the slots in the form that the tally of a write needs
  */
-public record KeySlots(
-        Optional<BucketDefinition> bucket, ReplicaSlots slots, List<NodeId> fallbacks, SlotTally initialTally) {
+public record KeySlots(Optional<BucketDefinition> bucket, ReplicaSlots slots, List<NodeId> fallbacks, SlotCover cover) {
 
     static KeySlots of(ClusterState state, ReplicaId id, BucketDefinition assumed) {
         Optional<BucketDefinition> known = state.bucket(id.bucket());
         BucketDefinition bucket = known.orElse(assumed);
         ReplicaSlots slots = state.slots(bucket, id.partition());
         List<NodeId> fallbacks = List.copyOf(state.fallbacks(bucket, id.partition()));
-        return new KeySlots(known, slots, fallbacks, SlotTally.of(slots.writeQuorum(), slots.slots(), false));
+        return new KeySlots(known, slots, fallbacks, new SlotCover(slots.slots()));
     }
 }

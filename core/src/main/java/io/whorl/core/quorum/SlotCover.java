@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Computes how many of a partition's slots a set of nodes can fill.
+ * Computes how many of a partition's slots a set of nodes can fill. Immutable.
  *
  * <p>The <i>writers</i> of a slot are the nodes that must store a write for it: normally one, and two while the slot
  * moves. A node <i>covers</i> a set of writers, represented as a bit set. A replica node covers itself, and a fallback
@@ -18,7 +18,7 @@ import java.util.List;
  * <p>The result is a maximum matching between slots and nodes, found with augmenting paths (Kuhn, 1955). At most one
  * slot at a time has several writers; each choice of nodes for that slot is tried first. All of these sets are small.
  */
-final class SlotCover {
+public final class SlotCover {
     private final List<NodeId> writers = new ArrayList<>();
     private final long[] slots;
     private final long finalOwners;
@@ -28,7 +28,7 @@ final class SlotCover {
      * @param allSlots the slots of the partition. Slots without a writer, and slots that do not count toward a quorum,
      *     are never filled
      */
-    SlotCover(List<Slot> allSlots) {
+    public SlotCover(List<Slot> allSlots) {
         long[] counted = new long[allSlots.size()];
         int count = 0;
         long lastWriters = 0;

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Counts the acknowledgements of a write, by slot and by node. A tally is immutable: each event returns a new tally.
+ * Counts the acknowledgements of a write, by slot and by node. A tally belongs to one write, and each event changes
+ * it. Not thread-safe.
  *
  * <p>The <i>writers</i> of a slot are the nodes that must store a write for it: normally one, and two while the slot
  * moves. A writer is <i>covered</i> by its own acknowledgement, or by that of a fallback node with a hint for it. A
@@ -22,7 +23,7 @@ import java.util.Optional;
  * <p>Once the verdict is not WAITING, it never changes, provided that only nodes that were counted as spare are asked
  * after an IMPOSSIBLE.
  *
- * <p>Every write creates several tallies, so sets of nodes are bit sets. A writer has the same bit as in
+ * <p>Every write has a tally, so sets of nodes are bit sets. A writer has the same bit as in
  * {@link SlotCover#writers}, and the other nodes follow in the order in which they were asked. In the usual case each
  * node is asked only for itself. The bits of the nodes are then also the bits of the covered writers, and nothing else
  * has to be stored or searched.
@@ -35,67 +36,36 @@ public final class SlotTally {
 
     private static final NodeId[] NO_NODES = {};
 
-    private final int required;
     private final SlotCover slots;
     private final boolean countsNodeTwice;
+    private int required;
+
     /** The nodes that were asked and are not writers. */
-    private final NodeId[] others;
+    private NodeId[] others = NO_NODES;
+
     /**
      * By node index, the writers that the node covers; null as long as every node that was asked covers only itself.
      */
-    private final long[] coverage;
+    private long[] coverage;
 
-    private final long asked;
-    private final long outstanding;
-    private final long overdue;
-    private final long acknowledged;
+    private long asked;
+    private long outstanding;
+    private long overdue;
+    private long acknowledged;
 
     private SlotTally(int required, SlotCover slots, boolean countsNodeTwice) {
-        this.required = required;
+        this.required = requirePositive(required);
         this.slots = slots;
         this.countsNodeTwice = countsNodeTwice;
-        this.others = NO_NODES;
-        this.coverage = null;
-        this.asked = 0;
-        this.outstanding = 0;
-        this.overdue = 0;
-        this.acknowledged = 0;
     }
 
-    private SlotTally(SlotTally before, int required) {
-        this.required = required;
-        this.slots = before.slots;
-        this.countsNodeTwice = before.countsNodeTwice;
-        this.others = before.others;
-        this.coverage = before.coverage;
-        this.asked = before.asked;
-        this.outstanding = before.outstanding;
-        this.overdue = before.overdue;
-        this.acknowledged = before.acknowledged;
-    }
-
-    private SlotTally(SlotTally before, NodeId[] others, long[] coverage, long added) {
-        this.required = before.required;
-        this.slots = before.slots;
-        this.countsNodeTwice = before.countsNodeTwice;
-        this.others = others;
-        this.coverage = coverage;
-        this.asked = before.asked | added;
-        this.outstanding = before.outstanding | added;
-        this.overdue = before.overdue;
-        this.acknowledged = before.acknowledged;
-    }
-
-    private SlotTally(SlotTally before, long outstanding, long overdue, long acknowledged) {
-        this.required = before.required;
-        this.slots = before.slots;
-        this.countsNodeTwice = before.countsNodeTwice;
-        this.others = before.others;
-        this.coverage = before.coverage;
-        this.asked = before.asked;
-        this.outstanding = outstanding;
-        this.overdue = overdue;
-        this.acknowledged = acknowledged;
+    /**
+     * Returns a tally in which no node has been asked yet, for slots that many writes share.
+     *
+     * @throws IllegalArgumentException if {@code required} is less than 1
+     */
+    public static SlotTally of(int required, SlotCover slots) {
+        return new SlotTally(required, slots, false);
     }
 
     /**
@@ -106,7 +76,7 @@ public final class SlotTally {
      * @throws IllegalArgumentException if {@code required} is less than 1
      */
     public static SlotTally of(int required, List<Slot> slots, boolean countsNodeTwice) {
-        return new SlotTally(requirePositive(required), new SlotCover(slots), countsNodeTwice);
+        return new SlotTally(required, new SlotCover(slots), countsNodeTwice);
     }
 
     private static int requirePositive(int required) {
@@ -116,18 +86,9 @@ public final class SlotTally {
         return required;
     }
 
-    /**
-     * Returns a tally of the same slots with the given quorum, in which no node has been asked. That may be this tally.
-     *
-     * @throws IllegalArgumentException if the quorum is less than 1
-     */
-    public SlotTally requiring(int quorum) {
-        return quorum == required && asked == 0 ? this : new SlotTally(requirePositive(quorum), slots, countsNodeTwice);
-    }
-
-    /** Returns a tally that requires at most {@code limit} slots, or this tally if it already does. */
-    public SlotTally atMost(int limit) {
-        return limit >= required ? this : new SlotTally(this, requirePositive(limit));
+    /** Lowers the number of required slots to {@code limit}, if it is higher. */
+    public void requireAtMost(int limit) {
+        required = Math.min(required, requirePositive(limit));
     }
 
     /** Returns how many slots must be acknowledged, each by a different node. */
@@ -136,70 +97,81 @@ public final class SlotTally {
     }
 
     /**
-     * Returns the tally after a node was asked to store the write for the given writers, or this tally if the node was
-     * asked before.
+     * Records that a node was asked to store the write for the given writers, unless the node was asked before. Returns
+     * this tally.
      *
      * @throws IllegalStateException if the tally already has 64 nodes, writers included
      */
     public SlotTally ask(NodeId node, List<NodeId> forWriters) {
-        return withAsked(node, slots.bits(forWriters));
+        return addAsked(node, slots.bits(forWriters));
     }
 
     /**
-     * Returns the tally after a node was asked to store the write for one writer, possibly itself, or this tally if the
-     * node was asked before.
+     * Records that a node was asked to store the write for one writer, possibly itself, unless the node was asked
+     * before. Returns this tally.
      *
      * @throws IllegalStateException if the tally already has 64 nodes, writers included
      */
     public SlotTally ask(NodeId node, NodeId forWriter) {
-        return withAsked(node, slots.bit(forWriter));
+        return addAsked(node, slots.bit(forWriter));
     }
 
-    private SlotTally withAsked(NodeId node, long writers) {
+    private SlotTally addAsked(NodeId node, long writers) {
         int existing = index(node);
         if (existing >= 0 && (asked >> existing & 1) != 0) {
             return this;
         }
-        if (existing >= 0 && coverage == null && writers == 1L << existing) {
-            return new SlotTally(this, others, null, writers);
+        int index = existing >= 0 ? existing : addOther(node);
+        if (existing < 0 || coverage != null || writers != 1L << index) {
+            setCoverage(index, writers);
         }
-        int index = existing >= 0 ? existing : slots.writers().size() + others.length;
+        asked |= 1L << index;
+        outstanding |= 1L << index;
+        return this;
+    }
+
+    /** Adds a node that is not a writer, and returns its index. */
+    private int addOther(NodeId node) {
+        int index = slots.writers().size() + others.length;
         if (index >= MAX_NODES) {
             throw new IllegalStateException(
                     "cannot ask node " + node + ": a write involves at most " + MAX_NODES + " nodes");
         }
-        NodeId[] newOthers = others;
-        if (existing < 0) {
-            newOthers = Arrays.copyOf(others, others.length + 1);
-            newOthers[others.length] = node;
-        }
-        long[] newCoverage = new long[slots.writers().size() + newOthers.length];
-        for (int i = 0; i < newCoverage.length; i++) {
-            newCoverage[i] = (asked >> i & 1) != 0 ? coverageOf(i) : 0;
-        }
-        newCoverage[index] = writers;
-        return new SlotTally(this, newOthers, newCoverage, 1L << index);
+        others = Arrays.copyOf(others, others.length + 1);
+        others[others.length - 1] = node;
+        return index;
     }
 
-    /** Returns the tally after an acknowledgement, or this tally if the node was not asked or has failed. */
+    private void setCoverage(int index, long writers) {
+        long[] byNode = new long[slots.writers().size() + others.length];
+        for (int i = 0; i < byNode.length; i++) {
+            byNode[i] = (asked >> i & 1) != 0 ? coverageOf(i) : 0;
+        }
+        byNode[index] = writers;
+        coverage = byNode;
+    }
+
+    /** Records an acknowledgement, unless the node was not asked or has failed. Returns this tally. */
     public SlotTally acknowledge(NodeId node) {
         long bit = bit(node) & outstanding;
-        return bit == 0 ? this : new SlotTally(this, outstanding & ~bit, overdue, acknowledged | bit);
+        outstanding &= ~bit;
+        acknowledged |= bit;
+        return this;
     }
 
-    /** Returns the tally after a rejection or failure, or this tally if the node was not asked or has acknowledged. */
+    /** Records a rejection or failure, unless the node was not asked or has acknowledged. Returns this tally. */
     public SlotTally fail(NodeId node) {
-        long bit = bit(node) & outstanding;
-        return bit == 0 ? this : new SlotTally(this, outstanding & ~bit, overdue, acknowledged);
+        outstanding &= ~bit(node);
+        return this;
     }
 
     /**
-     * Returns the tally after a node has become overdue. Its acknowledgement still counts, but another node should be
-     * asked.
+     * Records that an outstanding node has become overdue. Its acknowledgement still counts, but another node should be
+     * asked. Returns this tally.
      */
     public SlotTally overdue(NodeId node) {
-        long bit = bit(node) & outstanding & ~overdue;
-        return bit == 0 ? this : new SlotTally(this, outstanding, overdue | bit, acknowledged);
+        overdue |= bit(node) & outstanding;
+        return this;
     }
 
     private int index(NodeId node) {
@@ -265,6 +237,11 @@ public final class SlotTally {
     /** Returns true if the node was asked. */
     public boolean wasAsked(NodeId node) {
         return (bit(node) & asked) != 0;
+    }
+
+    /** Returns true if the node was asked, and has neither acknowledged nor failed. */
+    public boolean isOutstanding(NodeId node) {
+        return (bit(node) & outstanding) != 0;
     }
 
     /** Returns true if the node has acknowledged. */

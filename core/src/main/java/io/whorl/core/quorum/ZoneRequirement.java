@@ -13,6 +13,9 @@ import java.util.TreeSet;
  * hint. A moving slot is in the zone of its incoming owner.
  */
 public final class ZoneRequirement {
+    /** The requirement of most writes. Any node meets it, so it needs no cluster state. */
+    private static final ZoneRequirement ANY_ZONE = new ZoneRequirement(null, 1);
+
     private final ClusterState state;
     private final int required;
 
@@ -29,7 +32,7 @@ public final class ZoneRequirement {
      */
     public static ZoneRequirement of(ClusterState state, ReplicaSlots slots, int requested) {
         int available = requested <= 1 ? 1 : zonesOf(state, slots.writers()).size();
-        return new ZoneRequirement(state, Math.min(Math.max(1, requested), Math.max(1, available)));
+        return available <= 1 ? ANY_ZONE : new ZoneRequirement(state, Math.min(requested, available));
     }
 
     private static TreeSet<String> zonesOf(ClusterState state, Collection<NodeId> nodes) {
@@ -53,9 +56,9 @@ public final class ZoneRequirement {
         return required == 1 || zonesOf(state, nodes).size() >= required;
     }
 
-    /** Returns true if none of the {@code nodes} is in the zone of {@code node}. */
+    /** Returns true if several zones are required, and none of the {@code nodes} is in the zone of {@code node}. */
     public boolean addsZone(NodeId node, List<NodeId> nodes) {
-        return !zonesOf(state, nodes).contains(zoneOf(state, node));
+        return required > 1 && !zonesOf(state, nodes).contains(zoneOf(state, node));
     }
 
     /**

@@ -1,5 +1,5 @@
 /**
- * Quorum counting: immutable values that determine when a request has enough responses, or when it never will.
+ * Quorum counting: tallies that determine when a request has enough responses, or when it never will.
  *
  * <p>The entry classes are {@link io.whorl.core.quorum.SlotTally} for writes, which counts slots on different nodes,
  * and {@link io.whorl.core.quorum.ReadTally} for reads, which prefers replica nodes to fallback nodes.

@@ -154,7 +154,8 @@ final class RecordMerger {
             return false;
         }
         Dot dot = siblings.get(0).dot();
-        DotSet after = store.seen().add(dot);
+        // Unless writes are concurrent, the context is the coordinator's seen-set, which becomes this replica's too.
+        DotSet after = store.seen().add(dot, incoming.record().context());
         if (after == store.seen() || !incoming.announced().isOnly(dot)) {
             return false;
         }

@@ -1,7 +1,10 @@
 package io.whorl.core.spi;
 
+import io.whorl.core.version.ChecksumEnvelope;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * A list of changes that are applied atomically, in the order in which they were added. Not thread-safe. The batch
@@ -15,8 +18,83 @@ public final class WriteBatch {
         Space space();
     }
 
-    /** Stores a value under a key, replacing any existing value. */
-    public record PutEntry(Space space, byte[] key, byte[] value) implements BatchOperation {}
+    /**
+     * Stores a value under a key, replacing any existing value.
+     *
+     * <p>The value may be in three parts: a head, a body and a checksum ({@link #putSealed}). The body is an array that
+     * exists anyway, such as the value that the application has written. An engine that copies the value somewhere
+     * should call {@code copyValue}, which does not join the parts on the heap first.
+     */
+    public static final class PutEntry implements BatchOperation {
+        private final Space space;
+        private final byte[] key;
+        private final int checksum;
+
+        /** The whole value if {@link #body} is null. */
+        private byte[] head;
+
+        private byte[] body;
+
+        /** Creates an entry whose value is one array. */
+        public PutEntry(Space space, byte[] key, byte[] value) {
+            this(space, key, value, null, 0);
+        }
+
+        private PutEntry(Space space, byte[] key, byte[] head, byte[] body, int checksum) {
+            this.space = space;
+            this.key = key;
+            this.head = head;
+            this.body = body;
+            this.checksum = checksum;
+        }
+
+        @Override
+        public Space space() {
+            return space;
+        }
+
+        public byte[] key() {
+            return key;
+        }
+
+        /** Returns the value as one array. The first call joins its parts. */
+        public byte[] value() {
+            if (body != null) {
+                byte[] whole = new byte[valueLength()];
+                copyValue(whole, 0, whole.length);
+                head = whole;
+                body = null;
+            }
+            return head;
+        }
+
+        /** Returns the length of the value in bytes. */
+        public int valueLength() {
+            return body == null ? head.length : Math.addExact(head.length + Integer.BYTES, body.length);
+        }
+
+        /** Copies the first {@code length} bytes of the value into an array. */
+        public void copyValue(byte[] target, int offset, int length) {
+            Objects.checkFromIndexSize(0, length, valueLength());
+            int fromHead = Math.min(length, head.length);
+            System.arraycopy(head, 0, target, offset, fromHead);
+            if (body != null) {
+                int fromBody = Math.min(length - fromHead, body.length);
+                System.arraycopy(body, 0, target, offset + fromHead, fromBody);
+                for (int i = fromHead + fromBody, shift = 24; i < length; i++, shift -= Byte.SIZE) {
+                    target[offset + i] = (byte) (checksum >>> shift);
+                }
+            }
+        }
+
+        /** Appends the value to a big-endian buffer. */
+        public void copyValue(ByteBuffer target) {
+            target.put(head);
+            if (body != null) {
+                target.put(body).putInt(checksum);
+            }
+        }
+    }
 
     /** Removes a key if it exists. */
     public record DeleteEntry(Space space, byte[] key) implements BatchOperation {}
@@ -46,6 +124,18 @@ public final class WriteBatch {
         return this;
     }
 
+    /**
+     * Adds a {@link PutEntry} whose value is {@linkplain ChecksumEnvelope sealed}: the head, the body, and the checksum
+     * of both. Both arrays may be shared, and no engine keeps or modifies them.
+     *
+     * @param head the format version, and the start of the payload
+     * @param body the rest of the payload
+     */
+    public WriteBatch putSealed(Space space, byte[] key, byte[] head, byte[] body) {
+        changes.add(new PutEntry(space, key, head, body, ChecksumEnvelope.checksum(head, body)));
+        return this;
+    }
+
     /** Adds a {@link DeleteEntry}. */
     public WriteBatch delete(Space space, byte[] key) {
         changes.add(new DeleteEntry(space, key));
@@ -58,23 +148,30 @@ public final class WriteBatch {
         return this;
     }
 
-    /** Adds all changes of another batch, which must not be modified afterwards. */
-    public WriteBatch addAll(WriteBatch other, Lane.Trace trace) {
-        changes.ensureCapacity(changes.size() + other.changes.size());
-        for (int i = 0; i < other.changes.size(); i++) {
-            changes.add(other.changes.get(i));
-        }
-        if (trace != Lane.Trace.NONE) {
-            parts = parts.isEmpty() ? new ArrayList<>() : parts;
-            parts.add(new TracedBatch(other, trace));
-        }
+    /** Adds all changes of another batch. */
+    public WriteBatch addAll(WriteBatch other) {
+        changes.addAll(other.changes);
         return this;
     }
 
-    /**
-     * Returns the batches that were added to this one, in order, for tracing only. Empty if the changes were added
-     * individually or are not traced.
-     */
+    /** Removes all changes but the first {@code size}. */
+    public void truncate(int size) {
+        while (changes.size() > size) {
+            changes.remove(changes.size() - 1);
+        }
+    }
+
+    /** Records that the changes from index {@code start} on belong to one request, if that request is traced. */
+    public void markPart(int start, Lane.Trace trace) {
+        if (trace != Lane.Trace.NONE) {
+            WriteBatch part = new WriteBatch();
+            part.changes.addAll(changes.subList(start, changes.size()));
+            parts = parts.isEmpty() ? new ArrayList<>() : parts;
+            parts.add(new TracedBatch(part, trace));
+        }
+    }
+
+    /** Returns the {@linkplain #markPart parts} of this batch in order, for tracing only. Empty if it is not traced. */
     public List<TracedBatch> parts() {
         return parts;
     }

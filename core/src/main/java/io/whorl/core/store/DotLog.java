@@ -31,17 +31,45 @@ public final class DotLog {
     private final ReplicaId replica;
     private final StorageEngine storage;
     private final SeenSetCheckpoints checkpoints;
-    private LoggedDots logged = LoggedDots.of(DotSet.empty());
-    private LoggedDots stored = logged;
+    private final LoggedDots logged = new LoggedDots();
+    private final LoggedDots stored = new LoggedDots();
 
     /**
      * The dots of the log, computed lazily: {@code some}, plus the dots by which the seen-set grew from
      * {@code seenThen} to {@code seenNow}. Every write adds its dot to both the seen-set and the log, but the log's
      * dots are needed only once per round.
      */
-    private record LoggedDots(DotSet some, DotSet seenThen, DotSet seenNow) {
-        static LoggedDots of(DotSet all) {
-            return new LoggedDots(all, null, null);
+    private static final class LoggedDots {
+        private DotSet some = DotSet.empty();
+        private DotSet seenThen;
+        private DotSet seenNow;
+
+        DotSet get() {
+            if (seenNow != null) {
+                set(some.join(seenNow.minus(seenThen)));
+            }
+            return some;
+        }
+
+        void set(DotSet all) {
+            some = all;
+            seenThen = null;
+            seenNow = null;
+        }
+
+        void copyFrom(LoggedDots other) {
+            some = other.some;
+            seenThen = other.seenThen;
+            seenNow = other.seenNow;
+        }
+
+        /** Adds the dots by which the seen-set has grown. */
+        void addGrowth(DotSet before, DotSet after) {
+            if (seenNow != before) {
+                set(get());
+                seenThen = before;
+            }
+            seenNow = after;
         }
     }
 
@@ -53,10 +81,7 @@ public final class DotLog {
 
     /** Returns the dots in the log, including those of staged batches. */
     public DotSet dots() {
-        if (logged.seenNow != null) {
-            logged = LoggedDots.of(logged.some.join(logged.seenNow.minus(logged.seenThen)));
-        }
-        return logged.some;
+        return logged.get();
     }
 
     /** Reads the log and the checkpoint, and returns their union, which is the seen-set. */
@@ -68,32 +93,30 @@ public final class DotLog {
                 dots.add(ReplicaKeys.dotOf(cursor.key()));
             }
         }
-        logged = LoggedDots.of(dots.build());
-        stored = logged;
+        logged.set(dots.build());
+        stored.copyFrom(logged);
         return checkpoints.recover().join(dots());
     }
 
     public void add(Dot dot, byte[] key, WriteBatch batch) {
-        logged = LoggedDots.of(dots().add(dot));
-        batch.put(Space.DOTS, ReplicaKeys.dot(replica, dot), StoredValueCodec.sealKey(key));
+        logged.set(dots().add(dot));
+        StoredValueCodec.putDotLogEntry(batch, ReplicaKeys.dot(replica, dot), key);
     }
 
     /** Adds an entry for the single dot by which the seen-set grows from {@code before} to {@code after}. */
     void add(Dot dot, byte[] key, WriteBatch batch, DotSet before, DotSet after) {
-        logged = logged.seenNow == before
-                ? new LoggedDots(logged.some, logged.seenThen, after)
-                : new LoggedDots(dots(), before, after);
-        batch.put(Space.DOTS, ReplicaKeys.dot(replica, dot), StoredValueCodec.sealKey(key));
+        logged.addGrowth(before, after);
+        StoredValueCodec.putDotLogEntry(batch, ReplicaKeys.dot(replica, dot), key);
     }
 
     /** Called when all batches that changed the log are stored. */
     void committed() {
-        stored = logged;
+        stored.copyFrom(logged);
     }
 
     /** Discards the changes since the last commit, which were not stored. */
     void undo() {
-        logged = stored;
+        logged.copyFrom(stored);
     }
 
     /** Checkpoints the seen-set for the actors of the changed dots. */
@@ -131,7 +154,7 @@ public final class DotLog {
                 batch.deleteRange(Space.DOTS, from, ReplicaKeys.after(last));
             }
         }
-        logged = LoggedDots.of(dots().minus(pruned));
+        logged.set(dots().minus(pruned));
     }
 
     /**
@@ -145,7 +168,7 @@ public final class DotLog {
             batch.deleteRange(Space.DOTS, prefix, ReplicaKeys.end(prefix));
         }
         checkpoints.remove(seen.only(retired).actors(), batch);
-        logged = LoggedDots.of(dots().minus(retiredDots));
+        logged.set(dots().minus(retiredDots));
     }
 
     /** Returns the first {@code count} dots in order, which a log over its limit drops. */

@@ -85,7 +85,7 @@ final class ReplicaSalvager {
             byte[] key = ReplicaKeys.keyOfRecord(stored);
             Record full = records.open(value).fill(oldSeen).strip(DotSet.empty());
             if (!full.context().isEmpty()) {
-                batch.put(Space.RECORDS, stored, StoredValueCodec.sealRecord(full));
+                StoredValueCodec.putRecord(batch, stored, full);
                 batch.put(Space.META, ReplicaKeys.ownContext(id, key), StoredValueCodec.sealKey(new byte[0]));
             }
             return true;

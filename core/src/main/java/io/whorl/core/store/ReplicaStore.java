@@ -281,7 +281,7 @@ public final class ReplicaStore {
             ownContexts.update(key, DotSet.empty(), batch);
             stage(key, Record.empty());
         } else {
-            batch.put(Space.RECORDS, records.storageKey(key), StoredValueCodec.sealRecord(stripped));
+            StoredValueCodec.putRecord(batch, records.storageKey(key), stripped);
             unsweptExpiry = Math.min(unsweptExpiry, expiryIndex.add(key, stored, stripped, batch));
             ownContexts.update(key, stripped.context(), batch);
             stage(key, stripped);
@@ -331,7 +331,7 @@ public final class ReplicaStore {
      * @return the stripped record
      */
     public Record commit(byte[] key, Record stored, Record filled, Dot dot, DotSet after) {
-        WriteBatch batch = new WriteBatch();
+        WriteBatch batch = isStaging() ? commits.batch() : new WriteBatch();
         log.add(dot, key, batch, seen, after);
         Record stripped = store(key, stored, filled, after, batch);
         if (ownContexts.size() > 0) {

@@ -1,5 +1,7 @@
 package io.whorl.core.store;
 
+import io.whorl.core.spi.Space;
+import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.version.ByteReader;
 import io.whorl.core.version.ByteWriter;
 import io.whorl.core.version.ChecksumEnvelope;
@@ -12,14 +14,22 @@ import io.whorl.core.version.RecordCodec;
 /** Encodes a replica's stored values. Each is sealed: it starts with a format version and ends with a checksum. */
 final class StoredValueCodec {
     private static final byte FORMAT = 1;
+    private static final byte[] FORMAT_HEAD = {FORMAT};
 
     private StoredValueCodec() {}
 
-    static byte[] sealRecord(Record record) {
-        ByteWriter out =
-                ChecksumEnvelope.begin(FORMAT, RecordCodec.size(record) - 1); // without the codec's own version
-        RecordCodec.write(out, record);
-        return ChecksumEnvelope.finish(out);
+    /** Adds a record to a batch, without copying its last value. */
+    static void putRecord(WriteBatch batch, byte[] storageKey, Record record) {
+        byte[] lastValue = RecordCodec.lastValue(record);
+        // The format of the sealed value takes the place of the codec's own version.
+        ByteWriter head = new ByteWriter(RecordCodec.size(record) - lastValue.length).u8(FORMAT);
+        RecordCodec.writeUpToLastValue(head, record);
+        batch.putSealed(Space.RECORDS, storageKey, head.finish(), lastValue);
+    }
+
+    /** Adds an entry of a dot log to a batch, without copying the key. Its value is that of {@link #sealKey}. */
+    static void putDotLogEntry(WriteBatch batch, byte[] storageKey, byte[] key) {
+        batch.putSealed(Space.DOTS, storageKey, FORMAT_HEAD, key);
     }
 
     static Record openRecord(byte[] stored) {
@@ -35,7 +45,7 @@ final class StoredValueCodec {
     }
 
     /**
-     * Decodes a record without its values from a prefix of the output of {@link #sealRecord}. Returns null if the
+     * Decodes a record without its values from a prefix of what {@link #putRecord} stores. Returns null if the
      * prefix is too short or the record has several siblings. The checksum is not verified.
      */
     static Record headOfRecord(byte[] prefix) {

@@ -231,6 +231,11 @@ public final class ByteWriter {
         return size == buffer.length ? buffer : toByteArray();
     }
 
+    /** Returns the buffer itself, so that the caller can fill {@linkplain #skip skipped} bytes. Valid until the next write. */
+    public byte[] array() {
+        return buffer;
+    }
+
     /** Returns a copy of the written bytes. */
     public byte[] toByteArray() {
         return Arrays.copyOf(buffer, size);

@@ -151,6 +151,14 @@ public final class ChecksumEnvelope {
         }
     }
 
+    /** Returns the checksum of sealed bytes that consist of two parts, of which the first starts with the format. */
+    public static int checksum(byte[] head, byte[] body) {
+        CRC32C crc = new CRC32C();
+        crc.update(head, 0, head.length);
+        crc.update(body, 0, body.length);
+        return (int) crc.getValue();
+    }
+
     /** Returns the CRC32C of the first {@code length} bytes of an array. */
     static int crc(byte[] bytes, int length) {
         CRC32C crc = new CRC32C();

@@ -224,6 +224,20 @@ public final class DotSet {
                         retiredThrough);
     }
 
+    /**
+     * Returns this set with the dot added, as {@link #add(Dot)} does.
+     *
+     * @param expected a set that probably equals the result, and then is returned instead of a copy
+     */
+    public DotSet add(Dot dot, DotSet expected) {
+        Actor actor = dot.actor();
+        boolean isResult = expected.retiredThrough == retiredThrough
+                && expected.isResolved()
+                && PackedRanges.isExtension(
+                        expected.ranges, ranges, actor.incarnation(), actor.generationAndRole(), dot.counter());
+        return isResult ? expected : add(dot);
+    }
+
     /** Returns the union of the two sets. */
     public DotSet join(DotSet other) {
         if (this == other || other.isEmpty()) {

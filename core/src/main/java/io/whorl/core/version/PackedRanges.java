@@ -105,16 +105,34 @@ final class PackedRanges {
     }
 
     static long[] add(long[] set, long incarnation, long generationAndRole, long counter) {
-        int offset = search(set, incarnation, generationAndRole, counter - 1);
-        if (belongsTo(set, offset, incarnation, generationAndRole)
-                && set[offset + TO] == counter - 1
-                && !belongsTo(set, offset + WIDTH, incarnation, generationAndRole)) {
-            // The common case: the dot extends the last range of its actor.
-            long[] longer = set.clone();
-            longer[offset + TO] = counter;
-            return longer;
+        int bound = extendedBound(set, incarnation, generationAndRole, counter);
+        if (bound < 0) {
+            return union(set, new long[] {incarnation, generationAndRole, counter, counter});
         }
-        return union(set, new long[] {incarnation, generationAndRole, counter, counter});
+        long[] longer = set.clone();
+        longer[bound] = counter;
+        return longer;
+    }
+
+    /** Returns true if a dot extends the last range of its actor in {@code set}, and {@code other} is the result. */
+    static boolean isExtension(long[] other, long[] set, long incarnation, long generationAndRole, long counter) {
+        int bound = other.length == set.length ? extendedBound(set, incarnation, generationAndRole, counter) : -1;
+        return bound >= 0
+                && other[bound] == counter
+                && Arrays.equals(set, 0, bound, other, 0, bound)
+                && Arrays.equals(set, bound + 1, set.length, other, bound + 1, set.length);
+    }
+
+    /**
+     * Returns the index of the counter that a dot replaces if it extends the last range of its actor, which is the
+     * common case. Otherwise returns -1.
+     */
+    private static int extendedBound(long[] set, long incarnation, long generationAndRole, long counter) {
+        int offset = search(set, incarnation, generationAndRole, counter - 1);
+        boolean extendsLast = belongsTo(set, offset, incarnation, generationAndRole)
+                && set[offset + TO] == counter - 1
+                && !belongsTo(set, offset + WIDTH, incarnation, generationAndRole);
+        return extendsLast ? offset + TO : -1;
     }
 
     /** Returns the union. If {@code b} is a proper superset of {@code a}, the result is {@code b} itself. */

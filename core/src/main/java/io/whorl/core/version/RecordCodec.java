@@ -20,6 +20,7 @@ public final class RecordCodec {
     /** The format version, which is the first byte of {@link #encode(Record)}. */
     public static final byte FORMAT = 1;
 
+    private static final byte[] NO_BYTES = {};
     private static final int MIN_SIBLING_BYTES = DotSetCodec.MIN_DOT_BYTES + 8 + 1;
 
     /** What the decoder does with a sibling's value. */
@@ -104,6 +105,20 @@ public final class RecordCodec {
 
     /** Writes a record without the format version. */
     public static void write(ByteWriter out, Record record) {
+        writeUpToLastValue(out, record);
+        out.raw(lastValue(record));
+    }
+
+    /** Returns the bytes with which a record's encoding ends: the value of its last sibling, or none. Not a copy. */
+    public static byte[] lastValue(Record record) {
+        List<Sibling> siblings = record.siblings();
+        byte[] value =
+                siblings.isEmpty() ? null : siblings.get(siblings.size() - 1).value();
+        return value == null ? NO_BYTES : value;
+    }
+
+    /** Writes what {@link #write} writes before the {@link #lastValue}. */
+    public static void writeUpToLastValue(ByteWriter out, Record record) {
         DotSetCodec.write(out, record.context());
         out.varint(record.siblings().size());
         for (int i = 0; i < record.siblings().size(); i++) {
@@ -113,7 +128,7 @@ public final class RecordCodec {
             if (sibling.expiry() != 0) {
                 out.varint(sibling.expiry());
             }
-            if (!sibling.isWithheld()) {
+            if (!sibling.isWithheld() && i < record.siblings().size() - 1) {
                 out.raw(sibling.value());
             }
         }

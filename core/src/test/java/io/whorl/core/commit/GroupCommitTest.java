@@ -61,6 +61,34 @@ class GroupCommitTest {
     }
 
     @Test
+    void changes_that_a_failing_step_has_not_staged_are_not_stored() {
+        put(replica, "k", "1");
+        GroupCommit.Step failing = new GroupCommit.Step() {
+            @Override
+            public void change() {
+                commits.batch().put(Space.HINTS, new byte[1], new byte[1]);
+                throw new QuarantinedException("unreadable", null);
+            }
+
+            @Override
+            public void committed() {
+                events.add("committed");
+            }
+
+            @Override
+            public void rejected(RuntimeException cause) {
+                events.add("rejected");
+            }
+        };
+        assertThatThrownBy(() -> commits.execute(failing)).isInstanceOf(QuarantinedException.class);
+        put(other, "k", "2");
+        run();
+        assertThat(events).containsExactly("1", "2");
+        assertThat(values(replica, "k")).containsExactly("1");
+        assertThat(storage.get(Space.HINTS, new byte[1])).isNull();
+    }
+
+    @Test
     void a_read_flushes_the_batch_without_reporting_outcomes() {
         int before = storage.batches();
         put(replica, "k", "1");

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -33,21 +34,21 @@ class SlotTallyTest {
                 switch (random.nextInt(4)) {
                     case 0 -> {
                         List<NodeId> covered = randomSubset(slots, random);
-                        tally = tally.ask(node, covered);
+                        tally.ask(node, covered);
                         if (asked.putIfAbsent(node, covered) == null) {
                             states.put(node, "asked");
                         }
                     }
                     case 1 -> {
-                        tally = tally.acknowledge(node);
+                        tally.acknowledge(node);
                         states.computeIfPresent(node, (any, state) -> state.equals("failed") ? state : "acknowledged");
                     }
                     case 2 -> {
-                        tally = tally.fail(node);
+                        tally.fail(node);
                         states.computeIfPresent(node, (any, state) -> state.equals("acknowledged") ? state : "failed");
                     }
                     default -> {
-                        tally = tally.overdue(node);
+                        tally.overdue(node);
                         states.computeIfPresent(node, (any, state) -> state.equals("asked") ? "overdue" : state);
                     }
                 }
@@ -85,7 +86,7 @@ class SlotTallyTest {
             List<NodeId> writers =
                     slots.stream().flatMap(slot -> slot.writers().stream()).toList();
             int required = random.nextInt(1, 4);
-            SlotTally fast = SlotTally.of(2, slots, false).requiring(required);
+            SlotTally fast = SlotTally.of(required, new SlotCover(slots));
             NodeId other = new NodeId(100);
             SlotTally general =
                     SlotTally.of(required, slots, false).ask(other, List.of()).fail(other);
@@ -94,23 +95,23 @@ class SlotTallyTest {
                 NodeId node = writers.get(random.nextInt(writers.size()));
                 switch (random.nextInt(5)) {
                     case 0, 1 -> {
-                        fast = fast.ask(node, node);
-                        general = general.ask(node, List.of(node));
+                        fast.ask(node, node);
+                        general.ask(node, List.of(node));
                         brute.ask(node, List.of(node));
                     }
                     case 2 -> {
-                        fast = fast.acknowledge(node);
-                        general = general.acknowledge(node);
+                        fast.acknowledge(node);
+                        general.acknowledge(node);
                         brute.acknowledge(node);
                     }
                     case 3 -> {
-                        fast = fast.fail(node);
-                        general = general.fail(node);
+                        fast.fail(node);
+                        general.fail(node);
                         brute.fail(node);
                     }
                     default -> {
-                        fast = fast.overdue(node);
-                        general = general.overdue(node);
+                        fast.overdue(node);
+                        general.overdue(node);
                         brute.overdue(node);
                     }
                 }
@@ -149,17 +150,11 @@ class SlotTallyTest {
         for (int seed = 0; seed < SEEDS; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             List<NodeId> slots = nodes(1, random.nextInt(1, 5));
-            SlotTally tally = SlotTally.of(1, stableSlots(slots), false);
-            for (NodeId node : nodes(1, 6)) {
-                if (random.nextBoolean()) {
-                    tally = tally.ask(node, randomSubset(slots, random));
-                    tally = random.nextInt(3) == 0 ? tally.fail(node) : tally;
-                }
-            }
+            long scenario = random.nextLong();
+            SlotTally tally = randomTally(slots, scenario);
             NodeId more = new NodeId(100);
-            SlotTally before = tally;
             List<NodeId> helpful = slots.stream()
-                    .filter(slot -> before.ask(more, List.of(slot)).expected() > before.expected())
+                    .filter(slot -> randomTally(slots, scenario).ask(more, slot).expected() > tally.expected())
                     .toList();
             assertThat(tally.lackingWriter())
                     .as("seed %d", seed)
@@ -170,7 +165,7 @@ class SlotTallyTest {
     @Test
     @Tag("slow")
     void moving_excluded_and_mandatory_slots_are_counted_as_by_brute_force() {
-        for (int seed = 0; seed < SEEDS / 2; seed++) {
+        for (int seed = 0; seed < SEEDS; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             List<Slot> slots = randomSlots(random);
             List<NodeId> writers =
@@ -178,7 +173,8 @@ class SlotTallyTest {
             int required = random.nextInt(1, 4);
             SlotTally tally = SlotTally.of(required, slots, false);
             BruteForceSlotTally brute = new BruteForceSlotTally(slots);
-            for (int step = 0; step < 12; step++) {
+            int steps = random.nextInt(1, 16);
+            for (int step = 0; step < steps; step++) {
                 NodeId node = new NodeId(random.nextInt(1, 9));
                 switch (random.nextInt(5)) {
                     case 0, 1 -> {
@@ -188,19 +184,19 @@ class SlotTallyTest {
                                 : alone && !writers.isEmpty()
                                         ? List.of(writers.get(random.nextInt(writers.size())))
                                         : randomSubset(writers, random);
-                        tally = tally.ask(node, covered);
+                        tally.ask(node, covered);
                         brute.ask(node, covered);
                     }
                     case 2 -> {
-                        tally = tally.acknowledge(node);
+                        tally.acknowledge(node);
                         brute.acknowledge(node);
                     }
                     case 3 -> {
-                        tally = tally.fail(node);
+                        tally.fail(node);
                         brute.fail(node);
                     }
                     default -> {
-                        tally = tally.overdue(node);
+                        tally.overdue(node);
                         brute.overdue(node);
                     }
                 }
@@ -221,8 +217,8 @@ class SlotTallyTest {
                 assertThat(tally.firstUncovered().stream())
                         .as(description)
                         .isSubsetOf(brute.uncovered(BruteForceSlotTally.EXPECTED, writers));
-                assertLackingWriterHelps(tally, brute, description);
             }
+            assertLackingWriterHelps(tally, brute, "seed " + seed + ", " + slots + ", " + tally);
         }
     }
 
@@ -230,18 +226,38 @@ class SlotTallyTest {
      * Checks that the tally names a writer to ask for as long as more slots can be filled, and that it eventually names
      * none.
      */
-    private static void assertLackingWriterHelps(SlotTally tally, BruteForceSlotTally brute, String description) {
+    private static void assertLackingWriterHelps(SlotTally filled, BruteForceSlotTally brute, String description) {
         int rounds = 0;
-        SlotTally filled = tally;
         while (filled.lackingWriter().isPresent()) {
             assertThat(rounds++).as(description).isLessThan(20);
-            filled = filled.ask(
-                    new NodeId(100 + rounds), filled.lackingWriter().stream().toList());
+            filled.ask(new NodeId(100 + rounds), filled.lackingWriter().stream().toList());
         }
         assertThat(filled.expected()).as(description).isEqualTo(brute.maxFilled(BruteForceSlotTally.EXPECTED, 20));
         assertThat(brute.countUncoveredMandatory(BruteForceSlotTally.EXPECTED))
                 .as(description)
                 .isLessThanOrEqualTo(rounds);
+    }
+
+    /** Returns a tally in which some nodes were asked and some of those have failed. Equal seeds give equal tallies. */
+    private static SlotTally randomTally(List<NodeId> slots, long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        SlotTally tally = SlotTally.of(1, stableSlots(slots), false);
+        for (NodeId node : nodes(1, 6)) {
+            if (random.nextBoolean()) {
+                tally.ask(node, randomSubset(slots, random));
+                if (random.nextInt(3) == 0) {
+                    tally.fail(node);
+                }
+            }
+        }
+        return tally;
+    }
+
+    /** Returns a tally in which every writer was asked for itself. */
+    private static SlotTally asked(int required, List<Slot> slots) {
+        SlotTally tally = SlotTally.of(required, slots, false);
+        slots.forEach(slot -> slot.writers().forEach(writer -> tally.ask(writer, writer)));
+        return tally;
     }
 
     private static List<Slot> randomSlots(SplittableRandom random) {
@@ -271,18 +287,20 @@ class SlotTallyTest {
         List<NodeId> all = nodes(1, 4);
         Slot moving = new Slot(Optional.of(all.get(1)), List.of(all.get(1), all.get(2)), true, false);
         List<Slot> slots = List.of(Slot.stable(all.get(0)), moving, Slot.stable(all.get(3)));
-        SlotTally tally = SlotTally.of(2, slots, false);
-        for (NodeId writer : all) {
-            tally = tally.ask(writer, List.of(writer));
-        }
-        tally = tally.acknowledge(all.get(0)).acknowledge(all.get(1));
-        assertThat(tally.acknowledged()).isEqualTo(1);
-        assertThat(tally.acknowledge(all.get(2)).verdict(0)).isEqualTo(QuorumVerdict.SATISFIED);
-        assertThat(tally.acknowledge(all.get(2)).reliesOnFallbacks()).isFalse();
-        assertThat(tally.fail(all.get(2)).fail(all.get(3)).verdict(0)).isEqualTo(QuorumVerdict.IMPOSSIBLE);
+        Supplier<SlotTally> halfMoved =
+                () -> asked(2, slots).acknowledge(all.get(0)).acknowledge(all.get(1));
+
+        assertThat(halfMoved.get().acknowledged()).isEqualTo(1);
+        SlotTally byOwners = halfMoved.get().acknowledge(all.get(2));
+        assertThat(byOwners.verdict(0)).isEqualTo(QuorumVerdict.SATISFIED);
+        assertThat(byOwners.reliesOnFallbacks()).isFalse();
+        assertThat(halfMoved.get().fail(all.get(2)).fail(all.get(3)).verdict(0)).isEqualTo(QuorumVerdict.IMPOSSIBLE);
         NodeId fallback = new NodeId(9);
-        SlotTally withFallback =
-                tally.fail(all.get(2)).ask(fallback, List.of(all.get(2))).acknowledge(fallback);
+        SlotTally withFallback = halfMoved
+                .get()
+                .fail(all.get(2))
+                .ask(fallback, List.of(all.get(2)))
+                .acknowledge(fallback);
         assertThat(withFallback.verdict(0)).isEqualTo(QuorumVerdict.SATISFIED);
         assertThat(withFallback.reliesOnFallbacks()).isTrue();
         assertThat(withFallback.storingNodes()).containsExactly(all.get(0), fallback);
@@ -293,16 +311,16 @@ class SlotTallyTest {
         List<NodeId> all = nodes(1, 3);
         Slot added = new Slot(Optional.empty(), List.of(all.get(2)), false, true);
         List<Slot> slots = List.of(Slot.stable(all.get(0)), Slot.stable(all.get(1)), added);
-        SlotTally tally = SlotTally.of(1, slots, false);
-        for (NodeId writer : all) {
-            tally = tally.ask(writer, List.of(writer));
-        }
-        assertThat(tally.acknowledge(all.get(0)).verdict(0)).isEqualTo(QuorumVerdict.WAITING);
-        assertThat(tally.acknowledge(all.get(2)).acknowledged()).isZero();
-        assertThat(tally.acknowledge(all.get(0)).acknowledge(all.get(2)).verdict(0))
+
+        assertThat(asked(1, slots).acknowledge(all.get(0)).verdict(0)).isEqualTo(QuorumVerdict.WAITING);
+        assertThat(asked(1, slots).acknowledge(all.get(2)).acknowledged()).isZero();
+        assertThat(asked(1, slots)
+                        .acknowledge(all.get(0))
+                        .acknowledge(all.get(2))
+                        .verdict(0))
                 .isEqualTo(QuorumVerdict.SATISFIED);
-        assertThat(tally.fail(all.get(2)).verdict(0)).isEqualTo(QuorumVerdict.IMPOSSIBLE);
-        assertThat(tally.fail(all.get(2)).lackingWriter()).contains(all.get(2));
+        assertThat(asked(1, slots).fail(all.get(2)).verdict(0)).isEqualTo(QuorumVerdict.IMPOSSIBLE);
+        assertThat(asked(1, slots).fail(all.get(2)).lackingWriter()).contains(all.get(2));
     }
 
     @Test
@@ -315,7 +333,7 @@ class SlotTallyTest {
         assertThat(tally.verdict(0)).isEqualTo(QuorumVerdict.IMPOSSIBLE);
         assertThat(tally.verdict(1)).isEqualTo(QuorumVerdict.WAITING);
         NodeId other = new NodeId(10);
-        tally = tally.ask(other, tally.lackingWriter().stream().toList()).acknowledge(other);
+        tally.ask(other, tally.lackingWriter().stream().toList()).acknowledge(other);
         assertThat(tally.verdict(0)).isEqualTo(QuorumVerdict.SATISFIED);
         assertThat(tally.reliesOnFallbacks()).isTrue();
         assertThat(SlotTally.of(2, stableSlots(slots), true)
@@ -347,35 +365,38 @@ class SlotTallyTest {
         SlotTally tally = SlotTally.of(1, stableSlots(slots), false)
                 .ask(slots.get(0), slots)
                 .fail(slots.get(0));
-        assertThat(tally.acknowledge(slots.get(0))).isSameAs(tally);
-        assertThat(tally.acknowledge(slots.get(1))).isSameAs(tally);
-        assertThat(tally.ask(slots.get(0), slots)).isSameAs(tally);
-        assertThat(tally.overdue(slots.get(0))).isSameAs(tally);
+        tally.acknowledge(slots.get(0)).acknowledge(slots.get(1));
+        tally.ask(slots.get(0), slots).overdue(slots.get(0)).acknowledge(slots.get(0));
+
+        assertThat(tally.acknowledgers()).isEmpty();
+        assertThat(tally.isOutstanding(slots.get(0))).isFalse();
         assertThat(tally.verdict(0)).isEqualTo(QuorumVerdict.IMPOSSIBLE);
     }
 
     @Test
-    void a_tally_can_be_reused_with_a_different_quorum() {
-        List<NodeId> slots = nodes(1, 3);
-        SlotTally two = SlotTally.of(2, stableSlots(slots), false);
-        assertThat(two.requiring(2)).isSameAs(two);
-        NodeId owner = slots.get(0);
-        SlotTally one = two.ask(owner, owner).acknowledge(owner).requiring(1);
-        assertThat(one.wasAsked(owner)).isFalse();
-        assertThat(one.ask(owner, owner).acknowledge(owner).isSatisfied()).isTrue();
-        assertThatThrownBy(() -> two.requiring(0)).isInstanceOf(IllegalArgumentException.class);
+    void tallies_of_the_same_slots_are_independent() {
+        List<NodeId> owners = nodes(1, 3);
+        SlotCover slots = new SlotCover(stableSlots(owners));
+        NodeId owner = owners.get(0);
+
+        SlotTally two = SlotTally.of(2, slots).ask(owner, owner).acknowledge(owner);
+
+        assertThat(SlotTally.of(1, slots).wasAsked(owner)).isFalse();
+        two.requireAtMost(3);
+        assertThat(two.isSatisfied()).isFalse();
+        two.requireAtMost(1);
+        assertThat(two.isSatisfied()).isTrue();
     }
 
     @Test
     void rejects_more_than_64_nodes() {
         SlotTally tally = SlotTally.of(1, stableSlots(nodes(1, 3)), false);
         for (NodeId node : nodes(4, 64)) {
-            tally = tally.ask(node, List.of());
+            tally.ask(node, List.of());
         }
-        SlotTally full = tally;
-        assertThat(full.ask(new NodeId(1), new NodeId(1)).wasAsked(new NodeId(1)))
+        assertThat(tally.ask(new NodeId(1), new NodeId(1)).wasAsked(new NodeId(1)))
                 .isTrue();
-        assertThatThrownBy(() -> full.ask(new NodeId(65), List.of())).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> tally.ask(new NodeId(65), List.of())).isInstanceOf(IllegalStateException.class);
     }
 
     @Test

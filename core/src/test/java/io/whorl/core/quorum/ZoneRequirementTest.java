@@ -42,7 +42,7 @@ class ZoneRequirementTest {
     private static SlotTally asked(ReplicaSlots slots) {
         SlotTally tally = SlotTally.of(2, slots.slots(), false);
         for (NodeId writer : slots.writers()) {
-            tally = tally.ask(writer, List.of(writer));
+            tally.ask(writer, List.of(writer));
         }
         return tally;
     }
@@ -65,13 +65,18 @@ class ZoneRequirementTest {
         assertThat(tally.verdict(0)).isEqualTo(QuorumVerdict.SATISFIED);
         assertThat(zones.verdict(tally, List.of())).isEqualTo(QuorumVerdict.WAITING);
         assertThat(zones.verdict(tally.acknowledge(B1), List.of())).isEqualTo(QuorumVerdict.SATISFIED);
-        SlotTally failed = tally.fail(B1);
+        SlotTally failed = asked(slots).acknowledge(A1).acknowledge(A2).fail(B1);
         assertThat(zones.verdict(failed, List.of())).isEqualTo(QuorumVerdict.IMPOSSIBLE);
         assertThat(zones.verdict(failed, List.of(B2))).isEqualTo(QuorumVerdict.WAITING);
         assertThat(zones.addsZone(B2, failed.expectedStoringNodes())).isTrue();
         SlotTally withFallback = failed.ask(B2, List.of(B1)).acknowledge(B2);
         assertThat(zones.verdict(withFallback, List.of())).isEqualTo(QuorumVerdict.SATISFIED);
-        SlotTally nearby = failed.ask(new NodeId(99), List.of(B1)).acknowledge(new NodeId(99));
+        SlotTally nearby = asked(slots)
+                .acknowledge(A1)
+                .acknowledge(A2)
+                .fail(B1)
+                .ask(new NodeId(99), List.of(B1))
+                .acknowledge(new NodeId(99));
         assertThat(zones.verdict(nearby, List.of(C1)))
                 .as("every writer is covered, so no further node is asked")
                 .isEqualTo(QuorumVerdict.SATISFIED);
@@ -87,6 +92,7 @@ class ZoneRequirementTest {
         assertThat(zones.verdict(tally.acknowledge(A2), List.of()))
                 .as("both slots are in zone a after the move")
                 .isEqualTo(QuorumVerdict.WAITING);
-        assertThat(zones.verdict(tally.acknowledge(C1), List.of())).isEqualTo(QuorumVerdict.SATISFIED);
+        assertThat(zones.verdict(asked(slots).acknowledge(A1).acknowledge(B1).acknowledge(C1), List.of()))
+                .isEqualTo(QuorumVerdict.SATISFIED);
     }
 }

@@ -79,6 +79,23 @@ class DotSetTest {
     }
 
     @Test
+    void an_expected_result_is_reused_only_if_it_is_the_result() {
+        DotSet before = DotSet.range(A, 1, 4).join(DotSet.range(B, 1, 7));
+        DotSet after = before.add(new Dot(A, 5));
+        assertThat(before.add(new Dot(A, 5), after)).isSameAs(after);
+
+        for (int seed = 0; seed < SEEDS; seed++) {
+            Generators generators = new Generators(seed);
+            DotSet set = generators.dotSet();
+            Dot dot = generators.dot();
+            DotSet sum = set.add(dot);
+            for (DotSet expected : List.of(sum, set, sum.add(generators.dot()), set.add(generators.dot()))) {
+                assertThat(set.add(dot, expected)).as("seed %d", seed).isEqualTo(sum);
+            }
+        }
+    }
+
+    @Test
     void the_order_of_adding_does_not_matter() {
         for (int seed = 0; seed < SEEDS; seed++) {
             Generators generators = new Generators(seed);

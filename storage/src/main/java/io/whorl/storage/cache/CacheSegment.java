@@ -1,5 +1,6 @@
 package io.whorl.storage.cache;
 
+import io.whorl.core.spi.WriteBatch.PutEntry;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -44,7 +45,7 @@ public final class CacheSegment {
     private static final int WRITTEN = 8;
 
     /**
-     * Set in an element of {@code pendingChanges} if the change overlapped with another change of the same hash. Both
+     * Set in an element of {@code pendingChanges} if the change overlapped with another batch's change of the same hash. Both
      * may affect the same key, and the order in which they reached storage is unknown.
      */
     private static final long OVERLAPPED = 1L << Integer.SIZE;
@@ -80,6 +81,9 @@ public final class CacheSegment {
 
     /** The key hashes of the changes that are in progress. */
     private long[] pendingChanges = new long[4];
+
+    /** The batch of each of those changes. */
+    private Object[] pendingBatches = new Object[4];
 
     private int pendingCount;
     private byte[] data = new byte[0];
@@ -185,7 +189,10 @@ public final class CacheSegment {
         lock.lock();
         try {
             if (versions[hash & (VERSION_STRIPES - 1)] == version) {
-                put(find(key, hash), key, hash, value, value.length, 0);
+                int entry = reserve(find(key, hash), key, hash, value.length, value.length, 0);
+                if (entry != NONE) {
+                    System.arraycopy(value, 0, data, entry + HEADER_BYTES + key.length, getField(entry, VALUE_LENGTH));
+                }
             }
         } finally {
             lock.unlock();
@@ -193,68 +200,94 @@ public final class CacheSegment {
     }
 
     /** Invalidates the key's value before a change. The caller must call {@link #endChange} afterwards. */
-    void beginChange(byte[] key, int hash) {
+    void beginChange(byte[] key, int hash, Object batch) {
         lock.lock();
         try {
-            int entry = find(key, hash);
-            if (entry != NONE) {
-                setField(entry, VALUE_LENGTH, UNKNOWN);
-            }
+            invalidate(key, hash);
             versions[hash & (VERSION_STRIPES - 1)]++;
-            addPending(hash);
+            addPending(hash, batch);
         } finally {
             lock.unlock();
         }
     }
 
     /**
-     * Completes a change and caches the new value. If another change with the same hash overlapped with this one, their
-     * order is unknown, and the key is removed instead.
+     * Completes a change and caches the new value, unless the batch changes the key again. If another batch's change
+     * with the same hash overlapped with this one, their order is unknown, and the key is removed instead.
      *
-     * @param value the new value, or null if the key was deleted or its value is unknown
+     * @param put the new value, or null if the key was deleted or its value is unknown
      */
-    void endChange(byte[] key, int hash, byte[] value) {
+    void endChange(byte[] key, int hash, Object batch, PutEntry put) {
         lock.lock();
         try {
             versions[hash & (VERSION_STRIPES - 1)]++;
-            if (removePending(hash) && value != null) {
-                int entry = find(key, hash);
-                boolean cacheInFull = value.length <= limits.maxFullLength() || (entry != NONE && hasFlag(entry, READ));
-                put(entry, key, hash, value, cacheInFull ? value.length : limits.prefixLength(), WRITTEN);
-            } else {
+            boolean exclusive = removePending(hash, batch);
+            if (!exclusive || put == null) {
                 remove(key, hash);
+            } else if (findPending(hash, batch) == NONE) {
+                cacheWritten(key, hash, put);
+            } else {
+                invalidate(key, hash);
             }
         } finally {
             lock.unlock();
         }
     }
 
-    private void addPending(int hash) {
+    private void invalidate(byte[] key, int hash) {
+        int entry = find(key, hash);
+        if (entry != NONE) {
+            setField(entry, VALUE_LENGTH, UNKNOWN);
+        }
+    }
+
+    private void cacheWritten(byte[] key, int hash, PutEntry put) {
+        int existing = find(key, hash);
+        int length = put.valueLength();
+        boolean cacheInFull = length <= limits.maxFullLength() || (existing != NONE && hasFlag(existing, READ));
+        int entry = reserve(existing, key, hash, length, cacheInFull ? length : limits.prefixLength(), WRITTEN);
+        if (entry != NONE) {
+            put.copyValue(data, entry + HEADER_BYTES + key.length, getField(entry, VALUE_LENGTH));
+        }
+    }
+
+    private void addPending(int hash, Object batch) {
         long pending = Integer.toUnsignedLong(hash);
         for (int i = 0; i < pendingCount; i++) {
-            if ((int) pendingChanges[i] == hash) {
+            if ((int) pendingChanges[i] == hash && pendingBatches[i] != batch) {
                 pendingChanges[i] |= OVERLAPPED;
                 pending |= OVERLAPPED;
             }
         }
         if (pendingCount == pendingChanges.length) {
             pendingChanges = Arrays.copyOf(pendingChanges, 2 * pendingCount);
+            pendingBatches = Arrays.copyOf(pendingBatches, 2 * pendingCount);
         }
+        pendingBatches[pendingCount] = batch;
         pendingChanges[pendingCount++] = pending;
     }
 
     /**
-     * Removes a pending change, and returns true if no other change with the same hash overlapped with it. Overlapping
-     * changes are all flagged, so it does not matter which of them is removed first.
+     * Removes a pending change, and returns true if no other batch's change with the same hash overlapped with it. All
+     * changes of a batch are pending while the batch is stored, so it does not matter which of them is removed first.
      */
-    private boolean removePending(int hash) {
-        int index = pendingCount - 1;
-        while ((int) pendingChanges[index] != hash) {
-            index--;
-        }
+    private boolean removePending(int hash, Object batch) {
+        int index = findPending(hash, batch);
         boolean exclusive = (pendingChanges[index] & OVERLAPPED) == 0;
         pendingChanges[index] = pendingChanges[--pendingCount];
+        pendingBatches[index] = pendingBatches[pendingCount];
+        pendingBatches[pendingCount] = null;
         return exclusive;
+    }
+
+    /** Returns the index of a pending change of the batch with this hash, or {@code NONE}. */
+    private int findPending(int hash, Object batch) {
+        for (int i = pendingCount - 1; i >= 0; i--) {
+            if ((int) pendingChanges[i] == hash && pendingBatches[i] == batch) {
+                return i;
+            }
+        }
+        return NONE;
     }
 
     /** Removes all entries, and prevents reads and changes that are in progress from caching their values. */
@@ -305,34 +338,37 @@ public final class CacheSegment {
     }
 
     /**
-     * Caches the first {@code requestedLength} bytes of a value, or only its prefix if the entry would be too large.
+     * Prepares an entry for the first {@code requestedLength} bytes of a value, or only for its prefix if the entry would
+     * be too large. The caller then copies as many bytes as the entry's {@code VALUE_LENGTH} says.
      *
      * @param entry the offset of the key's existing entry, or {@code NONE}
+     * @return the offset of the prepared entry, or {@code NONE} if not even the prefix fits
      */
-    private void put(int entry, byte[] key, int hash, byte[] value, int requestedLength, int originFlags) {
+    private int reserve(int entry, byte[] key, int hash, int valueLength, int requestedLength, int originFlags) {
         boolean large = HEADER_BYTES + key.length + requestedLength + ALIGNMENT > capacity / MAX_ENTRY_DIVISOR;
         int length = large ? Math.min(requestedLength, limits.prefixLength()) : requestedLength;
-        int flags = length < value.length ? originFlags | PARTIAL : originFlags;
+        int flags = length < valueLength ? originFlags | PARTIAL : originFlags;
         int size = (HEADER_BYTES + key.length + length + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
         if (entry != NONE) {
             int allocatedSize = getField(entry, SIZE);
             if (size <= allocatedSize && allocatedSize / 2 <= size) {
-                writeValue(entry, key, value, length, flags | REFERENCED);
-                return;
+                describeValue(entry, length, flags | REFERENCED);
+                return entry;
             }
             unlink(entry);
         }
-        if (size <= capacity / MAX_ENTRY_DIVISOR) {
-            int offset = allocate(size);
-            setField(offset, KEY_LENGTH, key.length);
-            System.arraycopy(key, 0, data, offset + HEADER_BYTES, key.length);
-            writeValue(offset, key, value, length, flags);
-            link(offset, size, hash);
+        if (size > capacity / MAX_ENTRY_DIVISOR) {
+            return NONE;
         }
+        int offset = allocate(size);
+        setField(offset, KEY_LENGTH, key.length);
+        System.arraycopy(key, 0, data, offset + HEADER_BYTES, key.length);
+        describeValue(offset, length, flags);
+        link(offset, size, hash);
+        return offset;
     }
 
-    private void writeValue(int entry, byte[] key, byte[] value, int length, int flags) {
-        System.arraycopy(value, 0, data, entry + HEADER_BYTES + key.length, length);
+    private void describeValue(int entry, int length, int flags) {
         setField(entry, VALUE_LENGTH, length);
         setField(entry, FLAGS, flags);
     }

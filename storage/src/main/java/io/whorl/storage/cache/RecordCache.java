@@ -1,5 +1,6 @@
 package io.whorl.storage.cache;
 
+import io.whorl.core.spi.WriteBatch.PutEntry;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -90,14 +91,22 @@ public final class RecordCache {
         segment(hash).putIfUnchanged(key, hash, value, version);
     }
 
-    /** Invalidates the key before its stored value changes. */
-    void beginChange(byte[] key, int hash) {
-        segment(hash).beginChange(key, hash);
+    /**
+     * Invalidates the key before its stored value changes.
+     *
+     * @param batch identifies the batch that makes the change. A batch may change a key several times
+     */
+    public void beginChange(byte[] key, int hash, Object batch) {
+        segment(hash).beginChange(key, hash, batch);
     }
 
-    /** Completes a change. The value is null if the key was deleted or the outcome is unknown. */
-    void endChange(byte[] key, int hash, byte[] value) {
-        segment(hash).endChange(key, hash, value);
+    /**
+     * Completes a change. The changes of one batch must be completed in their order.
+     *
+     * @param put the new value; null if the key was deleted or the outcome is unknown
+     */
+    public void endChange(byte[] key, int hash, Object batch, PutEntry put) {
+        segment(hash).endChange(key, hash, batch, put);
     }
 
     /** Removes all entries. Must be called both before and after a change to a range of keys. */

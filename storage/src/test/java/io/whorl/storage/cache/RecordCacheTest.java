@@ -2,6 +2,8 @@ package io.whorl.storage.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.core.spi.Space;
+import io.whorl.core.spi.WriteBatch.PutEntry;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -11,6 +13,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class RecordCacheTest {
+    private static final Object BATCH = new Object();
     private static final CacheSegment.LengthLimits LIMITS = new CacheSegment.LengthLimits(512, 128);
 
     @Test
@@ -31,13 +34,13 @@ class RecordCacheTest {
                     case 0, 1, 2 -> {
                         byte[] value = new byte[random.nextInt(random.nextInt(20) == 0 ? 3_000 : 150)];
                         random.nextBytes(value);
-                        cache.beginChange(key, hash);
-                        cache.endChange(key, hash, value);
+                        cache.beginChange(key, hash, BATCH);
+                        cache.endChange(key, hash, BATCH, entry(key, value));
                         model.put(ByteBuffer.wrap(key), value);
                     }
                     case 3 -> {
-                        cache.beginChange(key, hash);
-                        cache.endChange(key, hash, null);
+                        cache.beginChange(key, hash, BATCH);
+                        cache.endChange(key, hash, BATCH, null);
                         model.remove(ByteBuffer.wrap(key));
                     }
                     case 4 -> {
@@ -159,10 +162,10 @@ class RecordCacheTest {
     void concurrent_changes_of_different_keys_do_not_invalidate_each_other() {
         RecordCache cache = new RecordCache(64 << 10, 1, LIMITS);
         for (int i = 0; i < 100; i++) {
-            cache.beginChange(key(i), cache.hash(key(i)));
+            cache.beginChange(key(i), cache.hash(key(i)), BATCH);
         }
         for (int i = 0; i < 100; i++) {
-            cache.endChange(key(i), cache.hash(key(i)), new byte[i]);
+            cache.endChange(key(i), cache.hash(key(i)), BATCH, entry(key(i), new byte[i]));
         }
         for (int i = 0; i < 100; i++) {
             assertThat(cache.get(key(i), cache.hash(key(i)))).hasSize(i);
@@ -175,11 +178,12 @@ class RecordCacheTest {
         byte[] key = key(1);
         int hash = cache.hash(key);
         for (int order = 0; order < 2; order++) {
-            cache.beginChange(key, hash);
-            cache.beginChange(key, hash);
-            cache.endChange(key, hash, new byte[order]);
+            Object[] batches = {new Object(), new Object()};
+            cache.beginChange(key, hash, batches[0]);
+            cache.beginChange(key, hash, batches[1]);
+            cache.endChange(key, hash, batches[order], entry(key, new byte[order]));
             assertThat(cache.get(key, hash)).isNull();
-            cache.endChange(key, hash, new byte[1 - order]);
+            cache.endChange(key, hash, batches[1 - order], entry(key, new byte[1 - order]));
             assertThat(cache.get(key, hash)).isNull();
         }
         put(cache, key, new byte[7]);
@@ -191,10 +195,29 @@ class RecordCacheTest {
         assertThat(new RecordCache(32 << 20, 1, LIMITS).bytes()).isZero();
     }
 
+    @Test
+    void caches_only_the_last_value_that_a_batch_has_for_a_key() {
+        RecordCache cache = new RecordCache(64 << 10, 1, LIMITS);
+        byte[] key = key(1);
+        int hash = cache.hash(key);
+        cache.beginChange(key, hash, BATCH);
+        cache.beginChange(key, hash, BATCH);
+        cache.putIfUnchanged(key, hash, new byte[9], cache.version(hash));
+
+        cache.endChange(key, hash, BATCH, entry(key, new byte[1]));
+        assertThat(cache.get(key, hash)).isNull();
+        cache.endChange(key, hash, BATCH, entry(key, new byte[2]));
+        assertThat(cache.get(key, hash)).hasSize(2);
+    }
+
+    private static PutEntry entry(byte[] key, byte[] value) {
+        return new PutEntry(Space.RECORDS, key, value);
+    }
+
     private static void put(RecordCache cache, byte[] key, byte[] value) {
         int hash = cache.hash(key);
-        cache.beginChange(key, hash);
-        cache.endChange(key, hash, value);
+        cache.beginChange(key, hash, BATCH);
+        cache.endChange(key, hash, BATCH, entry(key, value));
     }
 
     private static byte[] key(int number) {

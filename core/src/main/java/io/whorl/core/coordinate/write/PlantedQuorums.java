@@ -29,11 +29,7 @@ final class PlantedQuorums {
      * {@link PlantedBug#OLD_ACKNOWLEDGEMENT_COUNTS}: acknowledgements from before a change of the slots count for the
      * new slots.
      */
-    static SlotTally withOldAcknowledgements(SlotTally fresh, SlotTally old) {
-        SlotTally tally = fresh;
-        for (NodeId node : old.acknowledgers()) {
-            tally = tally.ask(node, node).acknowledge(node);
-        }
-        return tally;
+    static void addOldAcknowledgements(SlotTally fresh, SlotTally old) {
+        old.acknowledgers().forEach(node -> fresh.ask(node, node).acknowledge(node));
     }
 }

@@ -172,7 +172,7 @@ final class Replication implements InFlightRequest {
             onStateChanged(shard.state());
             return;
         }
-        tally = tally.ask(shard.self(), coveredWriters);
+        tally.ask(shard.self(), coveredWriters);
         sendToAll();
         acknowledgeLocallyWhenDurable();
     }
@@ -186,7 +186,7 @@ final class Replication implements InFlightRequest {
             for (int i = 0; i < writers.size(); i++) {
                 NodeId writer = writers.get(i);
                 if (!writer.equals(shard.self()) && !tally.hasAcknowledged(writer)) {
-                    tally = tally.ask(writer, writer);
+                    tally.ask(writer, writer);
                     send(writer, message);
                 }
             }
@@ -203,14 +203,14 @@ final class Replication implements InFlightRequest {
                 break;
             }
             plan.markUsed(fallback);
-            tally = tally.ask(fallback, target);
+            tally.ask(fallback, target);
             if (send(fallback, hintMessage(target))) {
                 shard.meters().add(Counter.HINTS_ASKED);
                 if (fallbackWasOverdue
                         && !completion.isCallerNotified()
                         && shard.peers().isUncertain(fallback)) {
                     // In a network partition, waiting for one fallback node after the other would use up the timeout.
-                    tally = tally.overdue(fallback);
+                    tally.overdue(fallback);
                 }
             }
         }
@@ -230,7 +230,7 @@ final class Replication implements InFlightRequest {
         if (sent == SendResult.FULL && mayRetry(node)) {
             retryLater(node);
         } else {
-            tally = tally.fail(node);
+            tally.fail(node);
         }
         return false;
     }
@@ -292,7 +292,7 @@ final class Replication implements InFlightRequest {
     }
 
     private void onAcknowledged(NodeId node) {
-        tally = tally.acknowledge(node);
+        tally.acknowledge(node);
         decide();
     }
 
@@ -313,14 +313,13 @@ final class Replication implements InFlightRequest {
 
     @Override
     public void onDisconnected(NodeId node) {
-        tally = tally.atMost(params.writeQuorum(shard));
+        tally.requireAtMost(params.writeQuorum(shard));
         onFailed(node);
     }
 
     private void onFailed(NodeId node) {
-        SlotTally next = tally.fail(node);
-        if (next != tally) {
-            tally = next;
+        if (tally.isOutstanding(node)) {
+            tally.fail(node);
             sendToFallbacks();
             decide();
         }
@@ -328,7 +327,7 @@ final class Replication implements InFlightRequest {
 
     @Override
     public boolean awaits(NodeId node) {
-        return !completion.isCallerNotified() && tally.outstanding().contains(node);
+        return !completion.isCallerNotified() && tally.isOutstanding(node);
     }
 
     // ---- REPLICATING: slow and overloaded nodes
@@ -366,7 +365,7 @@ final class Replication implements InFlightRequest {
         for (NodeId node : nodes) {
             // A slow sync on this node is no reason to ask another node: the sync succeeds, or it stops the node.
             if (!node.equals(shard.self())) {
-                tally = tally.overdue(node);
+                tally.overdue(node);
                 fallbackWasOverdue |= !plan.slots().isWriter(node);
             }
         }
@@ -391,7 +390,7 @@ final class Replication implements InFlightRequest {
      * node may fill its slot.
      */
     private void retryLater(NodeId node) {
-        tally = tally.overdue(node);
+        tally.overdue(node);
         if (overloaded != null) {
             overloaded.add(node);
             return;
@@ -411,8 +410,8 @@ final class Replication implements InFlightRequest {
         overloaded = null;
         for (NodeId node : nodes) {
             if (!mayRetry(node)) {
-                tally = tally.fail(node);
-            } else if (tally.outstanding().contains(node)) {
+                tally.fail(node);
+            } else if (tally.isOutstanding(node)) {
                 send(node, replicateMessage());
             }
         }
@@ -440,7 +439,7 @@ final class Replication implements InFlightRequest {
         SlotTally fresh = plan.newTally();
         PlantedBugs bugs = shard.bugs();
         if (bugs.has(PlantedBug.OLD_ACKNOWLEDGEMENT_COUNTS)) {
-            fresh = PlantedQuorums.withOldAcknowledgements(fresh, tally);
+            PlantedQuorums.addOldAcknowledgements(fresh, tally);
         }
         tally = fresh;
         List<NodeId> coveredWriters = localWrite.storeAgain(plan, payload);
@@ -448,7 +447,7 @@ final class Replication implements InFlightRequest {
             sendToAll();
             decide();
         } else {
-            tally = tally.ask(shard.self(), coveredWriters);
+            tally.ask(shard.self(), coveredWriters);
             sendToAll();
             acknowledgeLocallyWhenDurable();
         }

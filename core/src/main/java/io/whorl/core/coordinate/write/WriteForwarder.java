@@ -24,6 +24,7 @@ import io.whorl.core.spi.Transport.SendResult;
 import io.whorl.core.state.ClusterState;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 
@@ -138,22 +139,22 @@ public final class WriteForwarder implements InFlightRequest {
     }
 
     private void run() {
-        List<NodeId> silent = new ArrayList<>();
-        for (NodeId replicaNode : params.slots(shard).readers()) {
+        ReplicaSlots slots = params.slots(shard);
+        int responsive = 0;
+        for (int i = 0; i < slots.readers().size(); i++) {
+            NodeId replicaNode = slots.readers().get(i);
             if (replicaNode.equals(shard.self())) {
                 if (localCoordinator != null) {
-                    candidates.add(replicaNode);
+                    candidates.add(responsive++, replicaNode);
                 }
             } else if (shard.isReachable(replicaNode)) {
                 boolean tryLast = write.isUpdate()
                         ? shard.peers().isUnresponsive(replicaNode)
                         : shard.peers().isSilent(replicaNode);
-                (tryLast ? silent : candidates).add(replicaNode);
+                candidates.add(tryLast ? candidates.size() : responsive++, replicaNode);
             }
         }
-        candidates.addAll(silent);
         // This node would coordinate the write itself if it were not about to give up its slot.
-        ReplicaSlots slots = params.slots(shard);
         awaitsEpoch = slots.isReader(shard.self())
                 && shard.hasStopped(params.replicaId().partition());
         completion.setDeadline(params.deadlineNanos(), this::onDeadline);
@@ -162,13 +163,14 @@ public final class WriteForwarder implements InFlightRequest {
     }
 
     private void checkCandidates() {
-        for (NodeId candidate : List.copyOf(candidates)) {
+        for (Iterator<NodeId> remaining = candidates.iterator(); remaining.hasNext(); ) {
+            NodeId candidate = remaining.next();
             if (candidate.equals(shard.self()) || !shard.checks().beginIfNeeded(candidate, params, this::onChecked)) {
                 continue;
             }
             if (mayFallBack() && shard.peers().isProbablyUnreachable(candidate)) {
                 // The check continues without this write. A response shows later writes that the node is back.
-                candidates.remove(candidate);
+                remaining.remove();
                 checksFallbacks = true;
             } else {
                 pendingChecks.add(candidate);

@@ -110,7 +110,7 @@ final class WritePlan {
         if (bugs.has(PlantedBug.NODE_COUNTED_TWICE)) {
             return SlotTally.of(required, keySlots.slots().slots(), true);
         }
-        return keySlots.initialTally().requiring(required);
+        return SlotTally.of(required, keySlots.cover());
     }
 
     // ---- before anything is stored
@@ -124,13 +124,17 @@ final class WritePlan {
         }
         SlotTally tally = newTally();
         for (NodeId writer : slots().writers()) {
-            tally = shard.isReachable(writer) ? tally.ask(writer, writer) : tally;
+            if (shard.isReachable(writer)) {
+                tally.ask(writer, writer);
+            }
         }
         return checkAvailability(tally);
     }
 
     private boolean areAllSlotsReachable() {
-        for (Slot slot : slots().slots()) {
+        List<Slot> slots = slots().slots();
+        for (int i = 0; i < slots.size(); i++) {
+            Slot slot = slots.get(i);
             if (!slot.counts() && !slot.required()) {
                 return false;
             }
