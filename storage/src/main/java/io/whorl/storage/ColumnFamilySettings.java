@@ -7,6 +7,7 @@ import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
+import org.rocksdb.IndexType;
 
 /**
  * Builds the options of each column family.
@@ -39,6 +40,13 @@ record ColumnFamilySettings(RocksOptions options, Cache cache, BloomFilter bloom
      */
     private static final double MEMTABLE_BLOOM_RATIO = 0.01;
 
+    /**
+     * One in this many index entries has its whole key; the others have only what differs from their predecessor.
+     * Neighbouring keys share at least the replica id, so the index shrinks to a fraction, in the cache as well as on
+     * disk, and is not worth compressing.
+     */
+    private static final int INDEX_RESTART_INTERVAL = 16;
+
     // The keys of a replica's records start with the replica id. The keys of its dots start with the replica id and an
     // actor, and an actor's next dot is its largest so far. These prefixes serve as memtable insert hints: the search
     // for the insert position starts where the last key with the same prefix was inserted.
@@ -65,23 +73,39 @@ record ColumnFamilySettings(RocksOptions options, Cache cache, BloomFilter bloom
     }
 
     private ColumnFamilyOptions of(int sixteenths, boolean useBloomFilter, int hintPrefixLength) {
-        // Indexes and filters are kept in the block cache, so that a node's memory stays bounded as its data grows.
-        BlockBasedTableConfig table = new BlockBasedTableConfig()
-                .setBlockCache(cache)
-                .setCacheIndexAndFilterBlocks(true)
-                .setPinL0FilterAndIndexBlocksInCache(true)
-                .setFormatVersion(TABLE_FORMAT);
-        if (useBloomFilter) {
-            table.setFilterPolicy(bloom);
-        }
         return withInsertHints(hintPrefixLength)
-                .setTableFormatConfig(table)
+                .setTableFormatConfig(tableFormat(useBloomFilter))
                 .setWriteBufferSize(Math.max(MIN_BUFFER_BYTES, writeBufferBytes * sixteenths / BUDGET_PARTS))
                 .setMaxWriteBufferNumber(MAX_WRITE_BUFFERS)
                 .setCompressionType(
                         options.compression() == RocksOptions.Compression.LZ4
                                 ? CompressionType.LZ4_COMPRESSION
                                 : CompressionType.NO_COMPRESSION);
+    }
+
+    /**
+     * Indexes and filters are kept in the block cache, so that a node's memory stays bounded as its data grows. Once
+     * they outgrow the cache, a lookup has to read them from the file again. Those of a whole file have about a
+     * megabyte, so column families with point lookups partition them into blocks of 4 KiB, below a small top level that
+     * stays in memory (RocksDB wiki, "Partitioned Index/Filters"). Each file describes its own layout, so files with
+     * either layout are readable.
+     */
+    private BlockBasedTableConfig tableFormat(boolean useBloomFilter) {
+        BlockBasedTableConfig table = new BlockBasedTableConfig()
+                .setBlockCache(cache)
+                .setCacheIndexAndFilterBlocks(true)
+                .setCacheIndexAndFilterBlocksWithHighPriority(true)
+                .setPinL0FilterAndIndexBlocksInCache(true)
+                .setFormatVersion(TABLE_FORMAT);
+        if (useBloomFilter) {
+            table.setFilterPolicy(bloom)
+                    .setIndexType(IndexType.kTwoLevelIndexSearch)
+                    .setPartitionFilters(true)
+                    .setPinTopLevelIndexAndFilter(true)
+                    .setIndexBlockRestartInterval(INDEX_RESTART_INTERVAL)
+                    .setEnableIndexCompression(false);
+        }
+        return table;
     }
 
     /**

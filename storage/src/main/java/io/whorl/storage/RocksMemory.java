@@ -28,6 +28,13 @@ public final class RocksMemory {
 
     private static final int MAX_SHARD_BITS = 6;
 
+    /**
+     * The share of the cache in which indexes, filters and data blocks that were used twice are safe from data blocks
+     * that are read only once. Without it, random reads of a large database keep evicting the blocks that every read
+     * needs.
+     */
+    private static final double HIGH_PRIORITY_SHARE = 0.9;
+
     private final long bytes;
     private final long writeBufferBytes;
     private final int engines;
@@ -96,7 +103,7 @@ public final class RocksMemory {
      */
     synchronized RocksMemoryLease acquire() {
         if (users == 0) {
-            cache = new LRUCache(bytes, shardBits(), false);
+            cache = new LRUCache(bytes, shardBits(), false, HIGH_PRIORITY_SHARE);
             // Stalling is disabled: one engine could otherwise wait for another engine's buffers, which might never be
             // flushed.
             buffers = new WriteBufferManager(writeBufferBytes, cache, false);
