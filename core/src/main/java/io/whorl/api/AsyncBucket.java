@@ -25,6 +25,11 @@ public interface AsyncBucket<K, V> {
     /** Asynchronous form of {@link Bucket#get}. */
     CompletableFuture<Optional<V>> get(K key);
 
+    /** Asynchronous form of {@link Bucket#containsKey}. */
+    default CompletableFuture<Boolean> containsKey(K key) {
+        return get(key).thenApply(Optional::isPresent);
+    }
+
     /** Asynchronous form of {@link Bucket#fetch}. */
     CompletableFuture<Versioned<V>> fetch(K key);
 

@@ -1,5 +1,9 @@
 package io.whorl.api;
 
+import java.util.Collections;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -19,6 +23,16 @@ public interface AsyncScan<K, V> {
     /** See {@link Scan#to}. */
     AsyncScan<K, V> to(K end);
 
+    /** See {@link Scan#descending}. */
+    default AsyncScan<K, V> descending() {
+        throw new UnsupportedOperationException("only the scans of a Whorl node or client support this");
+    }
+
+    /** See {@link Scan#pageSize}. */
+    default AsyncScan<K, V> pageSize(int keys) {
+        return limit(keys);
+    }
+
     /** See {@link Scan#limit}. */
     AsyncScan<K, V> limit(int keys);
 
@@ -27,6 +41,47 @@ public interface AsyncScan<K, V> {
 
     /** Asynchronous form of {@link Scan#page}. */
     CompletableFuture<Page<K, V>> page();
+
+    /** Asynchronous form of {@link Scan#keyPage}. */
+    default CompletableFuture<KeyPage<K>> keyPage() {
+        return page().thenApply(page ->
+                new KeyPage<>(page.entries().stream().map(Map.Entry::getKey).toList(), page.next()));
+    }
+
+    /**
+     * Asynchronous form of {@link Scan#keys}. The list holds all remaining keys; use {@link #keyPage} if they might not
+     * fit in memory.
+     */
+    default CompletableFuture<List<K>> keys() {
+        CompletableFuture<List<K>> result = new CompletableFuture<>();
+        collectKeys(this, new ArrayList<>(), result);
+        return result;
+    }
+
+    /** Fetches the remaining pages in a loop rather than by recursion, for as long as they are ready at once. */
+    private static <K, V> void collectKeys(AsyncScan<K, V> scan, List<K> keys, CompletableFuture<List<K>> result) {
+        AsyncScan<K, V> remainder = scan;
+        while (remainder != null && !result.isDone()) {
+            CompletableFuture<AsyncScan<K, V>> step = addKeyPage(remainder, keys);
+            if (!step.isDone() || step.isCompletedExceptionally()) {
+                step.thenAccept(next -> collectKeys(next, keys, result)).exceptionally(failure -> {
+                    result.completeExceptionally(failure.getCause());
+                    return null;
+                });
+                return;
+            }
+            remainder = step.join();
+        }
+        result.complete(Collections.unmodifiableList(keys));
+    }
+
+    /** Adds the keys of one page to the list. The result is the remainder of the scan, or null after the last page. */
+    private static <K, V> CompletableFuture<AsyncScan<K, V>> addKeyPage(AsyncScan<K, V> scan, List<K> keys) {
+        return scan.keyPage().thenApply(page -> {
+            keys.addAll(page.keys());
+            return page.next().map(scan::after).orElse(null);
+        });
+    }
 
     /** Asynchronous form of {@link Scan#count}. */
     CompletableFuture<Long> count();

@@ -53,6 +53,14 @@ public interface Bucket<K, V> {
     Optional<V> get(K key);
 
     /**
+     * Returns true if the key has a value. The same nodes are asked as by {@link #get}, with the same result and the same
+     * failures, but no value is transferred or decoded. Unlike a get, this call does not repair replicas that are behind.
+     */
+    default boolean containsKey(K key) {
+        return get(key).isPresent();
+    }
+
+    /**
      * Returns all values of a key, including siblings, and a causal context. Pass the context to the write that is
      * based on these values.
      */

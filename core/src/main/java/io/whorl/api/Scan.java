@@ -9,7 +9,7 @@ import java.util.stream.Stream;
  * returns a new scan.
  *
  * <pre>{@code
- * Scan<String, String> scan = carts.scan().prefix("user:").limit(100);
+ * Scan<String, String> scan = carts.scan().prefix("user:").pageSize(100);
  * Page<String, String> first = scan.page();
  * Page<String, String> second = scan.after(first.next().get()).page();
  * }</pre>
@@ -49,19 +49,40 @@ public interface Scan<K, V> {
     Scan<K, V> to(K end);
 
     /**
+     * Returns a scan that lists the same keys from the highest to the lowest. {@link #from} remains the lowest key and
+     * {@link #to} the exclusive upper bound, so the scan starts just below {@code to}.
+     *
+     * <p>Only the keys of one partition part have an order. The scan must be limited to one with {@link #prefix},
+     * {@link #from} or {@link #to}, before or after this call. Otherwise the methods that read from it throw
+     * {@link IllegalArgumentException}. They throw {@link ChangeRefusedException} if a member runs a version that does
+     * not support descending scans.
+     *
+     * @throws IllegalArgumentException if the bucket does not have {@linkplain Codec#composite composite keys}, or this
+     *     scan resumes an ascending one
+     */
+    default Scan<K, V> descending() {
+        throw new UnsupportedOperationException("only the scans of a Whorl node or client support this");
+    }
+
+    /**
      * Returns a scan with the given maximum number of keys per page. Default 1,000. A page of large values ends
-     * earlier, after a few megabytes.
+     * earlier, after a few megabytes. The page size does not limit a stream, which fetches one page after another.
      *
      * @throws IllegalArgumentException if {@code keys} is not between 1 and 1,000
      */
+    default Scan<K, V> pageSize(int keys) {
+        return limit(keys);
+    }
+
+    /** Does the same as {@link #pageSize}. To limit the total number of entries, use {@code stream().limit(n)}. */
     Scan<K, V> limit(int keys);
 
     /**
      * Returns a scan that resumes after an earlier page.
      *
      * @param token the {@link Page#next} of that page
-     * @throws IllegalArgumentException if the token is corrupt, belongs to another bucket, or belongs to another part
-     *     of a {@linkplain #split split} scan
+     * @throws IllegalArgumentException if the token is corrupt, belongs to another bucket, belongs to another part of a
+     *     {@linkplain #split split} scan, or comes from a scan in the other direction
      */
     Scan<K, V> after(String token);
 
@@ -70,14 +91,27 @@ public interface Scan<K, V> {
      *
      * @throws QuorumUnavailableException if too few replica nodes of a partition are reachable
      * @throws ChangeRefusedException if a member runs a version that does not support scans
+     * @throws CodecException if the page's first entry cannot be decoded; pass {@link CodecException#resumeToken} to
+     *     {@link #after} to continue behind it. A page ends early before any other entry that cannot be decoded
      */
     Page<K, V> page();
+
+    /** Fetches one page of keys. Like {@link #page}, but no value is transferred or decoded. */
+    default KeyPage<K> keyPage() {
+        Page<K, V> page = page();
+        return new KeyPage<>(page.entries().stream().map(Map.Entry::getKey).toList(), page.next());
+    }
 
     /**
      * Returns a stream of all remaining entries. The stream fetches pages on demand, throws whatever {@link #page}
      * throws, and need not be closed.
      */
     Stream<Map.Entry<K, V>> stream();
+
+    /** Returns a stream of all remaining keys. Like {@link #stream}, but no value is transferred or decoded. */
+    default Stream<K> keys() {
+        return stream().map(Map.Entry::getKey);
+    }
 
     /** Counts the keys that have a value. This reads every key of the scan, but not the values. */
     long count();

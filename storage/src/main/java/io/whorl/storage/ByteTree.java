@@ -79,26 +79,35 @@ public final class ByteTree {
      * bound).
      */
     public TreeCursor cursor(byte[] from, byte[] to) {
-        return new TreeCursor(root, from, to);
+        return new TreeCursor(root, from, to, false);
     }
 
-    /** Iterates over the entries of a tree in key order. Not thread-safe. */
+    /** Returns a cursor over the same keys as {@link #cursor}, from the highest to the lowest. */
+    public TreeCursor descendingCursor(byte[] from, byte[] to) {
+        return new TreeCursor(root, from, to, true);
+    }
+
+    /** Iterates over the entries of a tree in key order, or in its reverse. Not thread-safe. */
     public static final class TreeCursor {
         /** The nodes on the current path that have not been visited yet, with the next one on top. */
         private final Deque<TreeNode> stack = new ArrayDeque<>();
 
+        private final byte[] from;
         private final byte[] to;
+        private final boolean descending;
         private TreeNode current;
 
-        private TreeCursor(TreeNode root, byte[] from, byte[] to) {
+        private TreeCursor(TreeNode root, byte[] from, byte[] to, boolean descending) {
+            this.from = from;
             this.to = to;
+            this.descending = descending;
             TreeNode node = root;
             while (node != null) {
-                if (Arrays.compareUnsigned(node.key, from) >= 0) {
-                    stack.push(node);
-                    node = node.left;
+                if (descending ? isAboveRange(node) : isBelowRange(node)) {
+                    node = later(node);
                 } else {
-                    node = node.right;
+                    stack.push(node);
+                    node = earlier(node);
                 }
             }
         }
@@ -109,15 +118,33 @@ public final class ByteTree {
             if (current == null) {
                 return false;
             }
-            if (to != null && Arrays.compareUnsigned(current.key, to) >= 0) {
+            if (descending ? isBelowRange(current) : isAboveRange(current)) {
                 stack.clear();
                 current = null;
                 return false;
             }
-            for (TreeNode node = current.right; node != null; node = node.left) {
+            for (TreeNode node = later(current); node != null; node = earlier(node)) {
                 stack.push(node);
             }
             return true;
+        }
+
+        private boolean isBelowRange(TreeNode node) {
+            return Arrays.compareUnsigned(node.key, from) < 0;
+        }
+
+        private boolean isAboveRange(TreeNode node) {
+            return to != null && Arrays.compareUnsigned(node.key, to) >= 0;
+        }
+
+        /** Returns the subtree that this cursor visits before the node. */
+        private TreeNode earlier(TreeNode node) {
+            return descending ? node.right : node.left;
+        }
+
+        /** Returns the subtree that this cursor visits after the node. */
+        private TreeNode later(TreeNode node) {
+            return descending ? node.left : node.right;
         }
 
         /** Returns the key of the current entry. */

@@ -1,5 +1,6 @@
 package io.whorl.storage;
 
+import io.whorl.core.spi.ValuePrefix;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
@@ -42,6 +43,18 @@ public final class HeapStorageEngine implements StorageEngine {
     @Override
     public byte[] get(Space space, byte[] key) {
         return copy(current()[space.ordinal()].get(key));
+    }
+
+    @Override
+    public ValuePrefix getPrefix(Space space, byte[] key) {
+        byte[] value = current()[space.ordinal()].get(key);
+        return value == null ? null : ValuePrefix.copyOf(value, value.length);
+    }
+
+    @Override
+    public Cursor scanDescending(Space space, byte[] from, byte[] to) {
+        Objects.requireNonNull(from, "from must not be null; pass an empty array to scan to the first key");
+        return new HeapCursor(current()[space.ordinal()].descendingCursor(from.clone(), copy(to)));
     }
 
     @Override
@@ -112,6 +125,12 @@ public final class HeapStorageEngine implements StorageEngine {
         @Override
         public byte[] value() {
             return treeCursor().value().clone();
+        }
+
+        @Override
+        public ValuePrefix valuePrefix() {
+            byte[] value = treeCursor().value();
+            return ValuePrefix.copyOf(value, value.length);
         }
 
         @Override

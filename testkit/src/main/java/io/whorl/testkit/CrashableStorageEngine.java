@@ -1,5 +1,6 @@
 package io.whorl.testkit;
 
+import io.whorl.core.spi.ValuePrefix;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageCache;
 import io.whorl.core.spi.StorageEngine;
@@ -51,6 +52,16 @@ final class CrashableStorageEngine implements StorageEngine {
     @Override
     public Cursor scan(Space space, byte[] from, byte[] to) {
         return disk.scan(space, from, to);
+    }
+
+    @Override
+    public ValuePrefix getPrefix(Space space, byte[] key) {
+        return disk.getPrefix(space, key);
+    }
+
+    @Override
+    public Cursor scanDescending(Space space, byte[] from, byte[] to) {
+        return disk.scanDescending(space, from, to);
     }
 
     @Override

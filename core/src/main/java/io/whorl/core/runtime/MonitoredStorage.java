@@ -1,5 +1,6 @@
 package io.whorl.core.runtime;
 
+import io.whorl.core.spi.ValuePrefix;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.meter.Meters;
 import io.whorl.core.spi.Space;
@@ -107,6 +108,16 @@ final class MonitoredStorage implements StorageEngine {
     }
 
     @Override
+    public ValuePrefix getPrefix(Space space, byte[] key) {
+        return monitored(() -> engine.getPrefix(space, key));
+    }
+
+    @Override
+    public Cursor scanDescending(Space space, byte[] from, byte[] to) {
+        return monitoredCursor(() -> engine.scanDescending(space, from, to));
+    }
+
+    @Override
     public Cursor scanOnce(Space space, byte[] from, byte[] to) {
         return monitoredCursor(() -> engine.scanOnce(space, from, to));
     }
@@ -136,6 +147,24 @@ final class MonitoredStorage implements StorageEngine {
             public byte[] value() {
                 try {
                     return cursor.value();
+                } catch (StorageException e) {
+                    throw reported(e);
+                }
+            }
+
+            @Override
+            public ValuePrefix valuePrefix() {
+                try {
+                    return cursor.valuePrefix();
+                } catch (StorageException e) {
+                    throw reported(e);
+                }
+            }
+
+            @Override
+            public long tombstonesSkipped() {
+                try {
+                    return cursor.tombstonesSkipped();
                 } catch (StorageException e) {
                     throw reported(e);
                 }

@@ -105,6 +105,15 @@ public interface StorageEngine extends AutoCloseable {
     }
 
     /**
+     * Returns the first bytes of a key's value, or null if the key does not exist. Fails like {@link #get}, but may be
+     * much cheaper for a long value.
+     */
+    default ValuePrefix getPrefix(Space space, byte[] key) {
+        byte[] value = get(space, key);
+        return value == null ? null : ValuePrefix.whole(value);
+    }
+
+    /**
      * Returns a snapshot of the entries from {@code from} (inclusive) to {@code to} (exclusive). A null {@code to}
      * means no upper bound.
      */
@@ -116,6 +125,16 @@ public interface StorageEngine extends AutoCloseable {
      */
     default Cursor scanOnce(Space space, byte[] from, byte[] to) {
         return scan(space, from, to);
+    }
+
+    /**
+     * Like {@link #scan}, but from the highest key to the lowest. The default reads the whole range into memory, so an
+     * engine for production overrides it.
+     */
+    default Cursor scanDescending(Space space, byte[] from, byte[] to) {
+        try (Cursor ascending = scan(space, from, to)) {
+            return new ReversedCursor(ascending);
+        }
     }
 
     /**
@@ -167,7 +186,7 @@ public interface StorageEngine extends AutoCloseable {
     @Override
     void close();
 
-    /** An iterator over entries in key order. It must be used by one thread at a time, and must be closed. */
+    /** An iterator over entries in the order of their keys, or in its reverse. It must be used by one thread at a time, and must be closed. */
     interface Cursor extends AutoCloseable {
         /** Advances to the next entry, or to the first entry on the first call. Returns false if there is none. */
         boolean next();
@@ -177,6 +196,20 @@ public interface StorageEngine extends AutoCloseable {
 
         /** Returns the value of the current entry. */
         byte[] value();
+
+        /** Returns the first bytes of the current entry's value. */
+        default ValuePrefix valuePrefix() {
+            return ValuePrefix.whole(value());
+        }
+
+        /**
+         * Returns a counter that {@link #next} increases by the number of deleted entries that it has to step over.
+         * Only the difference across one call on the same thread has a meaning. It is always 0 in an engine that removes
+         * deleted entries at once.
+         */
+        default long tombstonesSkipped() {
+            return 0;
+        }
 
         @Override
         void close();

@@ -55,8 +55,22 @@ final class PageFetcher {
     /** The number of keys to request beyond what the page still needs. */
     private int extraKeys;
 
-    /** The position of a scan: the partition, and the next key to read in it. */
-    record ScanPosition(int partition, byte[] from) {}
+    /**
+     * The position of a scan.
+     *
+     * @param from the next key to read in the partition; in a descending scan, the key below which the scan continues
+     */
+    record ScanPosition(int partition, byte[] from, boolean descending) {
+        /** Creates a position of an ascending scan. */
+        ScanPosition(int partition, byte[] from) {
+            this(partition, from, false);
+        }
+
+        /** Returns the position at which a scan continues once it has read the key. */
+        static ScanPosition behind(int partition, byte[] key, boolean descending) {
+            return new ScanPosition(partition, descending ? key : Arrays.copyOf(key, key.length + 1), descending);
+        }
+    }
 
     /**
      * The key range and the last partition of a scan.
@@ -64,12 +78,28 @@ final class PageFetcher {
      * @param from the first key in each partition, inclusive
      * @param to the last key, exclusive; null for no limit
      * @param end the last partition, exclusive
+     * @param descending whether the scan starts at {@code to}; it then has only one partition
      */
-    record ScanBounds(byte[] from, byte[] to, int end) {
+    record ScanBounds(byte[] from, byte[] to, int end, boolean descending) {
+        /** Returns the same bounds with another last partition. */
+        ScanBounds endingAt(int partition) {
+            return new ScanBounds(from, to, partition, descending);
+        }
+
+        /** Returns the position at which the scan enters a partition. */
+        ScanPosition start(int partition) {
+            return new ScanPosition(partition, descending ? to : from, descending);
+        }
+
+        /** Returns the part of the key range that lies beyond a position. */
+        ScanBounds beyond(ScanPosition position) {
+            return descending ? within(from, position.from) : within(position.from, to);
+        }
+
         /** Returns the intersection with another key range. */
         ScanBounds within(byte[] first, byte[] last) {
             boolean earlier = last == null || (to != null && Arrays.compareUnsigned(to, last) < 0);
-            return new ScanBounds(Arrays.compareUnsigned(from, first) < 0 ? first : from, earlier ? to : last, end);
+            return new ScanBounds(Arrays.compareUnsigned(from, first) < 0 ? first : from, earlier ? to : last, end, descending);
         }
 
         /** Returns the smallest key that is greater than all keys with this prefix, or null if there is none. */
@@ -133,7 +163,8 @@ final class PageFetcher {
         }
 
         void request(int index) {
-            ScanRange range = new ScanRange(index == 0 ? position.from : bounds.from, bounds.to, maxKeys, withValues);
+            ScanBounds keys = index == 0 ? bounds.beyond(position) : bounds;
+            ScanRange range = new ScanRange(keys.from, keys.to, maxKeys, withValues);
             BucketDefinition bucket = view.definition();
             long nanos = Math.max(1, deadline - System.nanoTime());
             node.submit(
@@ -178,19 +209,19 @@ final class PageFetcher {
                         entries.add(entry);
                     }
                     if (entries.size() == limit) {
-                        completePage(new ScanPosition(first + i, after(entry.key())));
+                        completePage(behind(first + i, entry.key()));
                         return;
                     }
                 }
                 if (response.upTo() != null && view.definition().options().partitionKeys()) {
                     boolean isTruncated = response.entries().size() < maxKeys || maxKeys >= MAX_KEYS_PER_REQUEST;
                     if (isTruncated || halfTime - System.nanoTime() < 0) {
-                        completePage(new ScanPosition(first + i, after(response.upTo())));
+                        completePage(behind(first + i, response.upTo()));
                         return;
                     }
                     entries.subList(before, entries.size()).clear();
                     extraKeys = GROWTH * maxKeys;
-                    continueAt(new ScanPosition(first + i, i == 0 ? position.from : bounds.from), 1);
+                    continueAt(i == 0 ? position : bounds.start(first + i), 1);
                     return;
                 }
                 boolean reachedLimit =
@@ -198,12 +229,12 @@ final class PageFetcher {
                 extraKeys = reachedLimit ? GROWTH * maxKeys : 0;
                 bytes += bytes(response);
                 if (response.upTo() != null) {
-                    continueAt(new ScanPosition(first + i, after(response.upTo())), 1);
+                    continueAt(behind(first + i, response.upTo()), 1);
                     return;
                 }
             }
             continueAt(
-                    new ScanPosition(first + responses.length(), bounds.from),
+                    bounds.start(first + responses.length()),
                     Math.min(MAX_CONCURRENT_PARTITIONS, 2 * window));
         }
     }
@@ -223,8 +254,8 @@ final class PageFetcher {
         callback.onSuccess(new RawPage(entries, Optional.of(next)));
     }
 
-    private static byte[] after(byte[] key) {
-        return Arrays.copyOf(key, key.length + 1);
+    private ScanPosition behind(int partition, byte[] key) {
+        return ScanPosition.behind(partition, key, bounds.descending);
     }
 
     private static long bytes(ScanResult response) {

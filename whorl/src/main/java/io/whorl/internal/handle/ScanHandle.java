@@ -1,5 +1,6 @@
 package io.whorl.internal.handle;
 
+import io.whorl.api.KeyPage;
 import io.whorl.api.AsyncScan;
 import io.whorl.api.Page;
 import io.whorl.api.RequestKind;
@@ -51,14 +52,17 @@ record ScanHandle<K, V>(
     }
 
     static <K, V> ScanHandle<K, V> of(BucketView<K, ?> view, EntryDecoder<V> decoder) {
-        int partitions = view.requests()
+        PageFetcher.ScanBounds everything = new PageFetcher.ScanBounds(new byte[0], null, partitions(view), false);
+        return new ScanHandle<>(view, decoder, 0, everything, null, MAX_PAGE_KEYS, null);
+    }
+
+    private static int partitions(BucketView<?, ?> view) {
+        return view.requests()
                 .node()
                 .state()
                 .map(ClusterState::ring)
                 .orElseThrow(view.requests()::closedException)
                 .partitions();
-        return new ScanHandle<>(
-                view, decoder, 0, new PageFetcher.ScanBounds(new byte[0], null, partitions), null, MAX_PAGE_KEYS, null);
     }
 
     @Override
@@ -86,19 +90,15 @@ record ScanHandle<K, V>(
 
     /** Limits the scan to the keys with the same partition part as this key. They are all in one partition. */
     private ScanHandle<K, V> of(byte[] key) {
-        if (!view.definition().options().partitionKeys()) {
-            throw new IllegalArgumentException("bucket '" + view.definition().name()
-                    + "' has unordered keys: from() and to() need a bucket with keys of two parts");
-        }
+        requireOrderedKeys("from() and to() need");
         byte[] keyPart = KeyList.partitionPart(key);
         if (partitionPart != null && !Arrays.equals(partitionPart, keyPart)) {
             throw new IllegalArgumentException("this scan is already limited to a different partition part");
         }
-        int partitions = view.requests().node().state().orElseThrow().ring().partitions();
-        int partition = KeyHash.partition(view.definition().hash(keyPart), partitions);
+        int partition = KeyHash.partition(view.definition().hash(keyPart), partitions(view));
         int begin = Math.max(firstPartition, partition);
         PageFetcher.ScanBounds narrowed =
-                new PageFetcher.ScanBounds(bounds.from(), bounds.to(), Math.min(bounds.end(), partition + 1));
+                bounds.endingAt(Math.min(bounds.end(), partition + 1));
         return new ScanHandle<>(
                 view,
                 decoder,
@@ -107,6 +107,32 @@ record ScanHandle<K, V>(
                 position,
                 limit,
                 keyPart);
+    }
+
+    private void requireOrderedKeys(String callsNeed) {
+        if (!view.definition().options().partitionKeys()) {
+            throw new IllegalArgumentException("bucket '" + view.definition().name() + "' has unordered keys: "
+                    + callsNeed + " a bucket with keys of two parts");
+        }
+    }
+
+    /** Checks what a later option could still have corrected, and is therefore checked only when the scan is read. */
+    private void requireReadable() {
+        if (bounds.descending() && (partitionPart == null || bounds.to() == null)) {
+            throw new IllegalArgumentException("a descending scan of bucket '"
+                    + view.definition().name() + "' must be limited to one partition key, because only those keys"
+                    + " have an order; add prefix(CompositeKey.of(partitionKey))");
+        }
+        requireTokenDirection();
+    }
+
+    private void requireTokenDirection() {
+        if (position != null && position.descending() != bounds.descending()) {
+            throw new IllegalArgumentException(
+                    position.descending()
+                            ? "the token belongs to a descending scan, but this scan is ascending; add descending()"
+                            : "the token belongs to an ascending scan, but this scan is descending");
+        }
     }
 
     @Override
@@ -125,7 +151,11 @@ record ScanHandle<K, V>(
             throw new IllegalArgumentException(
                     "the token belongs to another part of the scan; pass it to the part that returned it");
         }
-        return at(next);
+        ScanHandle<K, V> resumed = at(next);
+        if (bounds.descending()) {
+            resumed.requireTokenDirection();
+        }
+        return resumed;
     }
 
     @Override
@@ -134,7 +164,23 @@ record ScanHandle<K, V>(
     }
 
     private Op<Page<K, V>> pageOp() {
-        return Op.counted(view.requests(), RequestKind.GET, () -> fetch(limit, true, this::decoded));
+        return Op.counted(view.requests(), RequestKind.GET, () -> {
+            PageDecoder<K> pages = pageDecoder();
+            return fetch(limit, true, raw -> pages.entries(raw, decoder));
+        });
+    }
+
+    @Override
+    public KeyPage<K> keyPage() {
+        return keyPageOp().await();
+    }
+
+    private Op<KeyPage<K>> keyPageOp() {
+        return Op.counted(view.requests(), RequestKind.GET, () -> fetch(limit, false, pageDecoder()::keys));
+    }
+
+    private PageDecoder<K> pageDecoder() {
+        return new PageDecoder<>(view, partitions(view), bounds.descending());
     }
 
     /** Returns the fetch of the next page without values and without decoding, for counting or deleting the keys. */
@@ -143,27 +189,15 @@ record ScanHandle<K, V>(
     }
 
     private <R> PreparedOp<R> fetch(int keys, boolean values, Function<RawPage, R> decode) {
+        PageFetcher.ScanPosition start = startPosition();
         RequestSender<RawPage> pager = (gateway, callback) ->
-                new PageFetcher(view, bounds, startPosition(), keys, values, gateway, callback).fetchNextRound();
+                new PageFetcher(view, bounds, start, keys, values, gateway, callback).fetchNextRound();
         return new SingleRequest<>(view.requests(), "scan", view.readNanos(), pager, decode);
     }
 
-    /** Returns the start position, moved into the key range if necessary: a token may predate the prefix. */
     private PageFetcher.ScanPosition startPosition() {
-        if (position == null) {
-            return new PageFetcher.ScanPosition(firstPartition, bounds.from());
-        }
-        boolean before = Arrays.compareUnsigned(position.from(), bounds.from()) < 0;
-        return before ? new PageFetcher.ScanPosition(position.partition(), bounds.from()) : position;
-    }
-
-    private Page<K, V> decoded(RawPage raw) {
-        List<Map.Entry<K, V>> entries = new ArrayList<>(raw.entries().size());
-        raw.entries()
-                .forEach(entry -> entries.add(
-                        Map.entry(view.encoding().decodeKey(entry.key()), decoder.of(entry.key(), entry.result()))));
-        return new Page<>(
-                entries, raw.next().map(next -> ScanToken.of(view.definition().number(), next)));
+        requireReadable();
+        return position == null ? bounds.start(firstPartition) : position;
     }
 
     /** Returns this scan, continued at a position. */
@@ -173,7 +207,14 @@ record ScanHandle<K, V>(
 
     @Override
     public Stream<Map.Entry<K, V>> stream() {
+        requireReadable();
         return ScanSpliterator.stream(this);
+    }
+
+    @Override
+    public Stream<K> keys() {
+        requireReadable();
+        return ScanSpliterator.keys(this);
     }
 
     @Override
@@ -203,8 +244,8 @@ record ScanHandle<K, V>(
                     view,
                     decoder,
                     begin,
-                    new PageFetcher.ScanBounds(bounds.from(), bounds.to(), end),
-                    i == 0 ? from : null,
+                    bounds.endingAt(end),
+                    i == 0 ? position : null,
                     limit,
                     partitionPart));
         }
@@ -245,6 +286,11 @@ record ScanHandle<K, V>(
         @Override
         public CompletableFuture<Page<K, V>> page() {
             return scan.pageOp().start();
+        }
+
+        @Override
+        public CompletableFuture<KeyPage<K>> keyPage() {
+            return scan.keyPageOp().start();
         }
 
         @Override

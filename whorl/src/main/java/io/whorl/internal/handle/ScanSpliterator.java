@@ -1,45 +1,71 @@
 package io.whorl.internal.handle;
 
+import io.whorl.api.KeyPage;
 import io.whorl.api.Page;
 import io.whorl.api.Scan;
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * Iterates over the entries of a scan, holding at most one page at a time. A stream built with {@code flatMap} would
- * not do: its iterator fetches all pages first.
+ * Iterates over the entries or the keys of a scan, holding at most one page at a time. A stream built with
+ * {@code flatMap} would not do: its iterator fetches all pages first.
+ *
+ * @param <T> an entry or a key
  */
-final class ScanSpliterator<K, V> extends Spliterators.AbstractSpliterator<Map.Entry<K, V>> {
+final class ScanSpliterator<K, V, T> extends Spliterators.AbstractSpliterator<T> {
+    private final Function<Scan<K, V>, FetchedPage<T>> fetch;
+
     /** The remainder of the scan; null after the last page. */
     private Scan<K, V> remainder;
 
-    private Iterator<Map.Entry<K, V>> page = Collections.emptyIterator();
+    private Iterator<T> page = Collections.emptyIterator();
 
-    private ScanSpliterator(Scan<K, V> scan) {
+    private record FetchedPage<T>(List<T> elements, Optional<String> next) {}
+
+    private ScanSpliterator(Scan<K, V> scan, Function<Scan<K, V>, FetchedPage<T>> fetch) {
         super(Long.MAX_VALUE, Spliterator.ORDERED | Spliterator.NONNULL);
         this.remainder = scan;
+        this.fetch = fetch;
     }
 
     /** Returns a lazy stream, which fetches the first page when the first entry is needed. */
     static <K, V> Stream<Map.Entry<K, V>> stream(Scan<K, V> scan) {
-        return StreamSupport.stream(new ScanSpliterator<>(scan), false);
+        return lazily(scan, remainder -> {
+            Page<K, V> page = remainder.page();
+            return new FetchedPage<>(page.entries(), page.next());
+        });
+    }
+
+    /** Returns a lazy stream of the keys. */
+    static <K, V> Stream<K> keys(Scan<K, V> scan) {
+        return lazily(scan, remainder -> {
+            KeyPage<K> page = remainder.keyPage();
+            return new FetchedPage<>(page.keys(), page.next());
+        });
+    }
+
+    private static <K, V, T> Stream<T> lazily(Scan<K, V> scan, Function<Scan<K, V>, FetchedPage<T>> fetch) {
+        return StreamSupport.stream(new ScanSpliterator<>(scan, fetch), false);
     }
 
     @Override
-    public boolean tryAdvance(Consumer<? super Map.Entry<K, V>> action) {
+    public boolean tryAdvance(Consumer<? super T> action) {
         while (!page.hasNext()) {
             if (remainder == null) {
                 return false;
             }
-            Page<K, V> next = remainder.page();
+            FetchedPage<T> next = fetch.apply(remainder);
             remainder = next.next().map(remainder::after).orElse(null);
-            page = next.entries().iterator();
+            page = next.elements().iterator();
         }
         action.accept(page.next());
         return true;

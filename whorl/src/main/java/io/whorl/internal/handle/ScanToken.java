@@ -7,14 +7,17 @@ import java.util.zip.CRC32C;
 
 /** Encodes the position of a scan as text: Base64 of the format, bucket, partition, key and checksum. */
 final class ScanToken {
-    private static final byte FORMAT = 1;
+    private static final byte ASCENDING_FORMAT = 1;
+    /** A format of its own, so that a version without descending scans rejects the token. */
+    private static final byte DESCENDING_FORMAT = 2;
+
     private static final int HEADER_BYTES = 1 + Long.BYTES + Integer.BYTES;
 
     private ScanToken() {}
 
     static String of(long bucket, PageFetcher.ScanPosition position) {
         ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + position.from().length + Integer.BYTES)
-                .put(FORMAT)
+                .put(position.descending() ? DESCENDING_FORMAT : ASCENDING_FORMAT)
                 .putLong(bucket)
                 .putInt(position.partition())
                 .put(position.from());
@@ -39,7 +42,8 @@ final class ScanToken {
             throw new IllegalArgumentException(invalidToken("it is damaged"));
         }
         ByteBuffer in = ByteBuffer.wrap(bytes);
-        if (in.get() != FORMAT) {
+        byte format = in.get();
+        if (format != ASCENDING_FORMAT && format != DESCENDING_FORMAT) {
             throw new IllegalArgumentException(invalidToken("it was created by another version"));
         }
         if (in.getLong() != bucket) {
@@ -49,7 +53,7 @@ final class ScanToken {
         int partition = in.getInt();
         byte[] from = new byte[bytes.length - HEADER_BYTES - Integer.BYTES];
         in.get(from);
-        return new PageFetcher.ScanPosition(partition, from);
+        return new PageFetcher.ScanPosition(partition, from, format == DESCENDING_FORMAT);
     }
 
     private static String invalidToken(String problem) {

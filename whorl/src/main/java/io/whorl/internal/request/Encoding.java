@@ -1,5 +1,7 @@
 package io.whorl.internal.request;
 
+import io.whorl.api.CompositeKey;
+import java.util.HexFormat;
 import io.whorl.api.Codec;
 import io.whorl.api.CodecException;
 import io.whorl.api.KeyTooLargeException;
@@ -22,6 +24,9 @@ import java.util.Objects;
 public record Encoding<K, V>(Codec<K> keys, Codec<V> values, int maxValueSize) {
     /** The maximum size of a key, in bytes. */
     static final int MAX_KEY_SIZE = 64 << 10;
+
+    /** The maximum length of a key or a token in a message. */
+    private static final int MAX_QUOTED_CHARS = 300;
 
     /** Rejects a key codec that is not deterministic. */
     public Encoding {
@@ -119,6 +124,40 @@ public record Encoding<K, V>(Codec<K> keys, Codec<V> values, int maxValueSize) {
                     Outcome.NOT_APPLIED, "the value codec decoded " + bytes.length + " bytes as null", null);
         }
         return value;
+    }
+
+    /**
+     * Returns the exception that ends a scan at an entry whose key or value cannot be decoded.
+     *
+     * @param token continues the scan behind the entry
+     * @param failure what decoding the entry has thrown
+     */
+    public CodecException undecodableEntry(String bucket, byte[] key, String token, CodecException failure) {
+        return new CodecException(
+                "the scan of bucket '" + bucket + "' stopped at key " + describeKey(key) + ": " + failure.getMessage()
+                        + ". To skip this key, pass this exception's resumeToken() to Scan.after"
+                        + (token.length() <= MAX_QUOTED_CHARS ? ": " + token : ""),
+                failure.getCause(),
+                token);
+    }
+
+    /** Returns a key as text for a message, in hexadecimal if it is binary or cannot be decoded. */
+    private String describeKey(byte[] bytes) {
+        Object key;
+        try {
+            key = decodeKey(bytes);
+        } catch (CodecException e) {
+            key = bytes;
+        }
+        String text = key instanceof CompositeKey<?, ?> parts
+                ? "(" + describePart(parts.partition()) + ", "
+                        + parts.sort().map(Encoding::describePart).orElse("") + ")"
+                : describePart(key);
+        return text.length() <= MAX_QUOTED_CHARS ? text : text.substring(0, MAX_QUOTED_CHARS) + "...";
+    }
+
+    private static String describePart(Object part) {
+        return part instanceof byte[] bytes ? "0x" + HexFormat.of().formatHex(bytes) : "'" + part + "'";
     }
 
     private static <T> byte[] encode(Codec<T> codec, T value, String role) {

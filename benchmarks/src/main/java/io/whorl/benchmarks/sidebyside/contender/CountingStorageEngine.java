@@ -1,5 +1,6 @@
 package io.whorl.benchmarks.sidebyside.contender;
 
+import io.whorl.core.spi.ValuePrefix;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageCache;
 import io.whorl.core.spi.StorageEngine;
@@ -78,6 +79,16 @@ final class CountingStorageEngine implements StorageEngine {
     @Override
     public Cursor scan(Space space, byte[] from, byte[] to) {
         return storage.scan(space, from, to);
+    }
+
+    @Override
+    public ValuePrefix getPrefix(Space space, byte[] key) {
+        return storage.getPrefix(space, key);
+    }
+
+    @Override
+    public Cursor scanDescending(Space space, byte[] from, byte[] to) {
+        return storage.scanDescending(space, from, to);
     }
 
     @Override
