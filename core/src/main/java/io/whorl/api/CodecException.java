@@ -1,7 +1,7 @@
 package io.whorl.api;
 
-import java.util.Optional;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * Thrown when a {@link Codec} throws an exception or returns null. A write whose value could not be encoded was not

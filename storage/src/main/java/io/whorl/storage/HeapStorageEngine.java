@@ -1,10 +1,10 @@
 package io.whorl.storage;
 
-import io.whorl.core.spi.ValuePrefix;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.StorageErrorType;
+import io.whorl.core.spi.ValuePrefix;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.spi.WriteBatch.BatchOperation;
 import io.whorl.storage.ByteTree.TreeCursor;

@@ -1,11 +1,11 @@
 package io.whorl.testkit;
 
-import io.whorl.core.spi.ValuePrefix;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageCache;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageMemory;
+import io.whorl.core.spi.ValuePrefix;
 import io.whorl.core.spi.WriteBatch;
 import java.util.function.Consumer;
 

@@ -1,6 +1,5 @@
 package io.whorl.core.runtime;
 
-import io.whorl.core.spi.ValuePrefix;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.meter.Meters;
 import io.whorl.core.spi.Space;
@@ -8,6 +7,7 @@ import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.core.spi.StorageFailure;
+import io.whorl.core.spi.ValuePrefix;
 import io.whorl.core.spi.WriteBatch;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

@@ -40,7 +40,7 @@ final class ClearOp implements PreparedOp<Void> {
         try {
             Optional<ScanHandle<?, ?>> rest = Optional.of(scan);
             while (rest.isPresent()) {
-                RawPage page = rest.get().keyPage().await();
+                RawPage page = rest.get().rawKeyPage().await();
                 BulkSender<WriteResult> deletes = deletes(page);
                 deletes.await();
                 rest = after(page, deletes);
@@ -57,7 +57,7 @@ final class ClearOp implements PreparedOp<Void> {
     }
 
     private void clearFrom(ScanHandle<?, ?> rest, OpCompletion<Void> completion) {
-        rest.keyPage().start().whenComplete((page, thrown) -> {
+        rest.rawKeyPage().start().whenComplete((page, thrown) -> {
             if (thrown == null) {
                 deletePage(page, completion);
             } else {

@@ -47,7 +47,8 @@ record PageDecoder<K>(BucketView<K, ?> view, int partitions, boolean descending)
                 decoded.add(decoder.apply(entry));
             } catch (CodecException e) {
                 if (previous == null) {
-                    throw view.encoding().undecodableEntry(view.definition().name(), entry.key(), tokenBehind(entry), e);
+                    throw view.encoding()
+                            .undecodableEntry(view.definition().name(), entry.key(), tokenBehind(entry), e);
                 }
                 return Optional.of(tokenBehind(previous));
             }

@@ -99,7 +99,8 @@ final class PageFetcher {
         /** Returns the intersection with another key range. */
         ScanBounds within(byte[] first, byte[] last) {
             boolean earlier = last == null || (to != null && Arrays.compareUnsigned(to, last) < 0);
-            return new ScanBounds(Arrays.compareUnsigned(from, first) < 0 ? first : from, earlier ? to : last, end, descending);
+            return new ScanBounds(
+                    Arrays.compareUnsigned(from, first) < 0 ? first : from, earlier ? to : last, end, descending);
         }
 
         /** Returns the smallest key that is greater than all keys with this prefix, or null if there is none. */
@@ -233,9 +234,7 @@ final class PageFetcher {
                     return;
                 }
             }
-            continueAt(
-                    bounds.start(first + responses.length()),
-                    Math.min(MAX_CONCURRENT_PARTITIONS, 2 * window));
+            continueAt(bounds.start(first + responses.length()), Math.min(MAX_CONCURRENT_PARTITIONS, 2 * window));
         }
     }
 

@@ -1,7 +1,7 @@
 package io.whorl.internal.handle;
 
-import io.whorl.api.KeyPage;
 import io.whorl.api.AsyncScan;
+import io.whorl.api.KeyPage;
 import io.whorl.api.Page;
 import io.whorl.api.RequestKind;
 import io.whorl.api.Scan;
@@ -97,8 +97,7 @@ record ScanHandle<K, V>(
         }
         int partition = KeyHash.partition(view.definition().hash(keyPart), partitions(view));
         int begin = Math.max(firstPartition, partition);
-        PageFetcher.ScanBounds narrowed =
-                bounds.endingAt(Math.min(bounds.end(), partition + 1));
+        PageFetcher.ScanBounds narrowed = bounds.endingAt(Math.min(bounds.end(), partition + 1));
         return new ScanHandle<>(
                 view,
                 decoder,
@@ -184,7 +183,7 @@ record ScanHandle<K, V>(
     }
 
     /** Returns the fetch of the next page without values and without decoding, for counting or deleting the keys. */
-    Op<RawPage> keyPage() {
+    Op<RawPage> rawKeyPage() {
         return Op.counted(view.requests(), RequestKind.GET, () -> fetch(MAX_PAGE_KEYS, false, Function.identity()));
     }
 
@@ -222,7 +221,7 @@ record ScanHandle<K, V>(
         long count = 0;
         Optional<PageFetcher.ScanPosition> next = Optional.of(startPosition());
         while (next.isPresent()) {
-            RawPage raw = at(next.get()).keyPage().await();
+            RawPage raw = at(next.get()).rawKeyPage().await();
             count += raw.entries().size();
             next = raw.next();
         }
@@ -241,13 +240,7 @@ record ScanHandle<K, V>(
             int begin = from.partition() + (int) ((long) remaining * i / Math.min(parts, remaining));
             int end = from.partition() + (int) ((long) remaining * (i + 1) / Math.min(parts, remaining));
             split.add(new ScanHandle<>(
-                    view,
-                    decoder,
-                    begin,
-                    bounds.endingAt(end),
-                    i == 0 ? position : null,
-                    limit,
-                    partitionPart));
+                    view, decoder, begin, bounds.endingAt(end), i == 0 ? position : null, limit, partitionPart));
         }
         return split;
     }
@@ -299,7 +292,7 @@ record ScanHandle<K, V>(
         }
 
         private static <K, V> CompletableFuture<Long> count(ScanHandle<K, V> scan, long before) {
-            return scan.keyPage().start().thenCompose(raw -> {
+            return scan.rawKeyPage().start().thenCompose(raw -> {
                 long count = before + raw.entries().size();
                 return raw.next()
                         .map(next -> count(scan.at(next), count))

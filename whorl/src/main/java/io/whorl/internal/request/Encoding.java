@@ -1,15 +1,15 @@
 package io.whorl.internal.request;
 
-import io.whorl.api.CompositeKey;
-import java.util.HexFormat;
 import io.whorl.api.Codec;
 import io.whorl.api.CodecException;
+import io.whorl.api.CompositeKey;
 import io.whorl.api.KeyTooLargeException;
 import io.whorl.api.Outcome;
 import io.whorl.api.ValueTooLargeException;
 import io.whorl.core.version.Sibling;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 
