@@ -69,10 +69,10 @@ public class TallyBenchmark {
     public void read(Blackhole sink) {
         ReadTally tally = ReadTally.of(required);
         for (int i = 0; i < required; i++) {
-            tally = tally.ask(nodes.get(i), true);
+            tally.ask(nodes.get(i), true);
         }
         for (int i = 0; i < required; i++) {
-            tally = tally.respond(nodes.get(i), true);
+            tally.respond(nodes.get(i), true);
             sink.consume(tally.verdict());
         }
         sink.consume(tally);

@@ -1,9 +1,9 @@
 package io.whorl.core.admission;
 
 import io.whorl.core.spi.Lane;
-import java.util.Iterator;
+import java.util.ArrayDeque;
 import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Enforces the deadlines of callers' requests that are queued for a lane. Behind a slow disk, a request may reach the
@@ -18,7 +18,12 @@ public final class DeadlineWatcher {
     private static final long CHECK_INTERVAL_NANOS = 20_000_000L;
 
     private final Lane lane;
-    private final Queue<ExpiringTask> queue = new ConcurrentLinkedQueue<>();
+    /** The top of a lock-free stack of the tasks that were added since the lane last looked. */
+    private final AtomicReference<ExpiringTask> newest = new AtomicReference<>();
+
+    /** The tasks that the lane has taken from the stack, oldest first. */
+    private final Queue<ExpiringTask> queue = new ArrayDeque<>();
+
     private boolean watching;
 
     DeadlineWatcher(Lane lane) {
@@ -28,21 +33,24 @@ public final class DeadlineWatcher {
     /** A lane task that starts a request, unless the request has expired. */
     public abstract static class ExpiringTask implements Runnable {
 
-        private final long deadline;
+        private long deadline;
 
         /** Written only on the lane. */
         private volatile boolean done;
 
-        /** @param deadline the deadline, in the lane's monotonic time */
-        ExpiringTask(long deadline) {
-            this.deadline = deadline;
-        }
+        /** The neighbour of this task while it is in the watcher's stack. */
+        private ExpiringTask next;
 
+        ExpiringTask() {}
+
+        /** @param deadline the deadline, in the lane's monotonic time */
         public static ExpiringTask of(long deadline, Runnable begin, Runnable expire) {
-            return new ExpiringTask(deadline) {
+            ExpiringTask task = new ExpiringTask() {
                 @Override
-                void begin() {
-                    begin.run();
+                public void run() {
+                    if (claim()) {
+                        begin.run();
+                    }
                 }
 
                 @Override
@@ -50,41 +58,54 @@ public final class DeadlineWatcher {
                     expire.run();
                 }
             };
+            task.setDeadline(deadline);
+            return task;
         }
-
-        abstract void begin();
 
         /** Notifies the caller that the request was not started before its deadline. */
         abstract void expire();
 
-        @Override
-        public void run() {
-            if (!done) {
-                done = true;
-                begin();
+        /** Returns true exactly once, to whichever comes first: the start of the request, or its expiry. */
+        final boolean claim() {
+            if (done) {
+                return false;
             }
+            done = true;
+            return true;
         }
 
-        boolean isDone() {
+        final boolean isDone() {
             return done;
         }
 
-        long deadline() {
+        /** Must be called before the task is handed to the lane. */
+        final void setDeadline(long nanos) {
+            deadline = nanos;
+        }
+
+        /** Returns the deadline, in the lane's monotonic time. */
+        public final long deadline() {
             return deadline;
         }
     }
 
-    /** Adds a request that the lane has accepted. Callable on any thread, even after the request has started. */
+    /**
+     * Adds a request that the lane has accepted. Callable on any thread, even after the request has started, but only
+     * once for each task.
+     */
     public void add(ExpiringTask task) {
         if (!task.done) {
-            queue.add(task);
+            do {
+                task.next = newest.get();
+            } while (!newest.compareAndSet(task.next, task));
         }
     }
 
     /** Schedules a check if any request is waiting. The lane calls this method along with its other work. */
     public void watch() {
-        for (ExpiringTask oldest = queue.peek(); oldest != null && oldest.done; oldest = queue.peek()) {
-            queue.poll();
+        takeAdded();
+        while (!queue.isEmpty() && queue.peek().done) {
+            queue.remove();
         }
         if (!watching && !queue.isEmpty()) {
             watching = true;
@@ -92,16 +113,36 @@ public final class DeadlineWatcher {
         }
     }
 
+    /** Moves the tasks from the stack to the queue, which requires reversing their order. */
+    private void takeAdded() {
+        if (newest.get() == null) {
+            return;
+        }
+        ExpiringTask oldest = null;
+        for (ExpiringTask task = newest.getAndSet(null); task != null; ) {
+            ExpiringTask older = task.next;
+            task.next = oldest;
+            oldest = task;
+            task = older;
+        }
+        while (oldest != null) {
+            ExpiringTask task = oldest;
+            oldest = task.next;
+            task.next = null;
+            queue.add(task);
+        }
+    }
+
     private void expireOverdue() {
         watching = false;
+        takeAdded();
         long now = lane.nanoTime();
-        for (Iterator<ExpiringTask> iterator = queue.iterator(); iterator.hasNext(); ) {
-            ExpiringTask task = iterator.next();
-            if (task.done) {
-                iterator.remove();
-            } else if (task.deadline - now <= 0) {
-                iterator.remove();
-                task.done = true;
+        // One turn through the queue, which keeps the order of the tasks that remain.
+        for (int remaining = queue.size(); remaining > 0 && !queue.isEmpty(); remaining--) {
+            ExpiringTask task = queue.remove();
+            if (!task.done && task.deadline - now > 0) {
+                queue.add(task);
+            } else if (task.claim()) {
                 task.expire();
             }
         }

@@ -17,8 +17,7 @@ import io.whorl.core.runtime.GuardedLane;
 import io.whorl.core.runtime.NodeContext;
 import io.whorl.core.runtime.Outbox;
 import io.whorl.core.spi.Lane;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -34,6 +33,8 @@ import java.util.function.Supplier;
  * @param <Q> the type of callers' requests
  */
 public final class Inbox<Q extends InboxRequest<?>> {
+    private static final int USUAL_MESSAGES_PER_TASK = 4;
+
     private final NodeContext context;
     private final Outbox outbox;
     private final Lane lane;
@@ -80,49 +81,67 @@ public final class Inbox<Q extends InboxRequest<?>> {
         this.admission = new AdmissionController(lane, context.options().get(NodeOptions.ADMISSION), deadlines);
     }
 
-    /**
-     * Queues messages on the lane as a single task, and rejects those for which there is no capacity. The caller must
-     * not modify the list afterwards.
-     */
-    public void submit(List<Delivery> deliveries) {
-        List<Delivery> admitted = deliveries; // replaced by a copy at the first rejection
-        int requests = 0;
-        long size = 0;
-        for (int i = 0; i < deliveries.size(); i++) {
-            Delivery delivery = deliveries.get(i);
+    /** Queues a message on the lane, or rejects it if there is no capacity. */
+    public void submit(Delivery delivery) {
+        MessageTask task = newMessageTask();
+        task.add(delivery);
+        task.submit();
+    }
+
+    /** Returns an empty task, which the caller must {@linkplain MessageTask#submit submit} if it adds a message. */
+    public MessageTask newMessageTask() {
+        return new MessageTask();
+    }
+
+    /** The lane task that serves messages which arrived together. Filled and submitted by one thread. */
+    public final class MessageTask implements Runnable {
+        private Delivery[] deliveries = new Delivery[USUAL_MESSAGES_PER_TASK];
+        private int count;
+
+        // The capacity that the messages have reserved. A response needs none.
+        private int requests;
+        private long requestBytes;
+
+        private MessageTask() {}
+
+        /** Adds a message, or rejects it if there is no capacity. */
+        public void add(Delivery delivery) {
+            if (count == deliveries.length) {
+                deliveries = Arrays.copyOf(deliveries, USUAL_MESSAGES_PER_TASK * count);
+            }
             Urgency urgency = delivery.message().urgency();
             if (urgency != Urgency.RESPONSE) {
                 long bytes = delivery.message().bytes();
                 if (!admit(urgency, bytes)) {
-                    admitted = admitted == deliveries ? new ArrayList<>(deliveries.subList(0, i)) : admitted;
                     reject(delivery);
-                    continue;
+                    return;
                 }
                 requests++;
-                size += bytes;
+                requestBytes += bytes;
             }
-            if (admitted != deliveries) {
-                admitted.add(delivery);
-            }
+            deliveries[count++] = delivery;
         }
-        if (!admitted.isEmpty()) {
-            enqueue(admitted, requests, size);
-        }
-    }
 
-    private void enqueue(List<Delivery> admitted, int requests, long size) {
-        lane.execute(() -> {
+        /** Queues the task on the lane, unless all its messages were rejected. */
+        public void submit() {
+            if (count > 0) {
+                lane.execute(this);
+            }
+        }
+
+        @Override
+        public void run() {
             deadlines.watch();
             if (requests > 0) {
-                release(requests, size);
+                release(requests, requestBytes);
             }
-            context.runGuarded(() -> serveAll(admitted));
-        });
-    }
+            context.runGuarded(this::serveAll);
+        }
 
-    private void serveAll(List<Delivery> deliveries) {
-        for (int i = 0; i < deliveries.size(); i++) {
-            serve(deliveries.get(i));
+        private void serveAll() {
+            for (int i = 0; i < count; i++) {
+                serve(deliveries[i]);
+            }
         }
     }
 
@@ -237,28 +256,28 @@ public final class Inbox<Q extends InboxRequest<?>> {
     public void submit(Q request, boolean stored) {
         long now = lane.nanoTime();
         // The timeout starts here, so it includes the time spent in queues.
-        request.deadline = now + request.timeoutNanos;
+        request.setDeadline(now + request.timeoutNanos());
         if (admission.queue().size() == 0 && admission.tryAcquire(request.size)) {
             enqueue(request, stored, now);
             return;
         }
         Lane.Trace trace = lane.trace();
         Runnable enter = () -> trace.run(() -> enqueue(request, stored, lane.nanoTime()));
-        DeadlineWatcher.ExpiringTask task =
-                DeadlineWatcher.ExpiringTask.of(request.deadline, enter, () -> request.caller.onFailure(expired.get()));
+        DeadlineWatcher.ExpiringTask task = DeadlineWatcher.ExpiringTask.of(
+                request.deadline(), enter, () -> request.caller.onFailure(expired.get()));
         if (!admission.queue().add(new AdmissionQueue.QueuedRequest(request.size, request.caller.isAwaited(), task))) {
             request.caller.onFailure(admission.overloadFailure());
         }
     }
 
     private void enqueue(Q request, boolean stored, long now) {
-        request.admitted(admission, now);
+        request.admitted(this, now);
         queuedRequests.incrementAndGet();
-        RequestTask task = new RequestTask(request);
+
         // A single request is fastest on its caller's thread; concurrent requests are cheaper in a batch.
         boolean alone = !stored && admission.inFlight() <= 1;
-        if (alone ? lane.offer(task) : lane.post(task)) {
-            deadlines.add(task);
+        if (alone ? lane.offer(request) : lane.post(request)) {
+            deadlines.add(request);
             return;
         }
         int queued = queuedRequests.decrementAndGet() + queuedMessages.get();
@@ -270,37 +289,24 @@ public final class Inbox<Q extends InboxRequest<?>> {
                                 retryAfterNanos, queued + " requests are queued for this partition's lane"));
     }
 
-    /** The lane task that starts an admitted request. */
-    private final class RequestTask extends DeadlineWatcher.ExpiringTask {
-
-        private final Q request;
-        private long now;
-
-        RequestTask(Q request) {
-            super(request.deadline);
-            this.request = request;
-        }
-
-        @Override
-        public void run() {
-            now = lane.nanoTime();
-            rate.recordDeparture(now, 1, queuedRequests.decrementAndGet() > 0 || queuedMessages.get() > 0);
-            super.run();
-            deadlines.watch();
-        }
-
-        @Override
-        void begin() {
+    /** Called on the lane when an admitted request has reached the head of the lane's queue. */
+    void onDequeued(InboxRequest<?> dequeued) {
+        @SuppressWarnings("unchecked") // only submit binds a request to this inbox
+        Q request = (Q) dequeued;
+        long now = lane.nanoTime();
+        rate.recordDeparture(now, 1, queuedRequests.decrementAndGet() > 0 || queuedMessages.get() > 0);
+        if (request.claim()) {
             admission.recordStart(now - request.admittedAt());
             if (!context.runGuarded(() -> requestHandler.accept(request))) {
                 request.onFailure(RequestFailures.closed(Outcome.NOT_APPLIED));
             }
         }
+        deadlines.watch();
+    }
 
-        @Override
-        void expire() {
-            request.onFailure(expired.get());
-        }
+    /** Returns the failure for a request that has not started by its deadline. */
+    Failure expiredFailure() {
+        return expired.get();
     }
 
     /** Returns the utilization of the inbox from 0 to 1, by count or by bytes, whichever is higher. */

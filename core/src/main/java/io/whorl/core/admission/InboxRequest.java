@@ -4,39 +4,42 @@ import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 
 /**
- * A caller's request as the {@link Inbox} sees it: a size, a timeout and a callback. Completing this callback releases
+ * A caller's request as the {@link Inbox} sees it: a size, a timeout and a callback. Once admitted, the request is
+ * itself the lane task that starts it. Completing this callback releases
  * the request's capacity on the lane, and then notifies the caller.
  *
  * @param <R> the result of a successful request
  */
-public abstract class InboxRequest<R> implements Callback<R> {
+public abstract class InboxRequest<R> extends DeadlineWatcher.ExpiringTask implements Callback<R> {
     /** The size of the request's keys and values, in bytes. */
     final long size;
 
-    final long timeoutNanos;
     final Callback<R> caller;
-
-    /** Set before the request is handed to the lane. */
-    long deadline;
-
-    private AdmissionController admission;
+    private Inbox<?> inbox;
     private long admittedAt;
 
-    protected InboxRequest(long size, long timeoutNanos, Callback<R> caller) {
+    protected InboxRequest(long size, Callback<R> caller) {
         this.size = size;
-        this.timeoutNanos = timeoutNanos;
         this.caller = caller;
     }
 
-    /** Returns the deadline in the lane's time. It is known once the request has arrived at the inbox. */
-    public final long deadline() {
-        return deadline;
-    }
+    /** Returns the request's timeout, which starts when it arrives at the inbox. */
+    protected abstract long timeoutNanos();
 
     /** Records that the lane has capacity for the request. Its latency is measured from this instant. */
-    final void admitted(AdmissionController admittedBy, long now) {
-        admission = admittedBy;
+    final void admitted(Inbox<?> admittedBy, long now) {
+        inbox = admittedBy;
         admittedAt = now;
+    }
+
+    @Override
+    public final void run() {
+        inbox.onDequeued(this);
+    }
+
+    @Override
+    final void expire() {
+        onFailure(inbox.expiredFailure());
     }
 
     final long admittedAt() {
@@ -45,14 +48,14 @@ public abstract class InboxRequest<R> implements Callback<R> {
 
     @Override
     public final void onSuccess(R result) {
-        admission.release(size);
-        admission.recordSuccess(admittedAt);
+        inbox.admission.release(size);
+        inbox.admission.recordSuccess(admittedAt);
         caller.onSuccess(result);
     }
 
     @Override
     public final void onFailure(Failure failure) {
-        admission.release(size);
+        inbox.admission.release(size);
         caller.onFailure(failure);
     }
 }

@@ -6,6 +6,7 @@ import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.ChangeMessage.ChangeApplied;
 import io.whorl.core.message.ClientMessage;
 import io.whorl.core.message.ClusterMessage;
+import io.whorl.core.message.Delivery.DeliverySource;
 import io.whorl.core.message.Envelope;
 import io.whorl.core.message.LivenessMessage;
 import io.whorl.core.message.MoveMessage;
@@ -205,15 +206,19 @@ final class TransportListener implements Transport.Sink {
         if (context.hasEnded()) {
             return;
         }
-        connections.onMessage(from, context.ports().cluster().nanoTime());
-        DeliveryBatch batch = new DeliveryBatch(context, shards, from, fromIncarnation);
-        for (int i = 0; i < envelopes.size(); i++) {
-            Envelope envelope = envelopes.get(i);
-            if (envelope.toIncarnation() == 0 || envelope.toIncarnation() == context.incarnation()) {
-                dispatch(from, fromIncarnation, envelope, batch);
+        long now = context.ports().cluster().nanoTime();
+        connections.onMessage(from, now);
+        DeliveryBatch batch = new DeliveryBatch(shards, new DeliverySource(from, fromIncarnation, now));
+        try {
+            for (int i = 0; i < envelopes.size(); i++) {
+                Envelope envelope = envelopes.get(i);
+                if (envelope.toIncarnation() == 0 || envelope.toIncarnation() == context.incarnation()) {
+                    dispatch(from, fromIncarnation, envelope, batch);
+                }
             }
+        } finally {
+            batch.deliver(); // the added messages have reserved capacity, which only their lanes release
         }
-        batch.deliver();
     }
 
     private void dispatch(NodeId from, long fromIncarnation, Envelope envelope, DeliveryBatch batch) {
@@ -242,11 +247,10 @@ final class TransportListener implements Transport.Sink {
         if (envelope.message() instanceof RepairMessage message) {
             for (int i = 0; i < shards.size(); i++) {
                 Shard shard = shards.all().get(i);
-                message.part(i, shards.size())
-                        .ifPresent(part -> shard.inbox.submit(List.of(batch.delivery(envelope, part))));
+                message.part(i, shards.size()).ifPresent(part -> shard.inbox.submit(batch.delivery(envelope, part)));
             }
         } else if (envelope.message() instanceof MoveMessage message) {
-            shards.owning(message.partition()).inbox.submit(List.of(batch.delivery(envelope, message)));
+            shards.owning(message.partition()).inbox.submit(batch.delivery(envelope, message));
         } else if (envelope.message() instanceof ClusterMessage message) {
             enqueueClusterMessage(from, fromIncarnation, message);
         }

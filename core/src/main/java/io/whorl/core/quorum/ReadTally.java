@@ -7,8 +7,7 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 
 /**
- * Counts the responses to a read. A tally is immutable: each event returns a new tally. Only the first response of a
- * node counts.
+ * Counts the responses to a read. Only the first response of a node counts. Not thread-safe.
  *
  * <p>Replica nodes take precedence over fallback nodes. A fallback node has only the hints that it was given while
  * other nodes were unreachable, so its data may be old, and a missing hint does not mean that the key is absent.
@@ -22,52 +21,34 @@ import java.util.function.ToLongFunction;
  *
  * <p>Once the verdict is not WAITING, it never changes unless another node is asked.
  *
- * <p>Every read creates several tallies, so sets of nodes are bit sets, with the bits in the order in which the nodes
- * were asked.
+ * <p>Sets of nodes are bit sets, with the bits in the order in which the nodes were asked.
  */
 public final class ReadTally {
     /** The maximum number of nodes that can be asked, because each needs one bit. */
     static final int MAX_NODES = Long.SIZE;
 
     /** Enough for the nodes that most reads ask. */
-    private static final int INITIAL_CAPACITY = 3;
+    private static final int INITIAL_CAPACITY = 2;
 
-    private final int required;
-    /**
-     * The nodes in the order in which they were asked. The array is shared: entries beyond {@link #count} may belong to
-     * a derived tally.
-     */
-    private final NodeId[] nodes;
+    private int required;
 
-    private final int count;
-    private final long replicaNodes;
-    private final long outstanding;
-    private final long overdue;
-    private final long responded;
+    /** The nodes in the order in which they were asked. */
+    private NodeId[] nodes = new NodeId[INITIAL_CAPACITY];
+
+    private int count;
+    private long replicaNodes;
+    private long outstanding;
+    private long overdue;
+    private long responded;
+
     /** The nodes whose responses carry no information about the key. */
-    private final long uninformed;
-    /** The nodes that will not respond themselves, but whose successors may. */
-    private final long postponed;
+    private long uninformed;
 
-    private ReadTally(
-            int required,
-            NodeId[] nodes,
-            int count,
-            long replicaNodes,
-            long outstanding,
-            long overdue,
-            long responded,
-            long uninformed,
-            long postponed) {
+    /** The nodes that will not respond themselves, but whose successors may. */
+    private long postponed;
+
+    private ReadTally(int required) {
         this.required = required;
-        this.nodes = nodes;
-        this.count = count;
-        this.replicaNodes = replicaNodes;
-        this.outstanding = outstanding;
-        this.overdue = overdue;
-        this.responded = responded;
-        this.uninformed = uninformed;
-        this.postponed = postponed;
     }
 
     /**
@@ -79,7 +60,7 @@ public final class ReadTally {
         if (required < 1) {
             throw new IllegalArgumentException("the read quorum must be at least 1, but was " + required);
         }
-        return new ReadTally(required, new NodeId[INITIAL_CAPACITY], 0, 0, 0, 0, 0, 0, 0);
+        return new ReadTally(required);
     }
 
     /** Returns the number of responses that are required. */
@@ -87,130 +68,73 @@ public final class ReadTally {
         return required;
     }
 
-    /** Returns a tally that requires at most {@code limit} responses, or this tally if it already does. */
-    public ReadTally atMost(int limit) {
-        return limit >= required
-                ? this
-                : new ReadTally(
-                        limit, nodes, count, replicaNodes, outstanding, overdue, responded, uninformed, postponed);
+    /** Lowers the number of required responses to {@code limit}, if it is higher. */
+    public void requireAtMost(int limit) {
+        required = Math.min(required, limit);
     }
 
     /**
-     * Returns the tally after a node was asked, or this tally if the node was asked before.
+     * Records that a node was asked. Has no effect if the node was asked before.
      *
      * @throws IllegalStateException if 64 other nodes have been asked
      */
-    public ReadTally ask(NodeId node, boolean isReplicaNode) {
+    public void ask(NodeId node, boolean isReplicaNode) {
         if (bit(node) != 0) {
-            return this;
+            return;
         }
         if (count == MAX_NODES) {
             throw new IllegalStateException(
                     "cannot ask node " + node + ": a read asks at most " + MAX_NODES + " nodes");
         }
-        // The next entry of the shared array may already be used by another tally that was derived from this one.
-        boolean canShare = count < nodes.length && nodes[count] == null;
-        NodeId[] extended = canShare ? nodes : Arrays.copyOf(Arrays.copyOf(nodes, count), count + INITIAL_CAPACITY);
-        extended[count] = node;
+        if (count == nodes.length) {
+            nodes = Arrays.copyOf(nodes, 2 * count);
+        }
         long bit = 1L << count;
-        return new ReadTally(
-                required,
-                extended,
-                count + 1,
-                isReplicaNode ? replicaNodes | bit : replicaNodes,
-                outstanding | bit,
-                overdue,
-                responded,
-                uninformed,
-                postponed);
+        nodes[count++] = node;
+        replicaNodes |= isReplicaNode ? bit : 0;
+        outstanding |= bit;
     }
 
     /**
-     * Returns the tally after a response, or this tally if the node was not asked or has already responded or failed.
+     * Records a response. Has no effect unless the node is {@linkplain #isOutstanding outstanding}.
      *
      * @param knowsKey whether the response carries information about the key. That of a replica node always does, even
      *     if the key is absent
      */
-    public ReadTally respond(NodeId node, boolean knowsKey) {
-        long bit = bit(node) & outstanding;
-        return bit == 0
-                ? this
-                : new ReadTally(
-                        required,
-                        nodes,
-                        count,
-                        replicaNodes,
-                        outstanding & ~bit,
-                        overdue,
-                        responded | bit,
-                        knowsKey ? uninformed : uninformed | bit & ~replicaNodes,
-                        postponed);
+    public void respond(NodeId node, boolean knowsKey) {
+        long bit = settle(node);
+        responded |= bit;
+        uninformed |= knowsKey ? 0 : bit & ~replicaNodes;
+    }
+
+    /** Records a rejection or failure. Has no effect, and returns false, unless the node is outstanding. */
+    public boolean fail(NodeId node) {
+        return settle(node) != 0;
     }
 
     /**
-     * Returns the tally after a rejection or failure, or this tally if the node was not asked or has already responded.
+     * Records that a node has postponed the read until its slot has a new owner. Has no effect unless the node is
+     * outstanding.
      */
-    public ReadTally fail(NodeId node) {
+    public void postpone(NodeId node) {
+        postponed |= settle(node);
+    }
+
+    /** Removes a node from the outstanding ones. Returns its bit, or 0 if it was not outstanding. */
+    private long settle(NodeId node) {
         long bit = bit(node) & outstanding;
-        return bit == 0
-                ? this
-                : new ReadTally(
-                        required,
-                        nodes,
-                        count,
-                        replicaNodes,
-                        outstanding & ~bit,
-                        overdue,
-                        responded,
-                        uninformed,
-                        postponed);
+        outstanding &= ~bit;
+        return bit;
     }
 
-    /**
-     * Returns the tally after a node has postponed the read until its slot has a new owner, or this tally if the node
-     * was not asked or has already responded.
-     */
-    public ReadTally postpone(NodeId node) {
-        long bit = bit(node) & outstanding;
-        return bit == 0
-                ? this
-                : new ReadTally(
-                        required,
-                        nodes,
-                        count,
-                        replicaNodes,
-                        outstanding & ~bit,
-                        overdue,
-                        responded,
-                        uninformed,
-                        postponed | bit);
+    /** Marks a node as overdue. Its response still counts, but the read does not wait for it. */
+    public void markOverdue(NodeId node) {
+        overdue |= bit(node);
     }
 
-    /**
-     * Returns the tally after a node has become overdue. Its response still counts, but the read does not wait for it.
-     */
-    public ReadTally overdue(NodeId node) {
-        return overdue(bit(node));
-    }
-
-    /** Returns the tally after all awaited nodes have become overdue. */
-    public ReadTally overdue() {
-        return overdue(outstanding | postponed);
-    }
-
-    private ReadTally overdue(long late) {
-        return (late & ~overdue) == 0
-                ? this
-                : new ReadTally(
-                        required,
-                        nodes,
-                        count,
-                        replicaNodes,
-                        outstanding,
-                        overdue | late,
-                        responded,
-                        uninformed,
-                        postponed);
+    /** Marks all awaited nodes as overdue. */
+    public void markAllOverdue() {
+        overdue |= outstanding | postponed;
     }
 
     /** Returns the bit of a node, or 0 if the node was not asked. */
@@ -235,14 +159,26 @@ public final class ReadTally {
         return result;
     }
 
-    /** Returns the function's result for each {@linkplain #outstanding outstanding} node, in no particular order. */
-    public long[] mapOutstanding(ToLongFunction<NodeId> function) {
-        long[] results = new long[Long.bitCount(outstanding)];
-        long remaining = outstanding;
-        for (int i = 0; i < results.length; i++, remaining &= remaining - 1) {
-            results[i] = function.applyAsLong(nodes[Long.numberOfTrailingZeros(remaining)]);
+    /**
+     * Returns the {@code n}th smallest of the function's results for the {@linkplain #outstanding outstanding} nodes,
+     * counting from 1. Returns 0 if there is no such result.
+     */
+    public long nthSmallestOfOutstanding(int n, ToLongFunction<NodeId> function) {
+        long result = 0;
+        long remaining = n > Long.bitCount(outstanding) ? 0 : outstanding;
+        // A selection sort that stops after n rounds. Usually one node is outstanding.
+        for (int round = 0; round < n && remaining != 0; round++) {
+            long smallestBit = 0;
+            for (long rest = remaining; rest != 0; rest &= rest - 1) {
+                long value = function.applyAsLong(nodes[Long.numberOfTrailingZeros(rest)]);
+                if (smallestBit == 0 || value < result) {
+                    result = value;
+                    smallestBit = Long.lowestOneBit(rest);
+                }
+            }
+            remaining &= ~smallestBit;
         }
-        return results;
+        return result;
     }
 
     /** Returns true if the node was asked and has not responded yet. */

@@ -26,11 +26,16 @@ public final class PendingRequest<R> extends InboxRequest<R> {
             KeyRequest<R> request,
             CoordinatorOptions options,
             Callback<R> caller) {
-        super(request.bytes(), options.timeoutNanos(), caller);
+        super(request.bytes(), caller);
         this.bucket = bucket;
         this.partition = partition;
         this.request = request;
         this.options = options;
+    }
+
+    @Override
+    protected long timeoutNanos() {
+        return options.timeoutNanos();
     }
 
     KeyRequest<R> request() {

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whorl.core.ring.NodeId;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class ReadTallyTest {
@@ -24,7 +26,7 @@ class ReadTallyTest {
             TreeMap<NodeId, Boolean> isReplicaNode = new TreeMap<>();
             for (int i = 1; i <= random.nextInt(1, 7); i++) {
                 isReplicaNode.put(new NodeId(i), random.nextBoolean());
-                tally = tally.ask(new NodeId(i), isReplicaNode.get(new NodeId(i)));
+                tally.ask(new NodeId(i), isReplicaNode.get(new NodeId(i)));
             }
             TreeSet<NodeId> informed = new TreeSet<>();
             TreeSet<NodeId> responded = new TreeSet<>();
@@ -37,15 +39,15 @@ class ReadTallyTest {
                 int event = random.nextInt(12);
                 if (event == 0) {
                     noneOverdue = false;
-                    tally = tally.overdue();
+                    tally.markAllOverdue();
                 } else if (event < 4) {
-                    tally = tally.fail(node);
+                    tally.fail(node);
                     if (fresh) {
                         failed.add(node);
                     }
                 } else {
                     boolean knowsKey = random.nextBoolean();
-                    tally = tally.respond(node, knowsKey);
+                    tally.respond(node, knowsKey);
                     if (fresh) {
                         responded.add(node);
                         if (knowsKey || isReplicaNode.get(node)) {
@@ -63,9 +65,12 @@ class ReadTallyTest {
                 open.removeAll(responded);
                 open.removeAll(failed);
                 assertThat(tally.outstanding()).containsExactlyElementsOf(open);
-                assertThat(tally.mapOutstanding(NodeId::value))
-                        .containsExactlyInAnyOrder(
-                                open.stream().mapToLong(NodeId::value).toArray());
+                long[] sorted =
+                        open.stream().mapToLong(ReadTallyTest::latency).sorted().toArray();
+                for (int n = -1; n <= sorted.length + 1; n++) {
+                    assertThat(tally.nthSmallestOfOutstanding(n, ReadTallyTest::latency))
+                            .isEqualTo(n < 1 || n > sorted.length ? 0 : sorted[n - 1]);
+                }
                 assertThat(tally.isOutstanding(node)).isEqualTo(open.contains(node));
                 assertThat(tally.isExhausted()).isEqualTo(open.isEmpty());
                 if (decided != QuorumVerdict.WAITING) {
@@ -76,6 +81,11 @@ class ReadTallyTest {
                 decided = tally.verdict();
             }
         }
+    }
+
+    /** Returns numbers that repeat, and that are not in the order of the nodes. */
+    private static long latency(NodeId node) {
+        return 1 + node.value() * 3 % 4;
     }
 
     private static QuorumVerdict expected(
@@ -103,62 +113,88 @@ class ReadTallyTest {
 
     @Test
     void a_fallback_node_does_not_count_while_a_replica_node_is_awaited() {
-        ReadTally tally = ReadTally.of(1).ask(A, false).ask(B, true).respond(A, true);
-        assertThat(tally.verdict()).isEqualTo(QuorumVerdict.WAITING);
-        assertThat(tally.overdue().verdict()).isEqualTo(QuorumVerdict.SATISFIED);
-        assertThat(tally.fail(B).verdict()).isEqualTo(QuorumVerdict.SATISFIED);
-        assertThat(tally.respond(B, false).verdict()).isEqualTo(QuorumVerdict.SATISFIED);
+        List<Consumer<ReadTally>> endsOfWaiting =
+                List.of(ReadTally::markAllOverdue, tally -> tally.fail(B), tally -> tally.respond(B, false));
+        for (Consumer<ReadTally> endOfWaiting : endsOfWaiting) {
+            ReadTally tally = ReadTally.of(1);
+            tally.ask(A, false);
+            tally.ask(B, true);
+            tally.respond(A, true);
+            assertThat(tally.verdict()).isEqualTo(QuorumVerdict.WAITING);
+
+            endOfWaiting.accept(tally);
+
+            assertThat(tally.verdict()).isEqualTo(QuorumVerdict.SATISFIED);
+        }
     }
 
     @Test
     void fallback_nodes_without_hints_do_not_satisfy_a_read_unless_a_replica_node_responds() {
-        ReadTally tally = ReadTally.of(2).ask(A, false).ask(B, true).ask(C, false);
-        tally = tally.respond(A, false).respond(C, false);
-        assertThat(tally.overdue().verdict()).isEqualTo(QuorumVerdict.WAITING);
-        assertThat(tally.overdue().respond(B, false).verdict()).isEqualTo(QuorumVerdict.SATISFIED);
-        assertThat(tally.fail(B).verdict()).isEqualTo(QuorumVerdict.IMPOSSIBLE);
+        ReadTally late = withTwoUninformedFallbacks();
+        late.markAllOverdue();
+        assertThat(late.verdict()).isEqualTo(QuorumVerdict.WAITING);
+        late.respond(B, false);
+        assertThat(late.verdict()).isEqualTo(QuorumVerdict.SATISFIED);
+
+        ReadTally failed = withTwoUninformedFallbacks();
+        failed.fail(B);
+        assertThat(failed.verdict()).isEqualTo(QuorumVerdict.IMPOSSIBLE);
+    }
+
+    private static ReadTally withTwoUninformedFallbacks() {
+        ReadTally tally = ReadTally.of(2);
+        tally.ask(A, false);
+        tally.ask(B, true);
+        tally.ask(C, false);
+        tally.respond(A, false);
+        tally.respond(C, false);
+        return tally;
     }
 
     @Test
     void a_replica_node_that_hands_over_its_slot_is_awaited_until_it_is_overdue() {
-        ReadTally tally = ReadTally.of(1).ask(A, true).ask(B, false).postpone(A).respond(B, true);
+        ReadTally tally = ReadTally.of(1);
+        tally.ask(A, true);
+        tally.ask(B, false);
+        tally.postpone(A);
+        tally.respond(B, true);
         assertThat(tally.outstanding()).isEmpty();
         assertThat(tally.verdict()).isEqualTo(QuorumVerdict.WAITING);
-        assertThat(tally.overdue(B).verdict()).isEqualTo(QuorumVerdict.WAITING);
-        assertThat(tally.overdue(A).verdict()).isEqualTo(QuorumVerdict.SATISFIED);
-        assertThat(tally.respond(A, true)).isSameAs(tally);
+
+        tally.markOverdue(B);
+        tally.respond(A, true);
+        assertThat(tally.responded()).isEqualTo(1);
+        assertThat(tally.verdict()).isEqualTo(QuorumVerdict.WAITING);
+
+        tally.markOverdue(A);
+        assertThat(tally.verdict()).isEqualTo(QuorumVerdict.SATISFIED);
     }
 
     @Test
     void a_node_that_was_not_asked_or_has_already_responded_changes_nothing() {
-        ReadTally tally = ReadTally.of(1).ask(A, true).ask(B, true).fail(A);
-        assertThat(tally.respond(A, true)).isSameAs(tally);
-        assertThat(tally.fail(C)).isSameAs(tally);
-        assertThat(tally.ask(B, false)).isSameAs(tally);
-        assertThat(tally.outstanding()).containsExactly(B);
-    }
+        ReadTally tally = ReadTally.of(1);
+        tally.ask(A, true);
+        tally.ask(B, true);
+        assertThat(tally.fail(A)).isTrue();
+        String before = tally.toString();
 
-    @Test
-    void tallies_derived_from_the_same_tally_are_independent() {
-        ReadTally tally = ReadTally.of(1).ask(A, true);
-        ReadTally one = tally.ask(B, true);
-        ReadTally other = tally.ask(C, false);
-        assertThat(tally.outstanding()).containsExactly(A);
-        assertThat(one.outstanding()).containsExactly(A, B);
-        assertThat(other.outstanding()).containsExactly(A, C);
-        assertThat(one.respond(C, true)).isSameAs(one);
-        assertThat(other.ask(B, true).outstanding()).containsExactly(A, B, C);
+        tally.respond(A, true);
+        tally.ask(B, false);
+
+        assertThat(tally.fail(A)).isFalse();
+        assertThat(tally.fail(C)).isFalse();
+        assertThat(tally).hasToString(before);
+        assertThat(tally.outstanding()).containsExactly(B);
     }
 
     @Test
     void rejects_more_than_64_nodes() {
         ReadTally tally = ReadTally.of(1);
         for (int i = 1; i <= ReadTally.MAX_NODES; i++) {
-            tally = tally.ask(new NodeId(i), true);
+            tally.ask(new NodeId(i), true);
         }
-        ReadTally full = tally;
-        assertThat(full.isOutstanding(new NodeId(ReadTally.MAX_NODES))).isTrue();
-        assertThatThrownBy(() -> full.ask(new NodeId(65), true)).isInstanceOf(IllegalStateException.class);
+        assertThat(tally.isOutstanding(new NodeId(ReadTally.MAX_NODES))).isTrue();
+        assertThatThrownBy(() -> tally.ask(new NodeId(65), true)).isInstanceOf(IllegalStateException.class);
     }
 
     @Test

@@ -217,19 +217,28 @@ final class CombiningLane implements Lane {
 
     @Override
     public Timer schedule(long delayNanos, Runnable task) {
-        HeapEntry entry = new HeapEntry(System.nanoTime() + Math.max(0, delayNanos), task);
+        LaneTimer timer = new LaneTimer(System.nanoTime() + Math.max(0, delayNanos), task);
         if (isCurrent()) {
-            timers.add(entry);
+            timers.add(timer);
         } else {
-            execute(() -> timers.add(entry));
+            execute(() -> timers.add(timer));
         }
-        return () -> {
+        return timer;
+    }
+
+    private final class LaneTimer extends HeapEntry implements Timer {
+        LaneTimer(long due, Runnable task) {
+            super(due, task);
+        }
+
+        @Override
+        public void cancel() {
             if (isCurrent()) {
-                timers.remove(entry);
+                timers.remove(this);
             } else {
-                execute(() -> timers.remove(entry));
+                execute(() -> timers.remove(this));
             }
-        };
+        }
     }
 
     @Override

@@ -13,7 +13,7 @@ final class TimerHeap {
     private static final int NOT_IN_HEAP = -1;
 
     /** One timer. */
-    static final class HeapEntry {
+    static class HeapEntry {
         private final long due;
         private final Runnable task;
         private int heapIndex = NOT_IN_HEAP;

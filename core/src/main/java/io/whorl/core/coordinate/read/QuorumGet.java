@@ -30,7 +30,6 @@ import io.whorl.core.state.ClusterState;
 import io.whorl.core.version.Dot;
 import io.whorl.core.version.Record;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
@@ -114,12 +113,12 @@ public final class QuorumGet<T> implements InFlightRequest {
     private GetPhase phase = GetPhase.ASKING;
     private List<NodeId> candidates;
     private long number;
-    private long maxHedgeDelayNanos;
+
     private ReadTally tally;
     private NodeId valueSource;
     private int timerCount;
     private long startedAt;
-    private long halfTime;
+
     private Lane.Timer timer;
     private String lastRejection = "";
     private String bucketMismatch;
@@ -169,16 +168,23 @@ public final class QuorumGet<T> implements InFlightRequest {
             return;
         }
         startedAt = shard.now();
-        long remainingNanos = params.deadlineNanos() - startedAt;
-        if (remainingNanos <= 0) {
+        if (timeoutNanos() <= 0) {
             // Another request started this read too late. A timer would fail it only when the lane gets to that timer.
             callback.onFailure(RequestFailures.timedOut(0, tally.required(), "the read"));
             return;
         }
-        maxHedgeDelayNanos = remainingNanos / MAX_HEDGE_DELAY_DIVISOR;
-        halfTime = params.deadlineNanos() - remainingNanos / 2;
+
         number = completion.register(this, params.deadlineNanos(), this::onDeadline);
         askInitialNodes();
+    }
+
+    /** Returns the time that the read had when it started. */
+    private long timeoutNanos() {
+        return params.deadlineNanos() - startedAt;
+    }
+
+    private long maxHedgeDelayNanos() {
+        return timeoutNanos() / MAX_HEDGE_DELAY_DIVISOR;
     }
 
     private void plan() {
@@ -302,7 +308,7 @@ public final class QuorumGet<T> implements InFlightRequest {
      * next one.
      */
     private void ask(NodeId node) {
-        tally = tally.ask(node, isReplicaNode(node));
+        tally.ask(node, isReplicaNode(node));
         if (node.equals(shard.self())) {
             readLocally();
             return;
@@ -373,18 +379,17 @@ public final class QuorumGet<T> implements InFlightRequest {
             knowsKey = true;
         }
         responses.add(from, record);
-        tally = tally.respond(from, knowsKey);
+        tally.respond(from, knowsKey);
     }
 
     /** Marks a node as failed, and asks the next node in the list in its place. */
     private void replace(NodeId node) {
-        ReadTally next = tally.fail(node);
+        boolean wasOutstanding = tally.fail(node);
         responses.onFailed(node);
         if (node.equals(valueSource)) {
             valueSource = null;
         }
-        if (next != tally) {
-            tally = next;
+        if (wasOutstanding) {
             askNext();
         }
     }
@@ -393,7 +398,7 @@ public final class QuorumGet<T> implements InFlightRequest {
     private void postpone(NodeId node, String reason) {
         phase = phase == GetPhase.ASKING ? GetPhase.AWAITING_EPOCH : phase;
         lastRejection = reason;
-        tally = tally.postpone(node);
+        tally.postpone(node);
         responses.onFailed(node);
         if (node.equals(valueSource)) {
             valueSource = null;
@@ -449,7 +454,7 @@ public final class QuorumGet<T> implements InFlightRequest {
     @Override
     public void onDisconnected(NodeId node) {
         if (phase != GetPhase.FINISHED) {
-            tally = tally.atMost(params.readQuorum(shard));
+            tally.requireAtMost(params.readQuorum(shard));
             replace(node);
             decide();
         }
@@ -540,7 +545,8 @@ public final class QuorumGet<T> implements InFlightRequest {
         if (phase == GetPhase.FINISHED || phase == GetPhase.BACKING_OFF) {
             return;
         }
-        long delay = timerCount < MAX_HEDGES ? Math.min(maxHedgeDelayNanos, usualQuorumLatency()) : maxHedgeDelayNanos;
+        long delay =
+                timerCount < MAX_HEDGES ? Math.min(maxHedgeDelayNanos(), usualQuorumLatency()) : maxHedgeDelayNanos();
         timerCount++;
         timer = shard.schedule(Math.max(1, delay), () -> {
             onHedgeTimer();
@@ -554,29 +560,27 @@ public final class QuorumGet<T> implements InFlightRequest {
      */
     private long usualQuorumLatency() {
         int needed = tally.required() - tally.responded();
-        long[] latencies = tally.mapOutstanding(this::latencyLimit);
-        Arrays.sort(latencies);
-        long quorumLatency = needed < 1 || needed > latencies.length ? 0 : latencies[needed - 1];
+        long quorumLatency = tally.nthSmallestOfOutstanding(needed, this::latencyLimit);
         long latency = Math.max(quorumLatency, isAwaited(valueSource) ? latencyLimit(valueSource) : 0);
-        return latency == 0 ? maxHedgeDelayNanos : latency;
+        return latency == 0 ? maxHedgeDelayNanos() : latency;
     }
 
     private long latencyLimit(NodeId node) {
-        return shard.peers().readLatencies().timeoutNanos(node, maxHedgeDelayNanos);
+        return shard.peers().readLatencies().timeoutNanos(node, maxHedgeDelayNanos());
     }
 
     private void onHedgeTimer() {
-        boolean pastHalfTime = shard.now() - halfTime >= 0;
+        boolean pastHalfTime = params.deadlineNanos() - shard.now() <= timeoutNanos() / 2;
         for (NodeId node : tally.outstanding()) {
             if (pastHalfTime) {
                 shard.peers().onTimeout(node, startedAt);
             }
             if (shard.peers().isSilent(node)) {
-                tally = tally.overdue(node);
+                tally.markOverdue(node);
             }
         }
         if (pastHalfTime) {
-            tally = tally.overdue();
+            tally.markAllOverdue();
         }
         boolean isBusy = shard.requests().isBusy();
         if (!isBusy && hedge()) {
@@ -631,7 +635,7 @@ public final class QuorumGet<T> implements InFlightRequest {
                 && retirementsAtStart.freeze().isEmpty()) {
             // No repair while actors are frozen: a node may have responded, lost the value, and then sent its freeze
             // report. The repair would spread a value that no report covers.
-            new ReadRepair(shard, params).repair(responses, merged);
+            ReadRepair.repair(shard, params, responses, merged);
         }
     }
 

@@ -12,7 +12,6 @@ import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.spi.Transport.SendResult;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
-import io.whorl.core.version.Sibling;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,14 +28,20 @@ record ReadRepair(ShardContext shard, RequestParameters params) {
     private static final Logger LOG = LoggerFactory.getLogger(ReadRepair.class);
 
     /** Sends the merged record to the replica nodes whose responses differ from it. */
-    void repair(ReadResponses responses, Record merged) {
+    static void repair(ShardContext shard, RequestParameters params, ReadResponses responses, Record merged) {
+        List<NodeId> stale = responses.nodesThatDifferFrom(merged);
+        if (!stale.isEmpty()) {
+            new ReadRepair(shard, params).repair(stale, merged);
+        }
+    }
+
+    private void repair(List<NodeId> stale, Record merged) {
         ReplicaSlots slots = params.slots(shard);
-        List<NodeId> nodes = responses.nodes();
-        for (int i = 0; i < nodes.size(); i++) {
-            NodeId node = nodes.get(i);
-            if (!slots.isReader(node) || hasSameDots(responses.recordOf(node), merged)) {
+        for (NodeId node : stale) {
+            if (!slots.isReader(node)) {
                 continue;
             }
+
             if (shard.requests().isBusy()) {
                 shard.meters().add(Counter.READ_REPAIRS_SHED);
             } else if (node.equals(shard.self())) {
@@ -45,21 +50,6 @@ record ReadRepair(ShardContext shard, RequestParameters params) {
                 shard.meters().add(Counter.READ_REPAIRS);
             }
         }
-    }
-
-    /** Compares the siblings pairwise, which works because they are sorted by dot. */
-    private static boolean hasSameDots(Record response, Record merged) {
-        List<Sibling> reported = response.siblings();
-        List<Sibling> expected = merged.siblings();
-        if (response == merged || reported.size() != expected.size()) {
-            return response == merged;
-        }
-        for (int i = 0; i < reported.size(); i++) {
-            if (!reported.get(i).dot().equals(expected.get(i).dot())) {
-                return false;
-            }
-        }
-        return true;
     }
 
     private ReplicaMessage replicateMessage(Record merged) {

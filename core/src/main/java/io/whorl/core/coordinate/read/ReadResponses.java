@@ -11,13 +11,22 @@ import java.util.TreeMap;
 
 /** The responses to one get, and the state of the follow-up requests for values that are missing from them. */
 final class ReadResponses {
-    /** The default read quorum. */
-    private static final int USUAL_RESPONSES = 2;
+    /** One node's record, in a list that is sorted by node id. */
+    private static final class NodeResponse {
+        private final NodeId node;
+        private Record record;
+        private NodeResponse next;
 
-    /** The nodes that have responded, sorted by id. */
-    private final List<NodeId> nodes = new ArrayList<>(USUAL_RESPONSES);
-    /** The record from each of those nodes, at the same index. */
-    private final List<Record> records = new ArrayList<>(USUAL_RESPONSES);
+        NodeResponse(NodeId node, Record record, NodeResponse next) {
+            this.node = node;
+            this.record = record;
+            this.next = next;
+        }
+    }
+
+    /** Null until a node has responded. */
+    private NodeResponse first;
+
     /**
      * The nodes that were asked for the values of dots that they had reported. The flag is true while the response is
      * outstanding, and false if none will come. Null until a node is asked.
@@ -26,16 +35,20 @@ final class ReadResponses {
 
     /** Adds a response. A second response from the same node is merged with its first. */
     void add(NodeId from, Record filled) {
-        int index = 0;
-        while (index < nodes.size() && nodes.get(index).compareTo(from) < 0) {
-            index++;
+        NodeResponse previous = null;
+        NodeResponse next = first;
+        while (next != null && next.node.compareTo(from) < 0) {
+            previous = next;
+            next = next.next;
         }
-        if (index < nodes.size() && nodes.get(index).equals(from)) {
-            records.set(index, records.get(index).join(filled));
+        if (next != null && next.node.equals(from)) {
+            next.record = next.record.join(filled);
+        } else if (previous == null) {
+            first = new NodeResponse(from, filled, next);
         } else {
-            nodes.add(index, from);
-            records.add(index, filled);
+            previous.next = new NodeResponse(from, filled, next);
         }
+
         if (fetching != null) {
             fetching.remove(from);
         }
@@ -72,28 +85,44 @@ final class ReadResponses {
 
     /** Forgets everything, because the read restarts. */
     void clear() {
-        nodes.clear();
-        records.clear();
+        first = null;
         fetching = null;
     }
 
     /** Returns the join of all responses. */
     Record merged() {
         Record merged = Record.empty();
-        for (int i = 0; i < records.size(); i++) {
-            merged = merged.join(records.get(i));
+        for (NodeResponse response = first; response != null; response = response.next) {
+            merged = merged.join(response.record);
         }
         return merged;
     }
 
-    /** Returns the nodes that have responded, sorted by id. */
-    List<NodeId> nodes() {
+    /** Returns the nodes whose siblings differ from those of the given record, sorted by id. */
+    List<NodeId> nodesThatDifferFrom(Record merged) {
+        List<NodeId> nodes = List.of();
+        for (NodeResponse response = first; response != null; response = response.next) {
+            if (!hasSameDots(response.record, merged)) {
+                nodes = nodes.isEmpty() ? new ArrayList<>() : nodes;
+                nodes.add(response.node);
+            }
+        }
         return nodes;
     }
 
-    /** Returns the record that the node has sent. */
-    Record recordOf(NodeId node) {
-        return records.get(nodes.indexOf(node));
+    /** Compares the siblings pairwise, which works because they are sorted by dot. */
+    private static boolean hasSameDots(Record response, Record merged) {
+        List<Sibling> reported = response.siblings();
+        List<Sibling> expected = merged.siblings();
+        if (reported.size() != expected.size()) {
+            return false;
+        }
+        for (int i = 0; i < reported.size(); i++) {
+            if (!reported.get(i).dot().equals(expected.get(i).dot())) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Returns the dots of the record's siblings whose values no node has sent. */
@@ -109,11 +138,8 @@ final class ReadResponses {
 
     /** Returns true if a request for the dot's value is in flight. */
     boolean isFetching(Dot dot) {
-        if (fetching == null) {
-            return false;
-        }
-        for (Map.Entry<NodeId, Boolean> entry : fetching.entrySet()) {
-            if (entry.getValue() && recordOf(entry.getKey()).siblingDots().contains(dot)) {
+        for (NodeResponse response = first; response != null; response = response.next) {
+            if (isFetchingFrom(response.node) && response.record.has(dot)) {
                 return true;
             }
         }
@@ -123,10 +149,10 @@ final class ReadResponses {
     /** Returns the nodes that have reported the dot and have not been asked for its value yet, sorted by id. */
     List<NodeId> sourcesOf(Dot dot) {
         List<NodeId> sources = new ArrayList<>();
-        for (NodeId node : nodes) {
-            boolean asked = fetching != null && fetching.containsKey(node);
-            if (!asked && recordOf(node).siblingDots().contains(dot)) {
-                sources.add(node);
+        for (NodeResponse response = first; response != null; response = response.next) {
+            boolean asked = fetching != null && fetching.containsKey(response.node);
+            if (!asked && response.record.has(dot)) {
+                sources.add(response.node);
             }
         }
         return sources;
