@@ -1,12 +1,15 @@
 package io.whorl;
 
+import io.whorl.api.BucketSize;
 import io.whorl.api.Metrics;
 import io.whorl.api.NodeClosedException;
 import io.whorl.api.NodeEvent;
 import io.whorl.api.NodeStatus;
 import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.RequestTimedOutException;
+import io.whorl.api.RingStatus;
 import java.util.OptionalInt;
+import java.util.SortedMap;
 
 /**
  * Monitors one node, and changes the cluster through it. "This node" below means either the node in this process
@@ -55,4 +58,23 @@ public interface NodeOperations extends ClusterOperations {
      * on any thread, and works even if the node is overloaded or has stopped.
      */
     Metrics metrics();
+
+    /**
+     * Returns the ring, as this node knows it. A client fetches the latest cluster state from any member, and blocks for
+     * at most the request timeout.
+     */
+    default RingStatus ring() {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot report the ring");
+    }
+
+    /**
+     * Returns the approximate size of this node's share of each bucket, by name. The call reads up to 2,000 records per
+     * bucket. A bucket of registers is missing from the result, and so is a bucket whose storage cannot be read.
+     *
+     * @throws NodeClosedException if the node is closing or closed
+     * @throws IllegalStateException if called on one of the node's internal threads
+     */
+    default SortedMap<String, BucketSize> bucketSizes() {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot report the sizes of buckets");
+    }
 }

@@ -1,5 +1,6 @@
 package io.whorl.core.cluster;
 
+import io.whorl.api.BucketSize;
 import io.whorl.core.cluster.KeyCountEstimator.KeyCount;
 import io.whorl.core.handoff.HintBudget;
 import io.whorl.core.message.DataMessage;
@@ -17,6 +18,7 @@ import io.whorl.core.shard.LaneStatus;
 import io.whorl.core.shard.Shard;
 import io.whorl.core.shard.ShardGroup;
 import io.whorl.core.state.ClusterState;
+import io.whorl.core.store.StoredSize;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +27,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Queue;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -111,6 +115,23 @@ public final class DataReportExchange {
                 outbox.send(member, context.epoch(), new DataReport(0, isPersistent, 0, 0, localCounts));
             }
         }
+    }
+
+    /**
+     * Returns the size of this node's share of each bucket that does not hold registers. This method reads the disk, so
+     * it must not be called on a lane.
+     */
+    public SortedMap<String, BucketSize> bucketSizes(ClusterState state) {
+        SortedMap<String, BucketSize> sizes = new TreeMap<>();
+        for (BucketDefinition bucket : state.buckets()) {
+            if (!bucket.options().linearizable()) {
+                losses.countLocalKeys(state, bucket).ifPresent(count -> {
+                    long bytes = StoredSize.ofBucket(context.ports().storage(), bucket.number());
+                    sizes.put(bucket.name(), new BucketSize(count.replicas(), count.keys(), bytes));
+                });
+            }
+        }
+        return sizes;
     }
 
     /** Returns true if {@link #count} has anything to do. An idle node can thereby skip the count. */

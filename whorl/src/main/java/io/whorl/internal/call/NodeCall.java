@@ -2,10 +2,12 @@ package io.whorl.internal.call;
 
 import io.whorl.Whorl;
 import io.whorl.api.BucketOptions;
+import io.whorl.api.BucketSize;
 import io.whorl.api.ClusterPlan;
 import io.whorl.api.Metrics;
 import io.whorl.api.NodeStatus;
 import io.whorl.core.ring.ClusterLevel;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
@@ -51,6 +53,15 @@ public sealed interface NodeCall<R> extends ClientCall<R> {
         @Override
         public Metrics run(Whorl node) {
             return node.metrics();
+        }
+    }
+
+    /** See {@link Whorl#bucketSizes}. */
+    @WireName("BucketSizes")
+    record BucketSizesCall() implements MonitoringCall<Map<String, BucketSize>> {
+        @Override
+        public Map<String, BucketSize> run(Whorl node) {
+            return node.bucketSizes();
         }
     }
 

@@ -2,12 +2,14 @@ package io.whorl.internal.client;
 
 import io.whorl.NodeOperations;
 import io.whorl.api.BucketOptions;
+import io.whorl.api.BucketSize;
 import io.whorl.api.ClusterPlan;
 import io.whorl.api.DurationText;
 import io.whorl.api.Metrics;
 import io.whorl.api.NodeStatus;
 import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.RequestTimedOutException;
+import io.whorl.api.RingStatus;
 import io.whorl.api.WhorlException;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
@@ -15,6 +17,7 @@ import io.whorl.core.ring.NodeId;
 import io.whorl.core.state.ClusterState;
 import io.whorl.internal.call.NodeCall;
 import io.whorl.internal.call.NodeCall.AcceptLossCall;
+import io.whorl.internal.call.NodeCall.BucketSizesCall;
 import io.whorl.internal.call.NodeCall.ChangeBucketCall;
 import io.whorl.internal.call.NodeCall.DropBucketCall;
 import io.whorl.internal.call.NodeCall.LeaveCall;
@@ -32,11 +35,14 @@ import io.whorl.internal.call.NodeCall.ReweighCall;
 import io.whorl.internal.call.NodeCall.StatusCall;
 import io.whorl.internal.request.FailureTranslator;
 import io.whorl.internal.request.RequestDispatcher;
+import io.whorl.internal.status.RingStatuses;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -79,6 +85,16 @@ final class RemoteNode implements NodeOperations {
     @Override
     public Metrics metrics() {
         return call(new MetricsCall());
+    }
+
+    @Override
+    public RingStatus ring() {
+        return RingStatuses.of(requests.newestState("fetching the ring", timeoutNanos));
+    }
+
+    @Override
+    public SortedMap<String, BucketSize> bucketSizes() {
+        return new TreeMap<>(call(new BucketSizesCall()));
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.whorl.StopReason;
 import io.whorl.Whorl;
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
+import io.whorl.api.BucketSize;
 import io.whorl.api.Codec;
 import io.whorl.api.Counters;
 import io.whorl.api.DurationText;
@@ -15,6 +16,7 @@ import io.whorl.api.NodeEvent;
 import io.whorl.api.NodeStatus;
 import io.whorl.api.Outcome;
 import io.whorl.api.Registers;
+import io.whorl.api.RingStatus;
 import io.whorl.api.Sets;
 import io.whorl.api.StartFailedException;
 import io.whorl.api.StorageFailureException;
@@ -53,6 +55,7 @@ import io.whorl.internal.request.CallbackExecutor;
 import io.whorl.internal.request.InFlightCounter;
 import io.whorl.internal.request.RequestDispatcher;
 import io.whorl.internal.status.MetricsCollector;
+import io.whorl.internal.status.RingStatuses;
 import io.whorl.internal.status.StatusCollector;
 import io.whorl.transport.tls.TlsSettings;
 import java.time.Duration;
@@ -61,6 +64,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -375,6 +379,24 @@ public final class EmbeddedNode extends ClusterOperationsDelegate {
     @Override
     public Metrics metrics() {
         return metrics.collect();
+    }
+
+    @Override
+    public RingStatus ring() {
+        return node.state()
+                .map(RingStatuses::of)
+                .orElseGet(() -> new RingStatus(config.get(NodeOptions.CLUSTER_NAME), List.of()));
+    }
+
+    @Override
+    public SortedMap<String, BucketSize> bucketSizes() {
+        requests.requireMayBlock();
+        requests.enter();
+        try {
+            return node.state().map(node.dataReports()::bucketSizes).orElseGet(TreeMap::new);
+        } finally {
+            requests.leave();
+        }
     }
 
     @Override

@@ -78,6 +78,7 @@ class AccessGateTest {
                 new CreateBucketCall("carts", OPTIONS),
                 new StatusCall(),
                 new MetricsCall(),
+                new NodeCall.BucketSizesCall(),
                 new PlanJoinCall("", 1),
                 new PlanLeaveCall(),
                 new PlanRemoveCall("1"),
