@@ -7,8 +7,10 @@ import io.whorl.storage.RocksMemory;
 import io.whorl.storage.RocksOptions;
 import io.whorl.storage.RocksStorageEngine;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -64,6 +66,15 @@ record FilledDirectory(Path path, int keys) {
             if (batch.changes().size() == BATCH_KEYS || index == keys - 1) {
                 engine.apply(batch);
                 batch = new WriteBatch();
+            }
+        }
+    }
+
+    /** Reads all table files, so that the operating system caches them if it has the memory. */
+    void preload() throws IOException {
+        try (DirectoryStream<Path> tables = Files.newDirectoryStream(path.resolve("rocks"), "*.sst")) {
+            for (Path table : tables) {
+                Files.copy(table, OutputStream.nullOutputStream());
             }
         }
     }

@@ -26,6 +26,10 @@ import org.rocksdb.RocksDBException;
  * blocks a get reads from files because the block cache lacks them. It does so for keys that exist, and for absent keys,
  * which every put of a new key looks up.
  *
+ * <p>The files are read into the operating system's cache first. Otherwise the ratio would mostly show that the small
+ * directory is in that cache and the large one is not. If a turn takes much longer than its CPU time on an otherwise
+ * idle machine, the files did not stay there.
+ *
  * <p>The arguments are the folder for the data, by default {@code target/outgrown}, followed by the memory budgets in
  * MiB, by default 64 and 256. The data has about 4 GB, and stays in the folder for the next run.
  */
@@ -48,6 +52,8 @@ public final class OutgrownBenchmark {
         few.fill();
         many.fill();
         for (String budget : budgets) {
+            many.preload();
+            few.preload();
             compare(few, many, Integer.parseInt(budget), folder.resolve("counters"));
         }
     }
@@ -103,6 +109,7 @@ public final class OutgrownBenchmark {
         private final SplittableRandom random = new SplittableRandom(1);
         private double gets;
         private long cpuNanos;
+        private long elapsedNanos;
         private long blocks;
         private long indexBlocks;
         private long filterBlocks;
@@ -122,6 +129,7 @@ public final class OutgrownBenchmark {
                     .mapToObj(index -> present ? directory.key(index) : directory.absentKey(index))
                     .toList();
             counters.reset();
+            long startedAt = System.nanoTime();
             long start = THREADS.getCurrentThreadCpuTime();
             for (byte[] key : keys) {
                 if ((engine.get(Space.RECORDS, key) != null) != present) {
@@ -132,6 +140,7 @@ public final class OutgrownBenchmark {
             if (measured) {
                 gets += keys.size();
                 cpuNanos += nanos;
+                elapsedNanos += System.nanoTime() - startedAt;
                 blocks += counters.getBlockReadCount();
                 indexBlocks += counters.getIndexBlockReadCount();
                 filterBlocks += counters.getFilterBlockReadCount();
@@ -144,10 +153,11 @@ public final class OutgrownBenchmark {
         void print() {
             System.out.printf(
                     Locale.ROOT,
-                    "  %,11d keys: %5.1f us of CPU, %.1f filters checked; read %.2f data, %.2f index and %.2f filter"
+                    "  %,11d keys: %5.1f us of CPU in %.1f us, %.1f filters checked; read %.2f data, %.2f index and %.2f filter"
                             + " blocks, %,.0f bytes%n",
                     directory.keys(),
                     cpuNanos / gets / 1e3,
+                    elapsedNanos / gets / 1e3,
                     filterChecks / gets,
                     (blocks - indexBlocks - filterBlocks) / gets,
                     indexBlocks / gets,
