@@ -28,6 +28,7 @@ public final class AntiEntropy {
     private final LongSupplier requestIds;
     private final RepairSettings settings;
     private final MaintenanceScheduler maintenance;
+    private final RepairRoundSpacing spacing;
     private final PruningSchedule pruning;
     private final RepairResponder responder;
     private final SweepScheduler sweeps;
@@ -48,6 +49,7 @@ public final class AntiEntropy {
         this.throttle = new RepairThrottle(
                 shard.lane(), () -> shard.commits().served(), shard::requestsInFlight, settings.batchBytes());
         this.maintenance = new MaintenanceScheduler(shard, throttle, settings.dotLogLimit());
+        this.spacing = new RepairRoundSpacing(() -> shard.commits().served());
         this.pruning = new PruningSchedule(() -> shard.commits().served());
         this.sweeps = new SweepScheduler(
                 shard, throttle, replicas, id -> exchanges.get(id).values(), this::refresh);
@@ -184,12 +186,16 @@ public final class AntiEntropy {
     }
 
     /**
-     * Runs one round: prunes dot logs, strips due records, and sends all due summaries and requests.
+     * Runs one round: prunes dot logs, strips due records, and sends all due summaries and requests. A busy lane with
+     * many replicas {@linkplain RepairRoundSpacing skips} rounds.
      *
      * @return true if there was work or a request is still in flight; data that an unreachable peer lacks does not
      *     count
      */
     public boolean runRound() {
+        if (!spacing.isDue(replicas.size())) {
+            return true;
+        }
         boolean busy = false;
         // Prune all replicas first, because reading a replica flushes the group commit.
         pruning.runRound(
@@ -203,6 +209,7 @@ public final class AntiEntropy {
         for (PeerRepair peerRepair : peerRepairs.values()) {
             busy |= peerRepair.runRound();
         }
+        spacing.onRoundFinished();
         return busy;
     }
 

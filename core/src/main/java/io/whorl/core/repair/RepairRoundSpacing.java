@@ -1,0 +1,45 @@
+package io.whorl.core.repair;
+
+import java.util.function.LongSupplier;
+
+/**
+ * Decides in which intervals a lane runs a round of anti-entropy. A round visits every open replica, and sends a summary
+ * for each one that has changed, whether by one write or by a thousand. If writes are spread over thousands of replicas,
+ * a round in every interval costs more than the writes themselves. A busy lane with many replicas therefore spaces its
+ * rounds.
+ *
+ * <p>The repairs that matter most do not wait for a round: a coordinator sends an urgent summary to a node that has not
+ * acknowledged a write, and nodes exchange summaries when they connect or their slots change.
+ */
+final class RepairRoundSpacing {
+    /** A busy lane waits one interval for each this many open replicas. */
+    static final int REPLICAS_PER_INTERVAL = 512;
+
+    /** The maximum number of intervals between two rounds. */
+    static final int MAX_INTERVALS = 10;
+
+    /** A lane is busy if it has served this many requests per interval, on average since the last round. */
+    static final long BUSY_REQUESTS = 200;
+
+    private final LongSupplier served;
+    private long atLastRound;
+    private int intervals;
+
+    /** @param served supplies the number of steps that the lane has executed */
+    RepairRoundSpacing(LongSupplier served) {
+        this.served = served;
+    }
+
+    /** Called once per interval. Returns true if the lane has to run a round, and then call {@link #onRoundFinished}. */
+    boolean isDue(int openReplicas) {
+        intervals++;
+        boolean busy = served.getAsLong() - atLastRound >= BUSY_REQUESTS * intervals;
+        return !busy || intervals >= Math.min(MAX_INTERVALS, openReplicas / REPLICAS_PER_INTERVAL);
+    }
+
+    /** Resets the counts. A round executes steps too, which must not count as load. */
+    void onRoundFinished() {
+        intervals = 0;
+        atLastRound = served.getAsLong();
+    }
+}
