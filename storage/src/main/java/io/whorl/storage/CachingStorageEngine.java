@@ -72,11 +72,27 @@ public final class CachingStorageEngine implements StorageEngine {
         }
         int hash = cache.hash(key);
         byte[] cached = closed ? null : cache.get(key, hash);
+        return cached != null ? cached : load(key, hash);
+    }
+
+    @Override
+    public <T> T read(Space space, byte[] key, ValueDecoder<T> decoder) {
+        if (space != Space.RECORDS) {
+            return engine.read(space, key, decoder);
+        }
+        int hash = cache.hash(key);
+        T cached = closed ? null : cache.read(key, hash, decoder);
         if (cached != null) {
             return cached;
         }
+        byte[] value = load(key, hash);
+        return value == null ? null : decoder.decode(value, 0, value.length);
+    }
+
+    /** Reads a record from the wrapped engine, and caches it. */
+    private byte[] load(byte[] key, int hash) {
         long version = cache.version(hash);
-        byte[] value = engine.get(space, key);
+        byte[] value = engine.get(Space.RECORDS, key);
         if (value != null) {
             cache.putIfUnchanged(key, hash, value, version);
         }

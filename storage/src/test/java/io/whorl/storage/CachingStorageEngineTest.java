@@ -58,7 +58,10 @@ class CachingStorageEngineTest {
                 for (int step = 0; step < 3_000; step++) {
                     byte[] key = key(random);
                     if (random.nextInt(3) > 0) {
-                        assertThat(engine.get(Space.RECORDS, key))
+                        byte[] value = step % 2 == 0
+                                ? engine.get(Space.RECORDS, key)
+                                : engine.read(Space.RECORDS, key, Arrays::copyOfRange);
+                        assertThat(value)
                                 .describedAs("seed %d, step %d", seed, step)
                                 .isEqualTo(underlying.get(Space.RECORDS, key));
                         byte[] prefix = engine.cachedPrefix(Space.RECORDS, key);

@@ -98,6 +98,15 @@ final class MonitoredStorage implements StorageEngine {
     }
 
     @Override
+    public <T> T read(Space space, byte[] key, ValueDecoder<T> decoder) {
+        try {
+            return engine.read(space, key, decoder);
+        } catch (StorageException e) {
+            throw reported(e);
+        }
+    }
+
+    @Override
     public byte[] cachedPrefix(Space space, byte[] key) {
         return engine.cachedPrefix(space, key);
     }

@@ -93,6 +93,25 @@ public interface StorageEngine extends AutoCloseable {
      */
     byte[] get(Space space, byte[] key);
 
+    /** Decodes a stored value from a range of an array. */
+    interface ValueDecoder<T> {
+        /**
+         * Returns the decoded value, which must not be null. The array may belong to the engine, which may hold a lock
+         * meanwhile. A decoder therefore must not modify or retain the array, and must not call the engine.
+         */
+        T decode(byte[] bytes, int start, int end);
+    }
+
+    /**
+     * Decodes the value that {@link #get} would return. An engine that has the value in memory need not copy it first.
+     *
+     * @return the decoder's result, or null if the key is absent
+     */
+    default <T> T read(Space space, byte[] key, ValueDecoder<T> decoder) {
+        byte[] value = get(space, key);
+        return value == null ? null : decoder.decode(value, 0, value.length);
+    }
+
     /**
      * Returns a prefix of a key's value, possibly the whole value, if it is still in memory as it was passed to
      * {@link #apply}. The caller may trust these bytes without validating the whole value, unlike the result of

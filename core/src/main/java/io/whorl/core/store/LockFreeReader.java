@@ -3,7 +3,6 @@ package io.whorl.core.store;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.ring.ReplicaId;
-import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
@@ -68,11 +67,8 @@ public final class LockFreeReader {
             this.strict = strict;
         }
 
-        Record filled(byte[] stored) {
-            Record record = stored == null
-                    ? Record.empty()
-                    : StoredValueCodec.openRecord(stored).resolved(retired);
-            return record.fill(seen.bases());
+        Record filled(Record stored) {
+            return stored.resolved(retired).fill(seen.bases());
         }
     }
 
@@ -137,7 +133,7 @@ public final class LockFreeReader {
                 return null;
             }
             storageKey = storageKey == null ? ReplicaKeys.record(id, key) : storageKey;
-            byte[] stored = storage.get(Space.RECORDS, storageKey);
+            Record stored = StoredValueCodec.readRecord(storage, storageKey, true);
             if (view == before) {
                 return before.filled(stored);
             }

@@ -94,8 +94,12 @@ public final class StoredRecords {
     }
 
     private Record read(byte[] key, boolean withValues) {
-        byte[] stored = storage.get(Space.RECORDS, storageKey(key));
-        return stored == null ? Record.empty() : open(stored, withValues);
+        try {
+            return StoredValueCodec.readRecord(storage, storageKey(key), withValues)
+                    .resolved(retiredActors);
+        } catch (MalformedBytesException e) {
+            return onUnreadable(e);
+        }
     }
 
     /** Returns the storage key of a key's record. Neither array may be modified. */
@@ -117,18 +121,19 @@ public final class StoredRecords {
     }
 
     Record open(byte[] stored) {
-        return open(stored, true);
+        try {
+            return StoredValueCodec.openRecord(stored).resolved(retiredActors);
+        } catch (MalformedBytesException e) {
+            return onUnreadable(e);
+        }
     }
 
-    private Record open(byte[] stored, boolean withValues) {
-        try {
-            return StoredValueCodec.openRecord(stored, withValues).resolved(retiredActors);
-        } catch (MalformedBytesException e) {
-            if (bugs.has(PlantedBug.TRUSTED_ABSENCE)) {
-                return Record.empty();
-            }
-            throw e;
+    /** Rethrows the exception, because unreadable data must never be reported as absent. */
+    private Record onUnreadable(MalformedBytesException e) {
+        if (bugs.has(PlantedBug.TRUSTED_ABSENCE)) {
+            return Record.empty();
         }
+        throw e;
     }
 
     /**

@@ -1,6 +1,8 @@
 package io.whorl.core.store;
 
 import io.whorl.core.spi.Space;
+import io.whorl.core.spi.StorageEngine;
+import io.whorl.core.spi.StorageEngine.ValueDecoder;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.version.ByteReader;
 import io.whorl.core.version.ByteWriter;
@@ -15,6 +17,9 @@ import io.whorl.core.version.RecordCodec;
 final class StoredValueCodec {
     private static final byte FORMAT = 1;
     private static final byte[] FORMAT_HEAD = {FORMAT};
+    private static final ValueDecoder<Record> WITH_VALUES = (bytes, start, end) -> openRecord(bytes, start, end, true);
+    private static final ValueDecoder<Record> WITHOUT_VALUES =
+            (bytes, start, end) -> openRecord(bytes, start, end, false);
 
     private StoredValueCodec() {}
 
@@ -38,7 +43,17 @@ final class StoredValueCodec {
 
     /** Verifies and decodes a record. Its values are withheld unless {@code withValues} is true. */
     static Record openRecord(byte[] stored, boolean withValues) {
-        ByteReader in = ChecksumEnvelope.reader(FORMAT, stored);
+        return openRecord(stored, 0, stored.length, withValues);
+    }
+
+    /** Reads, verifies and decodes a record like {@link #openRecord}. Returns the empty record if the key is absent. */
+    static Record readRecord(StorageEngine storage, byte[] storageKey, boolean withValues) {
+        Record record = storage.read(Space.RECORDS, storageKey, withValues ? WITH_VALUES : WITHOUT_VALUES);
+        return record == null ? Record.empty() : record;
+    }
+
+    private static Record openRecord(byte[] bytes, int start, int end, boolean withValues) {
+        ByteReader in = ChecksumEnvelope.reader(FORMAT, bytes, start, end);
         Record record = withValues ? RecordCodec.read(in) : RecordCodec.readWithheld(in);
         in.expectEnd();
         return record;

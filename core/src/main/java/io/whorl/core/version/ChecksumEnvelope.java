@@ -78,7 +78,7 @@ public final class ChecksumEnvelope {
      *     of a newer version
      */
     public static byte[] open(byte format, byte[] sealed) {
-        check(format, sealed);
+        check(format, sealed, 0, sealed.length);
         return Arrays.copyOfRange(sealed, 1, sealed.length - CRC_BYTES);
     }
 
@@ -90,8 +90,13 @@ public final class ChecksumEnvelope {
      * @throws MalformedBytesException under the same conditions as {@link #open}
      */
     public static ByteReader reader(byte format, byte[] sealed) {
-        check(format, sealed);
-        return new ByteReader(sealed, 1, sealed.length - CRC_BYTES);
+        return reader(format, sealed, 0, sealed.length);
+    }
+
+    /** Like {@link #reader(byte, byte[])}, for an envelope that occupies a range of an array. */
+    public static ByteReader reader(byte format, byte[] bytes, int start, int end) {
+        check(format, bytes, start, end);
+        return new ByteReader(bytes, start + 1, end - CRC_BYTES);
     }
 
     /**
@@ -124,30 +129,28 @@ public final class ChecksumEnvelope {
         return Optional.empty();
     }
 
-    private static void check(byte format, byte[] sealed) {
-        if (sealed.length < OVERHEAD) {
+    private static void check(byte format, byte[] bytes, int start, int end) {
+        int length = end - start;
+        if (length < OVERHEAD) {
             throw new MalformedBytesException(
-                    MalformationType.TOO_SHORT,
-                    "the end of sealed bytes",
-                    sealed.length,
-                    "at least " + OVERHEAD + " bytes");
+                    MalformationType.TOO_SHORT, "the end of sealed bytes", length, "at least " + OVERHEAD + " bytes");
         }
-        int end = sealed.length - CRC_BYTES;
-        int stored = (int) INTS.get(sealed, end);
-        int computed = crc(sealed, end);
+        int covered = length - CRC_BYTES;
+        int stored = (int) INTS.get(bytes, start + covered);
+        int computed = crc(bytes, start, covered);
         // Verify the checksum first, so that a flipped bit in the format byte is reported as corruption and not as a
         // newer version.
         if (stored != computed) {
             throw new MalformedBytesException(
                     MalformationType.CHECKSUM,
                     "checksum " + Integer.toHexString(stored),
-                    end,
+                    covered,
                     Integer.toHexString(computed) + " for these bytes; they were damaged");
         }
-        if (sealed[0] != format) {
-            String prefix = sealed[0] > format ? "written by a newer version; " : "";
+        if (bytes[start] != format) {
+            String prefix = bytes[start] > format ? "written by a newer version; " : "";
             throw new MalformedBytesException(
-                    MalformationType.UNKNOWN_FORMAT, prefix + "format " + sealed[0], 0, "format " + format);
+                    MalformationType.UNKNOWN_FORMAT, prefix + "format " + bytes[start], 0, "format " + format);
         }
     }
 
@@ -161,8 +164,12 @@ public final class ChecksumEnvelope {
 
     /** Returns the CRC32C of the first {@code length} bytes of an array. */
     static int crc(byte[] bytes, int length) {
+        return crc(bytes, 0, length);
+    }
+
+    private static int crc(byte[] bytes, int start, int length) {
         CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, length);
+        crc.update(bytes, start, length);
         return (int) crc.getValue();
     }
 }

@@ -98,6 +98,13 @@ public record Record(List<Sibling> siblings, DotSet context) {
         if (isEmpty()) {
             return other;
         }
+        if (siblings.size() == 1
+                && other.siblings.size() == 1
+                && other.has(siblings.get(0).dot())) {
+            // Two replicas that agree, as in nearly every read.
+            boolean onlyOtherHasValue = !isComplete() && other.isComplete();
+            return (onlyOtherHasValue ? other : this).withContext(context.join(other.context));
+        }
         Sibling[] joined = new Sibling[siblings.size() + other.siblings.size()];
         int size = 0;
         boolean sameAsThis = true;

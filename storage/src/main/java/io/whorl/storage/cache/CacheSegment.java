@@ -1,5 +1,6 @@
 package io.whorl.storage.cache;
 
+import io.whorl.core.spi.StorageEngine.ValueDecoder;
 import io.whorl.core.spi.WriteBatch.PutEntry;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -122,9 +123,9 @@ public final class CacheSegment {
     }
 
     /**
-     * Returns a copy of the key's value, or null if the value is not cached in full or another thread holds the lock.
+     * Decodes the key's value in place. Returns null if the value is not cached in full or another thread holds the lock.
      */
-    byte[] get(byte[] key, int hash) {
+    <T> T read(byte[] key, int hash, ValueDecoder<T> decoder) {
         if (!lock.tryLock()) {
             return null;
         }
@@ -134,7 +135,7 @@ public final class CacheSegment {
                 misses++;
                 return null;
             }
-            return recordHitAndCopy(entry, key.length, REFERENCED | READ);
+            return recordHit(entry, key.length, REFERENCED | READ, decoder);
         } finally {
             lock.unlock();
         }
@@ -150,7 +151,9 @@ public final class CacheSegment {
         }
         try {
             int entry = findValid(key, hash);
-            return entry == NONE || !hasFlag(entry, WRITTEN) ? null : recordHitAndCopy(entry, key.length, REFERENCED);
+            return entry == NONE || !hasFlag(entry, WRITTEN)
+                    ? null
+                    : recordHit(entry, key.length, REFERENCED, Arrays::copyOfRange);
         } finally {
             lock.unlock();
         }
@@ -161,11 +164,11 @@ public final class CacheSegment {
         return entry == NONE || getField(entry, VALUE_LENGTH) == UNKNOWN ? NONE : entry;
     }
 
-    private byte[] recordHitAndCopy(int entry, int keyLength, int flags) {
+    private <T> T recordHit(int entry, int keyLength, int flags, ValueDecoder<T> decoder) {
         hits++;
         setField(entry, FLAGS, getField(entry, FLAGS) | flags);
         int from = entry + HEADER_BYTES + keyLength;
-        return Arrays.copyOfRange(data, from, from + getField(entry, VALUE_LENGTH));
+        return decoder.decode(data, from, from + getField(entry, VALUE_LENGTH));
     }
 
     private boolean hasFlag(int entry, int flag) {

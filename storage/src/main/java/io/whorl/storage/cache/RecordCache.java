@@ -1,5 +1,6 @@
 package io.whorl.storage.cache;
 
+import io.whorl.core.spi.StorageEngine.ValueDecoder;
 import io.whorl.core.spi.WriteBatch.PutEntry;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -71,7 +72,12 @@ public final class RecordCache {
 
     /** Returns a copy of the key's value, or null on a cache miss. */
     public byte[] get(byte[] key, int hash) {
-        return segment(hash).get(key, hash);
+        return read(key, hash, Arrays::copyOfRange);
+    }
+
+    /** Decodes the key's value in place. Returns null on a cache miss. */
+    public <T> T read(byte[] key, int hash, ValueDecoder<T> decoder) {
+        return segment(hash).read(key, hash, decoder);
     }
 
     /** Returns a prefix of the key's value, possibly the whole value, or null on a cache miss. */

@@ -72,6 +72,11 @@ final class CountingStorageEngine implements StorageEngine {
     }
 
     @Override
+    public <T> T read(Space space, byte[] key, ValueDecoder<T> decoder) {
+        return storage.read(space, key, decoder);
+    }
+
+    @Override
     public byte[] cachedPrefix(Space space, byte[] key) {
         return storage.cachedPrefix(space, key);
     }
