@@ -1,5 +1,6 @@
 package io.whorl.benchmarks;
 
+import io.whorl.benchmarks.calls.CallsBenchmark;
 import io.whorl.benchmarks.footprint.Burst;
 import io.whorl.benchmarks.footprint.DiskUse;
 import io.whorl.benchmarks.footprint.Idling;
@@ -39,6 +40,8 @@ enum BenchmarkSuite {
     BURST(Burst.class, "-Xmx1g"),
     MANYKEYS(ManyKeysBenchmark.class, "-Xmx2g"),
     TOGETHER(TogetherBenchmark.class, "-Xmx1g"),
+    /** The options name the comparisons to run; by default all run. */
+    CALLS(CallsBenchmark.class, "-Xmx2g"),
     BACKUP(BackupBenchmark.class, "-Xmx2g"),
     JOIN(JoinBenchmark.class),
     JMH(Main.class);

@@ -12,6 +12,11 @@ public interface AsyncCounters<K> {
     /** Asynchronous form of {@link Counters#add}. */
     CompletableFuture<Void> add(K key, long delta);
 
+    /** Asynchronous form of {@link Counters#addAndGet}. */
+    default CompletableFuture<Long> addAndGet(K key, long delta) {
+        throw new UnsupportedOperationException("only the counters of a Whorl node or client support this");
+    }
+
     /** Asynchronous form of {@link Counters#get}. */
     CompletableFuture<Long> get(K key);
 
@@ -31,6 +36,11 @@ public interface AsyncCounters<K> {
     /** See {@link Counters#expireAfter}. */
     default AsyncCounters<K> expireAfter(Duration time) {
         return sync().expireAfter(time).async();
+    }
+
+    /** See {@link Counters#keepingExpiry}. */
+    default AsyncCounters<K> keepingExpiry() {
+        return sync().keepingExpiry().async();
     }
 
     /** Returns the blocking form of this handle. */

@@ -28,6 +28,29 @@ public interface Counters<K> {
     void add(K key, long delta);
 
     /**
+     * Adds to a counter, and returns the new total. The total includes every add that the counter's replicas
+     * acknowledged before this call began.
+     *
+     * <p>One replica node applies all these calls for a counter in turn, as it does {@linkplain Bucket#update updates}.
+     * While no node fails, each caller therefore gets the total of its own add: callers that add positive amounts never
+     * get the same total. During a network partition, or while a replica is moving, two nodes can apply adds that the
+     * other's totals do not include yet. Every add still counts exactly once.
+     *
+     * <pre>{@code
+     * boolean admitted = requests.expireAfter(Duration.ofMinutes(1)).keepingExpiry().addAndGet(user, 1) <= 10;
+     * }</pre>
+     *
+     * @param delta the amount to add, which may be negative
+     * @throws QuorumUnavailableException if no replica node is reachable, even if fallback nodes are; not applied
+     * @throws ChangeRefusedException if a member runs a version without this call; not applied
+     * @throws WhorlException if too few nodes acknowledge in time; {@link WhorlException#outcome} indicates whether the
+     *     addition may have counted
+     */
+    default long addAndGet(K key, long delta) {
+        throw new UnsupportedOperationException("only the counters of a Whorl node or client support this");
+    }
+
+    /**
      * Returns the value of a counter, or 0 if the counter is absent, deleted or expired.
      *
      * @throws WhorlException if too few nodes respond in time
@@ -65,7 +88,7 @@ public interface Counters<K> {
 
     /**
      * Returns a handle whose adds give the whole counter this time to live, and that keeps all other options. The time
-     * restarts with each add.
+     * restarts with each add, unless the handle is {@link #keepingExpiry}.
      *
      * @throws IllegalArgumentException if the time is not between 1 millisecond and 100 years
      */
@@ -73,12 +96,24 @@ public interface Counters<K> {
         throw new UnsupportedOperationException("only the counters of a Whorl node or client support this");
     }
 
-    /** Returns a handle on the same counters that reads with the given options. */
+    /**
+     * Returns a handle whose adds leave the expiry of an existing counter as it is, and that keeps all other options.
+     * Only the first add starts the time to live of the handle or of the bucket, which makes a fixed window. When the
+     * window ends, the next add counts from zero and starts the next one. A counter that exists without an expiry stays
+     * without one.
+     *
+     * <p>Each {@link #add} of this handle is coordinated like {@link #addAndGet}, and can fail for the same reasons.
+     */
+    default Counters<K> keepingExpiry() {
+        throw new UnsupportedOperationException("only the counters of a Whorl node or client support this");
+    }
+
+    /** Returns a handle on the same counters in which the given options replace all read options of this handle. */
     Counters<K> with(ReadOptions options);
 
     /**
-     * Returns a handle on the same counters that writes with the given options. An expiry applies to the whole counter,
-     * and restarts with each add.
+     * Returns a handle on the same counters in which the given options replace all write options of this handle,
+     * including {@link #keepingExpiry}. An expiry applies to the whole counter, and restarts with each add.
      */
     Counters<K> with(WriteOptions options);
 

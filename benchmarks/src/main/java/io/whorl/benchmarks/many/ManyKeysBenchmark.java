@@ -68,7 +68,7 @@ public final class ManyKeysBenchmark {
         }
     }
 
-    static <K> void runInThreads(int count, List<K> keys, Consumer<K> request) throws InterruptedException {
+    public static <K> void runInThreads(int count, List<K> keys, Consumer<K> request) throws InterruptedException {
         AtomicInteger next = new AtomicInteger();
         List<Thread> threads = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -91,7 +91,7 @@ public final class ManyKeysBenchmark {
         return arguments.length > index ? Integer.parseInt(arguments[index]) : defaultValue;
     }
 
-    static void deleteRecursively(Path directory) throws IOException {
+    public static void deleteRecursively(Path directory) throws IOException {
         try (Stream<Path> paths = Files.walk(directory)) {
             for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(path);

@@ -11,11 +11,11 @@ import java.util.Locale;
  *
  * @param pairs the number of measured rounds per variant, which follow two warm-up rounds
  */
-record PairedComparison(int pairs) {
+public record PairedComparison(int pairs) {
     private static final int WARM_UP_PAIRS = 2;
 
     /** One round of a variant. */
-    interface TimedRound {
+    public interface TimedRound {
         void run() throws InterruptedException;
     }
 
@@ -25,7 +25,7 @@ record PairedComparison(int pairs) {
      * @param itemsA the number of items in a round of the first variant
      * @param itemsB the number of items in a round of the second variant
      */
-    void compare(String labelA, int itemsA, TimedRound variantA, String labelB, int itemsB, TimedRound variantB)
+    public void compare(String labelA, int itemsA, TimedRound variantA, String labelB, int itemsB, TimedRound variantB)
             throws InterruptedException {
         List<Double> ratesA = new ArrayList<>();
         List<Double> ratesB = new ArrayList<>();

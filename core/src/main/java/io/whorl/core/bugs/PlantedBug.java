@@ -173,6 +173,10 @@ public enum PlantedBug {
     ADD_WITHOUT_READ,
     /** An add that could not read from a quorum trusts the coordinator's record. */
     STALE_COUNTER_TRUSTED,
+    /** An add computes its total from the quorum read alone, and misses the adds that were applied since the read. */
+    TOTAL_FROM_PRIOR_READ,
+    /** An add that is to keep the counter's expiry sets its own. */
+    WINDOW_EXTENDED,
     /** A replica sweeps an expired counter without asking its peers for later adds. */
     STALE_COUNTER_SWEPT,
     /** A replica sweeps an expired last-write-wins record while a hint may still hold an older value. */

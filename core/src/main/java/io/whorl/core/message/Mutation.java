@@ -21,9 +21,26 @@ import java.util.function.UnaryOperator;
  * @param adds true if the value is an 8-byte number to add to the key's counter; such a write has no context
  * @param touched the dot of the value whose expiry a touch changes; null for every other write. A touch also carries
  *     the value, a context and {@code read}, so that a node of a version without this field executes it as an update
+ * @param keepsExpiry true if the write leaves the key's expiry as it is. An add then uses {@code expiry} only if the
+ *     counter is absent. An update carries in {@code expiry} the expiry that its caller has read
+ * @param returnsTotal true for an add whose result contains the counter's new total
  */
 public record Mutation(
-        byte[] value, DotSet context, long expiry, DotSet read, boolean untrusted, boolean adds, Dot touched) {
+        byte[] value,
+        DotSet context,
+        long expiry,
+        DotSet read,
+        boolean untrusted,
+        boolean adds,
+        Dot touched,
+        boolean keepsExpiry,
+        boolean returnsTotal) {
+
+    /** Creates a write that sets the expiry and returns no total. */
+    public Mutation(
+            byte[] value, DotSet context, long expiry, DotSet read, boolean untrusted, boolean adds, Dot touched) {
+        this(value, context, expiry, read, untrusted, adds, touched, false, false);
+    }
 
     /** Creates a write that is not a touch. */
     public Mutation(byte[] value, DotSet context, long expiry, DotSet read, boolean untrusted, boolean adds) {
@@ -86,14 +103,45 @@ public record Mutation(
         return isTouch() || (isDelete() && context == null);
     }
 
+    /**
+     * Returns true for an add whose effect or result depends on the adds before it. One replica node coordinates all
+     * such adds of a counter.
+     */
+    public boolean isOrderedAdd() {
+        return adds && (keepsExpiry || returnsTotal);
+    }
+
+    /** Returns true for an update or an ordered add, which the first reachable replica node coordinates. */
+    public boolean needsFirstReplica() {
+        return read != null || isOrderedAdd();
+    }
+
+    /**
+     * Returns true if {@code expiry} was read from the key. It must then be stored exactly: neither converted between
+     * clocks, nor replaced by the bucket's default if it is 0.
+     */
+    public boolean hasStoredExpiry() {
+        return keepsExpiry && !adds;
+    }
+
+    /** Returns a copy of this add or update that leaves the key's expiry as it is. */
+    public Mutation keepingExpiry() {
+        return new Mutation(value, context, expiry, read, untrusted, adds, touched, true, returnsTotal);
+    }
+
+    /** Returns a copy of this add whose result contains the counter's new total. */
+    public Mutation returningTotal() {
+        return new Mutation(value, context, expiry, read, untrusted, adds, touched, keepsExpiry, true);
+    }
+
     /** Returns a copy with the given expiry. */
     public Mutation withExpiry(long wallMillis) {
-        return new Mutation(value, context, wallMillis, read, untrusted, adds, touched);
+        return new Mutation(value, context, wallMillis, read, untrusted, adds, touched, keepsExpiry, returnsTotal);
     }
 
     /** Returns a copy with the given context. */
     public Mutation withContext(DotSet other, boolean isUntrusted) {
-        return new Mutation(value, other, expiry, read, isUntrusted, adds, touched);
+        return new Mutation(value, other, expiry, read, isUntrusted, adds, touched, keepsExpiry, returnsTotal);
     }
 
     /** Returns a copy in which each dot set is replaced by the function's result. */
@@ -107,7 +155,9 @@ public record Mutation(
                         mapNullable(read, mapper),
                         untrusted,
                         adds,
-                        touched);
+                        touched,
+                        keepsExpiry,
+                        returnsTotal);
     }
 
     private static DotSet mapNullable(DotSet dots, UnaryOperator<DotSet> mapper) {

@@ -436,11 +436,19 @@ public sealed interface ReplicaMessage extends Message
     /**
      * Reports that a quorum has acknowledged the forwarded write. Carries the history of the resulting record, and the
      * write's timestamp.
+     *
+     * @param total the counter's value after an add that returns it; 0 for every other write
      */
-    record ForwardDone(long request, ReplicaId replica, DotSet history, long timestamp) implements ReplicaResponse {
+    record ForwardDone(long request, ReplicaId replica, DotSet history, long timestamp, long total)
+            implements ReplicaResponse {
+        /** Creates the response to a write that returns no total. */
+        public ForwardDone(long request, ReplicaId replica, DotSet history, long timestamp) {
+            this(request, replica, history, timestamp, 0);
+        }
+
         @Override
         public ForwardDone mapDots(UnaryOperator<DotSet> mapper) {
-            return new ForwardDone(request, replica, mapper.apply(history), timestamp);
+            return new ForwardDone(request, replica, mapper.apply(history), timestamp, total);
         }
 
         @Override

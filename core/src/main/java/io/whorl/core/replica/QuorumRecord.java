@@ -10,8 +10,15 @@ import io.whorl.core.version.Record;
  *     later writes
  * @param isClockKnown whether {@code readAt} is the cluster's time. Just after a start it can be this node's own time,
  *     which may be wrong
+ * @param isStorable whether the record may be merged into the local replica. As in read repair, it may not if actors
+ *     were being retired during the read
  */
-public record QuorumRecord(Record record, long readAt, boolean isClockKnown) {
+public record QuorumRecord(Record record, long readAt, boolean isClockKnown, boolean isStorable) {
+
+    /** Creates a result whose record is not to be stored. */
+    public QuorumRecord(Record record, long readAt, boolean isClockKnown) {
+        this(record, readAt, isClockKnown, false);
+    }
 
     /** Returns true if a quorum responded. */
     public boolean isConfirmed() {

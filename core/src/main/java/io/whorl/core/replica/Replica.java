@@ -337,6 +337,11 @@ public final class Replica implements SyncScheduler.Participant {
         return steps.stageRequest(() -> counterWriter.add(key, write, timestamp, read));
     }
 
+    /** Returns a key's filled record, including the changes of staged steps. */
+    public Record current(byte[] key) {
+        return steps.stageRequest(() -> store.records().get(key).fill(store.seen()));
+    }
+
     /**
      * Coordinates a touch.
      *

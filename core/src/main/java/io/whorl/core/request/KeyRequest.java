@@ -176,6 +176,9 @@ public sealed interface KeyRequest<R> {
 
         @Override
         public int requiredLevel() {
+            if (write.isOrderedAdd()) {
+                return ClusterLevel.CHANGES;
+            }
             return write.expiry() == 0 ? ClusterLevel.FIRST : ClusterLevel.EXPIRY;
         }
 

@@ -85,7 +85,7 @@ final class WriteDispatcher {
     /** Applies the bucket's default expiry to a put that has none of its own. */
     private Mutation withDefaultExpiry(RequestParameters parameters, Mutation write) {
         Optional<Duration> timeToLive = parameters.bucket().options().expireAfter();
-        return timeToLive.isEmpty() || write.isDelete() || write.expiry() != 0
+        return timeToLive.isEmpty() || write.isDelete() || write.expiry() != 0 || write.hasStoredExpiry()
                 ? write
                 : write.withExpiry(shard.clock().upper() + timeToLive.get().toMillis());
     }
@@ -120,7 +120,7 @@ final class WriteDispatcher {
             return;
         }
         Mutation write = requested.withDots(dots -> dots.resolved(retired));
-        if (write.read() == null && coordinate(parameters, write, callback)) {
+        if (!write.needsFirstReplica() && coordinate(parameters, write, callback)) {
             return;
         }
         Runnable retry = () -> write(parameters, write, callback);
@@ -135,7 +135,7 @@ final class WriteDispatcher {
                 write,
                 callback,
                 retry,
-                write.read() != null && readableReplica(parameters).isPresent() ? coordinateLocally : null);
+                write.needsFirstReplica() && readableReplica(parameters).isPresent() ? coordinateLocally : null);
     }
 
     /** Coordinates a write on this node. Returns false, without any effect, if this node has no readable replica. */

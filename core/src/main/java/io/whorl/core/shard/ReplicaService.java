@@ -556,7 +556,7 @@ public final class ReplicaService {
                 ? new ReplicaMessage.ReadResponse(
                         forward.request(), forward.replica(), result.conflict().get(), DotSet.empty())
                 : new ReplicaMessage.ForwardDone(
-                        forward.request(), forward.replica(), result.history(), result.timestamp());
+                        forward.request(), forward.replica(), result.history(), result.timestamp(), result.total());
         shard.respond(delivery, response);
     }
 }

@@ -5,6 +5,7 @@ import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.BucketResize;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.NameRules;
+import io.whorl.core.ring.OptionDifferences;
 import io.whorl.core.state.ClusterChange.ChangeBucket;
 import io.whorl.core.state.ClusterChange.ChangeVerdict;
 import java.util.Arrays;
@@ -28,9 +29,9 @@ final class BucketChanges {
                     ? ClusterChange.ALREADY_APPLIED
                     : ClusterStateDraft.rejected(
                             ClusterChange.RejectionCategory.MISMATCH,
-                            "bucket '" + create.name() + "' exists with "
-                                    + existing.get().options() + ", not with " + create.options()
-                                    + "; open it with its own options or choose another name");
+                            "bucket '" + create.name() + "' exists with other options: "
+                                    + OptionDifferences.all(existing.get().options(), create.options())
+                                    + ". Open it as it is, change it with defineBucket, or choose another name");
         }
         if (!NameRules.isValid(create.name())) {
             return ClusterStateDraft.rejected(
@@ -85,20 +86,12 @@ final class BucketChanges {
         if (current.equals(requested)) {
             return ClusterChange.ALREADY_APPLIED;
         }
-        if (current.conflicts() != requested.conflicts()
-                || current.durability() != requested.durability()
-                || current.partitionKeys() != requested.partitionKeys()
-                || current.counters() != requested.counters()
-                || current.linearizable() != requested.linearizable()) {
+        String fixed = OptionDifferences.fixed(current, requested);
+        if (!fixed.isEmpty()) {
             return ClusterStateDraft.rejected(
                     ClusterChange.RejectionCategory.MISMATCH,
-                    "only N, R, W, the kind of quorums, the expiry, maxBytes and keepChanges of an existing bucket"
-                            + " can be changed, not"
-                            + " its handling of concurrent writes, its durability, or its kind of keys or"
-                            + " values: bucket '"
-                            + bucket.name()
-                            + "' has " + current
-                            + ", but the request was for " + requested + ". Create another bucket and copy the data");
+                    "bucket '" + bucket.name() + "' exists with options that cannot be changed: " + fixed
+                            + ". Create another bucket and copy the data");
         }
         Optional<ChangeVerdict> rejection = checkLevel(requested);
         if (rejection.isPresent()) {

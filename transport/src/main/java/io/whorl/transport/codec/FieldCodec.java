@@ -126,6 +126,9 @@ public final class FieldCodec {
         if (write.isTouch()) {
             out.setTouched(dots(DotSet.of(write.touched())));
         }
+        if (write.isOrderedAdd()) {
+            out.setKeepsExpiry(write.keepsExpiry()).setReturnsTotal(write.returnsTotal());
+        }
         return out.setUntrusted(write.untrusted()).setAdd(write.adds()).build();
     }
 
@@ -144,7 +147,9 @@ public final class FieldCodec {
                 wire.hasRead() ? dots(wire.getRead()) : null,
                 wire.getUntrusted(),
                 wire.getAdd(),
-                wire.hasTouched() ? touched(wire) : null);
+                wire.hasTouched() ? touched(wire) : null,
+                wire.getAdd() && wire.getKeepsExpiry(),
+                wire.getAdd() && wire.getReturnsTotal());
     }
 
     private static Dot touched(Wire.Write wire) {

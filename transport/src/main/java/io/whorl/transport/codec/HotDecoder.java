@@ -291,7 +291,7 @@ public final class HotDecoder {
                         number7,
                         fixed8,
                         (int) number10);
-            case HotEncoder.FORWARD_DONE -> new ForwardDone(number1, replica, dots(start3, end3), fixed4);
+            case HotEncoder.FORWARD_DONE -> new ForwardDone(number1, replica, dots(start3, end3), fixed4, number5);
             default ->
                 start3 == end3
                         ? new Acknowledge(number1, replica)

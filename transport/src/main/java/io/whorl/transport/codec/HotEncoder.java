@@ -65,7 +65,7 @@ final class HotEncoder {
                 && !m.write().adds()
                 && !m.write().isTouch()) {
             return forwardSize(m);
-        } else if (message instanceof ForwardDone m) {
+        } else if (message instanceof ForwardDone m && m.total() == 0) {
             return headSize(m.request(), m.replica()) + dotsSize(m.history()) + fixed64Size(m.timestamp());
         } else if (message instanceof Call m) {
             return varintSize(m.request()) + varintSize(m.timeoutNanos()) + bytesSize(m.body());

@@ -112,7 +112,8 @@ final class ReplicaMessageCodec {
                 .setRequest(m.request())
                 .setReplica(FieldCodec.replica(m.replica()))
                 .setHistory(FieldCodec.dots(m.history()))
-                .setTimestamp(m.timestamp());
+                .setTimestamp(m.timestamp())
+                .setTotal(m.total());
     }
 
     private static Wire.ForwardFailed.Builder encode(ForwardFailed m) {
@@ -332,7 +333,8 @@ final class ReplicaMessageCodec {
                 m.getRequest(),
                 FieldCodec.replica(m.hasReplica(), m.getReplica()),
                 FieldCodec.dots(m.getHistory()),
-                m.getTimestamp());
+                m.getTimestamp(),
+                m.getTotal());
     }
 
     private static ForwardFailed decode(Wire.ForwardFailed m) {

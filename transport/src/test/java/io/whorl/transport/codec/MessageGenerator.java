@@ -96,7 +96,7 @@ public final class MessageGenerator {
             () -> new ReplicaMessage.RequestRejected(number(), replica(), oneOf(RejectionReason.values()), text()),
             () -> new ReplicaMessage.Forward(
                     number(), replica(), number(), bytes(), write(), upTo(16), flag(), positive(), number(), upTo(8)),
-            () -> new ReplicaMessage.ForwardDone(number(), replica(), dots(), number()),
+            () -> new ReplicaMessage.ForwardDone(number(), replica(), dots(), number(), flag() ? 0 : number()),
             () -> new ReplicaMessage.ForwardFailed(number(), replica(), failure()),
             () -> new ReplicaMessage.Pull(number(), replica(), number(), dots(), dots(), upTo(1 << 24)),
             () -> new ReplicaMessage.PullResponse(number(), replica(), dots(), dots(), entries(), flag(), flag()),
@@ -389,7 +389,9 @@ public final class MessageGenerator {
 
     private Mutation write() {
         if (upTo(9) == 0) {
-            return Mutation.addition(positive(), flag() ? 0 : positive());
+            Mutation add = Mutation.addition(positive(), flag() ? 0 : positive());
+            add = flag() ? add.keepingExpiry() : add;
+            return flag() ? add.returningTotal() : add;
         }
         if (upTo(9) == 0) {
             return new Mutation(bytes(), dots(), positive(), dots(), flag(), false, dot());

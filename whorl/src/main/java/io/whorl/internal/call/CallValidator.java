@@ -26,6 +26,9 @@ final class CallValidator {
     private static final int MAX_SCAN_KEYS = 1 << 20;
     private static final long MAX_TIME_TO_LIVE_MILLIS = Duration.ofDays(36_525).toMillis();
 
+    /** A thousand years after 1970: later than any stored expiry, and far from overflowing in sums with it. */
+    private static final long MAX_EXPIRY_MILLIS = 10 * MAX_TIME_TO_LIVE_MILLIS;
+
     private CallValidator() {}
 
     private static void require(boolean condition, String problem) {
@@ -67,7 +70,12 @@ final class CallValidator {
     static void validateWrite(BucketDefinition bucket, Mutation write) {
         require(write != null, "no write");
         require(write.isDelete() || write.value().length <= MAX_VALUE_BYTES, "a value that is too long");
-        require(write.expiry() >= 0 && write.expiry() <= MAX_TIME_TO_LIVE_MILLIS, "an invalid expiry");
+        long maxExpiry = write.hasStoredExpiry() ? MAX_EXPIRY_MILLIS : MAX_TIME_TO_LIVE_MILLIS;
+        require(write.expiry() >= 0 && write.expiry() <= maxExpiry, "an invalid expiry");
+        require(
+                !write.hasStoredExpiry() || write.read() != null && !write.isTouch(),
+                "a kept expiry in a write that is neither an update nor an addition");
+        require(!write.returnsTotal() || write.adds(), "a total in a write that is not an addition");
         require(!write.isDelete() || write.expiry() == 0, "a delete with an expiry");
         require(
                 write.read() == null || write.context() != null && write.read().retiredThrough() == 0,

@@ -205,7 +205,7 @@ public sealed interface DataCall<R> extends ClientCall<R> {
      * A write of one key.
      *
      * @param write the write. Its expiry is a time to live in milliseconds, because the client's clock is meaningless
-     *     on the member
+     *     on the member, unless it is a {@linkplain Mutation#hasStoredExpiry stored expiry}
      */
     @WireName("WriteKey")
     record WriteCall(long bucket, byte[] key, Mutation write, CoordinatorOptions options, long newestTimestamp)
@@ -217,11 +217,17 @@ public sealed interface DataCall<R> extends ClientCall<R> {
 
         /**
          * A conditional write also needs the read right: if the key has changed, the response contains its current
-         * values.
+         * values. So does an add that returns the total.
          */
         @Override
         public Set<Right> rights() {
-            return write.read() == null ? Set.of(Right.WRITE) : Set.of(Right.READ, Right.WRITE);
+            boolean reads = write.read() != null || write.returnsTotal();
+            return reads ? Set.of(Right.READ, Right.WRITE) : Set.of(Right.WRITE);
+        }
+
+        @Override
+        public int memberLevel() {
+            return write.keepsExpiry() || write.returnsTotal() ? ClusterLevel.CHANGES : ClusterLevel.FIRST;
         }
 
         @Override
@@ -361,12 +367,14 @@ public sealed interface DataCall<R> extends ClientCall<R> {
 
     /** Replaces the expiry time with a time to live, because the member's clock differs from the client's. */
     private static Mutation withTimeToLive(Mutation write, ClusterClock clock) {
-        return write.expiry() == 0 ? write : write.withExpiry(Math.max(1, write.expiry() - clock.upper()));
+        return write.expiry() == 0 || write.hasStoredExpiry()
+                ? write
+                : write.withExpiry(Math.max(1, write.expiry() - clock.upper()));
     }
 
     private static Mutation withExpiryTime(Gateway member, Mutation write) {
         Mutation untrusted = write.withContext(write.context(), write.context() != null);
-        return write.expiry() == 0
+        return write.expiry() == 0 || write.hasStoredExpiry()
                 ? untrusted
                 : untrusted.withExpiry(member.clock().upper() + write.expiry());
     }

@@ -9,10 +9,9 @@ import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.WhorlException;
 import io.whorl.core.message.Callback;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.OptionDifferences;
 import io.whorl.core.state.ClusterState;
 import io.whorl.internal.request.RequestDispatcher;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -112,23 +111,12 @@ public final class BucketDefiner {
     }
 
     private void requireChangeable(BucketOptions current) {
-        List<String> differences = new ArrayList<>();
-        compare("conflicts", current.conflicts(), requested.conflicts(), differences);
-        compare("durability", current.durability(), requested.durability(), differences);
-        compare("partitionKeys", current.partitionKeys(), requested.partitionKeys(), differences);
-        compare("counters", current.counters(), requested.counters(), differences);
-        compare("linearizable", current.linearizable(), requested.linearizable(), differences);
+        String differences = OptionDifferences.fixed(current, requested);
         if (!differences.isEmpty()) {
             throw new BucketMismatchException("bucket '" + name + "' exists with options that cannot be changed: "
-                    + String.join("; ", differences)
+                    + differences
                     + ". Nothing was changed. Keep these options, or define a bucket with another name"
                     + " and copy the data");
-        }
-    }
-
-    private static void compare(String option, Object current, Object value, List<String> differences) {
-        if (!current.equals(value)) {
-            differences.add(option + " is " + current + ", but " + value + " was requested");
         }
     }
 

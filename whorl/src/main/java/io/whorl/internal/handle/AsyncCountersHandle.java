@@ -20,6 +20,11 @@ final class AsyncCountersHandle<K> implements AsyncCounters<K> {
     }
 
     @Override
+    public CompletableFuture<Long> addAndGet(K key, long delta) {
+        return ops.addAndGet(key, delta).start();
+    }
+
+    @Override
     public CompletableFuture<Long> get(K key) {
         return ops.get(key).start();
     }

@@ -170,10 +170,11 @@ public record BucketView<K, V>(
 
     /** Returns a write of an update's result, on the condition that the key still has the values that were read. */
     Mutation update(V value, ReadResult seen) {
-        long expiry = keepsExpiry && !seen.siblings().isEmpty()
-                ? lastExpiry(seen.siblings()).map(Instant::toEpochMilli).orElse(0L)
-                : expiry();
-        return new Mutation(encoding.value(value), seen.history(), expiry, dots(seen), false);
+        boolean keeps = keepsExpiry && !seen.siblings().isEmpty();
+        long expiry =
+                keeps ? lastExpiry(seen.siblings()).map(Instant::toEpochMilli).orElse(0L) : expiry();
+        Mutation update = new Mutation(encoding.value(value), seen.history(), expiry, dots(seen), false);
+        return keeps ? update.keepingExpiry() : update;
     }
 
     /** Returns a delete on the condition that the key still has the values that were read. */
@@ -194,7 +195,8 @@ public record BucketView<K, V>(
 
     /** Returns a write that adds to a counter. */
     Mutation add(long delta) {
-        return Mutation.addition(delta, expiry());
+        Mutation add = Mutation.addition(delta, expiry());
+        return keepsExpiry ? add.keepingExpiry() : add;
     }
 
     /** Returns a write that deletes all current values. */

@@ -1,6 +1,7 @@
 package io.whorl.internal.handle;
 
 import io.whorl.api.RequestKind;
+import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.request.KeyRequest.ReadRequest;
 import io.whorl.core.request.KeyRequest.WriteRequest;
@@ -18,6 +19,14 @@ final class CounterOps<K> {
 
     Op<Void> add(K key, long delta) {
         return Op.counted(view.requests(), RequestKind.PUT, () -> write("add", key, view.add(delta)));
+    }
+
+    Op<Long> addAndGet(K key, long delta) {
+        return Op.counted(view.requests(), RequestKind.PUT, () -> {
+            WriteRequest request =
+                    new WriteRequest(view.encoding().key(key), view.add(delta).returningTotal());
+            return view.writeOp("addAndGet", request, WriteResult::total);
+        });
     }
 
     Op<Long> get(K key) {

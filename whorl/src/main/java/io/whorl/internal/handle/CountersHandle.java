@@ -36,6 +36,11 @@ public final class CountersHandle<K> implements Counters<K> {
     }
 
     @Override
+    public long addAndGet(K key, long delta) {
+        return ops.addAndGet(key, delta).await();
+    }
+
+    @Override
     public long get(K key) {
         return ops.get(key).await();
     }
@@ -63,6 +68,11 @@ public final class CountersHandle<K> implements Counters<K> {
     @Override
     public Counters<K> expireAfter(Duration time) {
         return new CountersHandle<>(view.expireAfter(time));
+    }
+
+    @Override
+    public Counters<K> keepingExpiry() {
+        return new CountersHandle<>(view.keepingExpiry());
     }
 
     @Override

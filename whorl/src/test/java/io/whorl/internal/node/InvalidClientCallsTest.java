@@ -104,6 +104,8 @@ class InvalidClientCallsTest {
                     new WriteCall(plain, KEY, PUT.withExpiry(Long.MAX_VALUE), OPTIONS, 0),
                     new WriteCall(plain, KEY, new Mutation(KEY, null, 0, FORGED, false), OPTIONS, 0),
                     new WriteCall(plain, KEY, Mutation.addition(1, 0), OPTIONS, 0),
+                    new WriteCall(plain, KEY, PUT.keepingExpiry(), OPTIONS, 0),
+                    new WriteCall(plain, KEY, PUT.returningTotal(), OPTIONS, 0),
                     new WriteCall(counters, KEY, PUT, OPTIONS, 0),
                     new WriteCall(counters, KEY, new Mutation(new byte[3], null, 0, null, false, true), OPTIONS, 0),
                     new BatchCall(parts, List.of(), OPTIONS, 0),

@@ -12,10 +12,13 @@ sealed interface ForwardedWrite {
     /** Returns the message that asks a replica node to coordinate the write. */
     ReplicaMessage message(long number, RequestParameters params, long timeoutNanos, long timestampFloor);
 
-    /** Returns true for an update, which is applied only if the key has not changed since the caller read it. */
-    boolean isUpdate();
+    /** Returns true if all writes of this kind to the key are to be coordinated by the same replica node. */
+    boolean needsFirstReplica();
 
-    /** Returns true if fallback nodes alone cannot acknowledge the write. */
+    /** Returns true for an {@linkplain Mutation#isOrderedAdd ordered add}. */
+    boolean isOrderedAdd();
+
+    /** Returns true if only a replica node can coordinate the write. */
     boolean needsReplicas();
 
     /** A write to one key. */
@@ -37,17 +40,22 @@ sealed interface ForwardedWrite {
         }
 
         @Override
-        public boolean isUpdate() {
-            return write.read() != null;
+        public boolean needsFirstReplica() {
+            return write.needsFirstReplica();
+        }
+
+        @Override
+        public boolean isOrderedAdd() {
+            return write.isOrderedAdd();
         }
 
         /**
-         * A touch and a delete without a context refer to what the replica nodes have, which fallback nodes do not
-         * know.
+         * A touch, an ordered add and a delete without a context refer to what the replica nodes have, which fallback
+         * nodes do not know.
          */
         @Override
         public boolean needsReplicas() {
-            return write.needsReplicaQuorum();
+            return write.needsReplicaQuorum() || write.isOrderedAdd();
         }
     }
 
@@ -68,7 +76,12 @@ sealed interface ForwardedWrite {
         }
 
         @Override
-        public boolean isUpdate() {
+        public boolean needsFirstReplica() {
+            return false;
+        }
+
+        @Override
+        public boolean isOrderedAdd() {
             return false;
         }
 

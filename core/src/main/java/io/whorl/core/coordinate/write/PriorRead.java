@@ -13,6 +13,7 @@ import io.whorl.core.message.Mutation;
 import io.whorl.core.replica.QuorumRecord;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaSlots;
+import io.whorl.core.ring.RetirementState;
 import io.whorl.core.version.Record;
 
 /**
@@ -37,6 +38,7 @@ public final class PriorRead implements Callback<Record> {
     private final Callback<QuorumRecord> callback;
     private final long readAt;
     private final boolean isClockKnown;
+    private final RetirementState retirementsAtStart;
 
     private PriorRead(ShardContext shard, RequestParameters params, Mutation write, Callback<QuorumRecord> callback) {
         this.shard = shard;
@@ -45,6 +47,7 @@ public final class PriorRead implements Callback<Record> {
         this.callback = callback;
         this.readAt = shard.clock().lower();
         this.isClockKnown = shard.clock().isKnown();
+        this.retirementsAtStart = shard.state().retirement();
     }
 
     /** Returns true if the write may be coordinated only after such a read. */
@@ -81,7 +84,7 @@ public final class PriorRead implements Callback<Record> {
     /**
      * Returns the read quorum of an add. A majority overlaps with the half of the replicas that a delete needs. If the
      * bucket's W is less than a majority, deletes guarantee no overlap, and the add reads from only W replicas. An add
-     * that has to evaluate an expiry must also overlap with every earlier add.
+     * that has to evaluate an expiry or return the total must also overlap with every earlier add.
      */
     private int quorumOfAdd(ReplicaSlots slots) {
         PlantedBugs bugs = shard.bugs();
@@ -89,7 +92,8 @@ public final class PriorRead implements Callback<Record> {
             return 1;
         }
         int overlapWithDeletes = Math.min(slots.writeQuorum(), slots.readSlotCount() / 2 + 1);
-        int overlapWithAdds = write.expiry() == 0 ? 1 : slots.readSlotCount() - slots.writeQuorum() + 1;
+        int overlapWithAdds =
+                write.expiry() == 0 && !write.isOrderedAdd() ? 1 : slots.readSlotCount() - slots.writeQuorum() + 1;
         return Math.max(overlapWithDeletes, overlapWithAdds);
     }
 
@@ -106,7 +110,9 @@ public final class PriorRead implements Callback<Record> {
 
     @Override
     public void onSuccess(Record merged) {
-        callback.onSuccess(new QuorumRecord(merged, readAt, isClockKnown));
+        boolean isRetiring = retirementsAtStart.freeze().isPresent()
+                || !retirementsAtStart.equals(shard.state().retirement());
+        callback.onSuccess(new QuorumRecord(merged, readAt, isClockKnown, !isRetiring));
     }
 
     @Override

@@ -55,6 +55,9 @@ public final class ReplicaPut extends WriteStep {
     private Optional<LocalWriteResult> written = Optional.empty();
     private long timestamp;
 
+    /** The counter's value after an add that returns it. */
+    private long total;
+
     /** Null until a replica reports a record, which does not happen for most writes. */
     private ReplicaReports reports;
 
@@ -108,6 +111,13 @@ public final class ReplicaPut extends WriteStep {
 
     @Override
     public void change() {
+        if (write.isOrderedAdd()) {
+            boolean mayStoreRead = read.isStorable() && mayStore(read.record());
+            OrderedAdd add = OrderedAdd.plan(replica, params.key(), write, read, mayStoreRead, shard.bugs());
+            total = add.total();
+            written = Optional.of(replica.add(params.key(), add.write(), minTimestamp, read));
+            return;
+        }
         if (write.adds()) {
             written = Optional.of(replica.add(params.key(), write, minTimestamp, read));
             return;
@@ -154,7 +164,7 @@ public final class ReplicaPut extends WriteStep {
                 write.isTouch() ? AcknowledgementContent.PREVIOUS_RECORD : AcknowledgementContent.NONE;
         replicate(
                 new RecordPayload(stored.excerpt(), DotSet.of(stored.dot()), write.replacesAll(), report),
-                new WriteResult(stored.history(), timestamp));
+                new WriteResult(stored.history(), timestamp, total));
     }
 
     /**

@@ -32,7 +32,8 @@ import java.util.Set;
  * Forwards a write to the replica node that is to coordinate it. This happens to a write that this node cannot
  * coordinate as a replica node itself, and to every update. All updates of a key are coordinated by the first reachable
  * and responsive replica node in the preference list, even if this node is another replica node. That way each update
- * sees what the previous one has written.
+ * sees what the previous one has written. The same holds for {@linkplain OrderedAdd ordered adds}. If their coordinator
+ * is overloaded, they wait for it, because a burst is exactly when a rate limit must not get a second coordinator.
  *
  * <p>The forwarder tries another replica node only if the previous one is known to have done nothing: it rejected the
  * write, or the message was not sent. Two nodes that executed the same write would give it two dots, and so create
@@ -148,7 +149,7 @@ public final class WriteForwarder implements InFlightRequest {
                     candidates.add(responsive++, replicaNode);
                 }
             } else if (shard.isReachable(replicaNode)) {
-                boolean tryLast = write.isUpdate()
+                boolean tryLast = write.needsFirstReplica()
                         ? shard.peers().isUnresponsive(replicaNode)
                         : shard.peers().isSilent(replicaNode);
                 candidates.add(tryLast ? candidates.size() : responsive++, replicaNode);
@@ -244,7 +245,7 @@ public final class WriteForwarder implements InFlightRequest {
 
     private void tryNext() {
         awaitsCheck = false;
-        while (!candidates.isEmpty()) {
+        while (!candidates.isEmpty() && !(overloaded && write.isOrderedAdd())) {
             if (pendingChecks.contains(candidates.get(0))) {
                 awaitCheck();
                 return;
@@ -277,7 +278,8 @@ public final class WriteForwarder implements InFlightRequest {
         }
         // A write that needs replicas fails like a strict one if any replica has responded.
         // Otherwise FallbackPut explains why it is rejected.
-        boolean fallsBack = mayFallBack() || (!params.strict() && !overloaded && rejections == 0);
+        boolean fallsBack =
+                mayFallBack() || (!params.strict() && !overloaded && rejections == 0 && !write.isOrderedAdd());
         if (fallsBack && write instanceof ForwardedPut put) {
             fallBack(put.write());
         } else if (overloaded) {
@@ -305,7 +307,7 @@ public final class WriteForwarder implements InFlightRequest {
         }
         if (response instanceof ReplicaMessage.ForwardDone done) {
             completion.deregister();
-            completion.succeed(new WriteResult(done.history(), done.timestamp()));
+            completion.succeed(new WriteResult(done.history(), done.timestamp(), done.total()));
         } else if (response instanceof ReplicaMessage.ReadResponse current) {
             completion.deregister();
             completion.succeed(WriteResult.notApplied(current.record().fill(current.bases())));

@@ -59,6 +59,8 @@ public final class ClientRequest {
     public boolean ended;
     public boolean acknowledged;
     public Outcome outcome;
+    /** The counter's value that an acknowledged add has returned, if the add asked for it. */
+    public long total;
     /** The position of the request's start in the global order of all starts and completions. */
     public long startOrder;
     /** The position of the request's completion in the same order; 0 until it has completed. */

@@ -34,7 +34,7 @@ public final class WriteEvent {
     byte[] value;
 
     /** The time at which the value expires, or 0 if it never does. */
-    long expiry;
+    public long expiry;
     /** True if the value may have expired. */
     boolean mayBeGone;
 

@@ -55,7 +55,7 @@ record CheckedCalls(Kernel kernel, History history, OutcomeCheck outcomes, long 
                                 bucket,
                                 new WriteRequest(key, write),
                                 request.options(),
-                                observed(request, result -> {})));
+                                observed(request, result -> request.total = result.total())));
         return request;
     }
 

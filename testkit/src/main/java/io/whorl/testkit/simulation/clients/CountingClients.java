@@ -31,11 +31,13 @@ import java.util.List;
  * node would continue from a subtotal that is older than the one on other replicas.
  *
  * <p>Further counters are also deleted or expire. Each of those has a single client, a {@link CounterScript}.
+ * Others receive one {@link CounterBurst}.
  */
 public final class CountingClients {
     private static final int COUNTERS = 3;
     private static final int MAX_DELTA = 9;
     private static final double READ_PROBABILITY = 0.25;
+    private static final double TOTAL_PROBABILITY = 0.25;
     /** The think time of these clients, as a multiple of the usual one. */
     private static final int THINK_TIME_FACTOR = 4;
 
@@ -110,7 +112,8 @@ public final class CountingClients {
     }
 
     /**
-     * Starts a script for a counter that is deleted and one for a counter that expires, and does so again at intervals.
+     * Starts a script for a counter that is deleted, one for a counter that expires, and the burst of a rate limit. Does
+     * so again at intervals.
      */
     private void startScripts(int round) {
         long end = kernel.now() + SCRIPT_DURATION_NANOS;
@@ -121,6 +124,10 @@ public final class CountingClients {
                     new ScriptedCalls(calls, buckets.get(0), key.getBytes(StandardCharsets.UTF_8), clientRandom);
             new CounterScript(script, clientRandom, expires, () -> active && kernel.now() < end).step();
         }
+        String limitKey = SCRIPT_KEY_PREFIX + round + "-limited";
+        new CounterBurst(new ScriptedCalls(
+                        calls, buckets.get(0), limitKey.getBytes(StandardCharsets.UTF_8), random.fork(limitKey)))
+                .start();
         kernel.causedBy(
                 Kernel.NO_CAUSE,
                 () -> kernel.after(SCRIPT_INTERVAL_NANOS, () -> {
@@ -164,13 +171,15 @@ public final class CountingClients {
             return;
         }
         long delta = 1 + clientRandom.below(MAX_DELTA);
-        additions.add(new CounterAddition(calls.write(host, bucket, key, Mutation.addition(delta, 0)), delta));
+        Mutation plain = Mutation.addition(delta, 0);
+        Mutation add = clientRandom.chance(TOTAL_PROBABILITY) ? plain.returningTotal() : plain;
+        additions.add(new CounterAddition(calls.write(host, bucket, key, add), delta));
     }
 
     /** Checks a replica's record of a counter after the cluster has settled. */
     public void check(KeyHistory key, Record record) {
         if (ReplicaHistory.text(key.key).contains(SCRIPT_KEY_PREFIX)) {
-            return; // Its CounterScript has checked it.
+            return; // Its script has checked it.
         }
         long acknowledged = 0;
         long unknown = 0;

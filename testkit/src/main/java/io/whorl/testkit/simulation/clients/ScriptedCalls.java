@@ -107,6 +107,11 @@ final class ScriptedCalls {
         return calls.history().expirationCheck().mayBeGone(history(write), write.events.get(0));
     }
 
+    /** Returns true if the clock of any host, however wrong, has reached this wall time. */
+    boolean hasPassedOnAnyClock(long millis) {
+        return calls.history().hosts().stream().anyMatch(host -> host.clock().latestMillis() >= millis);
+    }
+
     void reportViolation(Checker checker, String detail) {
         calls.history().reportViolation(checker, detail);
     }

@@ -50,6 +50,7 @@ public enum Probe {
     QUORUM_UNAVAILABLE("a request was rejected because too few replicas were reachable"),
     TIMED_OUT("a request timed out"),
     COUNTED("a counter was compared with the sum of its additions"),
+    TOTALS_COMPARED("the totals and expiries of concurrent adds were compared with their order"),
     COUNTED_AFTER_DELETE("a counter was checked after a delete and later adds"),
     TOUCH_RACED_WITH_DELETE("a key was checked after touches had raced with a delete"),
     CONCURRENT_SIBLINGS_REMOVED("a write without a context removed concurrent values that other replicas reported"),

@@ -1,0 +1,51 @@
+package io.whorl.benchmarks.calls;
+
+import io.whorl.benchmarks.embedded.BenchmarkCluster;
+import io.whorl.benchmarks.many.ManyKeysBenchmark;
+import io.whorl.benchmarks.many.PairedComparison;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Runs paired comparisons of calls. Each comparison gets three new nodes in this JVM, on RocksDB and loopback TCP.
+ *
+ * <p>Arguments: the names of the comparisons to run (default: all).
+ */
+public final class CallsBenchmark {
+    private static final int NODES = 3;
+    private static final int PAIRS = 7;
+
+    private static final List<CallComparison> COMPARISONS = List.of(new AddAndGetComparison());
+
+    private CallsBenchmark() {}
+
+    public static void main(String[] arguments) throws IOException, InterruptedException {
+        List<CallComparison> selected = arguments.length == 0
+                ? COMPARISONS
+                : Stream.of(arguments).map(CallsBenchmark::named).toList();
+        for (CallComparison comparison : selected) {
+            run(comparison);
+        }
+    }
+
+    private static CallComparison named(String name) {
+        return COMPARISONS.stream()
+                .filter(comparison -> comparison.name().equals(name))
+                .findAny()
+                .orElseThrow(() -> new IllegalArgumentException("a comparison must be one of "
+                        + COMPARISONS.stream().map(CallComparison::name).toList() + ", but was '" + name + "'"));
+    }
+
+    private static void run(CallComparison comparison) throws IOException, InterruptedException {
+        Path directory = Files.createTempDirectory("whorl-calls");
+        try (BenchmarkCluster cluster =
+                BenchmarkCluster.start(BenchmarkCluster.freeAddresses(NODES), directory, builder -> builder)) {
+            comparison.run(cluster.nodes(), new PairedComparison(PAIRS));
+        } finally {
+            ManyKeysBenchmark.deleteRecursively(directory);
+        }
+    }
+}

@@ -1,0 +1,47 @@
+package io.whorl.core.ring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.api.BucketOptions;
+import io.whorl.api.Conflicts;
+import io.whorl.api.Durability;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class OptionDifferencesTest {
+    private static final BucketOptions DEFAULTS = BucketOptions.defaults();
+
+    @Test
+    void names_only_the_options_that_differ() {
+        BucketOptions requested = BucketOptions.builder()
+                .durability(Durability.FSYNC)
+                .expireAfter(Duration.ofMinutes(90))
+                .build();
+
+        assertThat(OptionDifferences.all(DEFAULTS, requested))
+                .isEqualTo(
+                        "durability is ASYNC, but FSYNC was requested; expireAfter is never, but 90 min was requested");
+        assertThat(OptionDifferences.fixed(DEFAULTS, requested))
+                .isEqualTo("durability is ASYNC, but FSYNC was requested");
+        assertThat(OptionDifferences.all(requested, requested)).isEmpty();
+    }
+
+    @Test
+    void knows_every_option() {
+        BucketOptions registers = BucketOptions.builder().linearizable().build();
+        BucketOptions cache = BucketOptions.builder()
+                .replicas(5)
+                .conflicts(Conflicts.LAST_WRITE_WINS)
+                .expireAfter(Duration.ofHours(1))
+                .partitionKeys()
+                .maxBytes(1 << 20)
+                .keepChanges(Duration.ofHours(1))
+                .build();
+        String differences = OptionDifferences.all(registers, cache) + "; "
+                + OptionDifferences.all(
+                        DEFAULTS, BucketOptions.builder().counters().build());
+
+        assertThat(BucketOptions.class.getRecordComponents())
+                .allSatisfy(option -> assertThat(differences).contains(option.getName() + " is "));
+    }
+}

@@ -1,0 +1,147 @@
+package io.whorl.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.whorl.BucketOperations;
+import io.whorl.api.Bucket;
+import io.whorl.api.BucketMismatchException;
+import io.whorl.api.BucketOptions;
+import io.whorl.api.Codec;
+import io.whorl.api.Durability;
+import io.whorl.api.QuorumUnavailableException;
+import io.whorl.api.ReadOptions;
+import io.whorl.api.Sets;
+import io.whorl.api.WriteOptions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Tests the options of a handle that add up: {@code strict}, {@code timeout}, {@code expireAfter} and {@code keepingExpiry}. */
+class ChainedOptionsTest {
+    private static final Duration HOUR = Duration.ofHours(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    @RegisterExtension
+    static final TestCluster cluster = TestCluster.of(3);
+
+    private static Bucket<String, Long> bucket(BucketOperations caller, String name) {
+        return caller.bucket(name, Codec.utf8(), Codec.int64());
+    }
+
+    @Test
+    void the_expiry_survives_the_other_options() {
+        Bucket<String, Long> values = bucket(cluster.node(0), "chained");
+        Sets<String, String> sets = cluster.client().sets("chained-sets", Codec.utf8(), Codec.utf8());
+        values.expireAfter(HOUR).strict().timeout(TIMEOUT).put("blocking", 1L);
+        values.async()
+                .expireAfter(HOUR)
+                .timeout(TIMEOUT)
+                .strict()
+                .put("async", 1L)
+                .join();
+        values.expireAfter(HOUR.multipliedBy(5))
+                .async()
+                .put("argument", 1L, HOUR)
+                .join();
+        values.put("forever", 1L);
+        sets.expireAfter(HOUR).strict().timeout(TIMEOUT).addAll("tags", List.of("red", "blue"));
+        assertThat(values.scan().count()).isEqualTo(4);
+        assertThat(sets.size("tags")).isEqualTo(2);
+
+        cluster.advance(HOUR.multipliedBy(2));
+
+        assertThat(values.scan().count()).isEqualTo(1);
+        assertThat(sets.size("tags")).isZero();
+    }
+
+    @Test
+    void updates_keep_the_exact_expiry_on_nodes_and_clients() {
+        List<Bucket<String, Long>> handles = ConcurrentCallers.nodesAndClient(cluster).stream()
+                .map(caller ->
+                        bucket(caller, "kept").keepingExpiry().expireAfter(HOUR).with(ReadOptions.defaults()))
+                .toList();
+        handles.get(3).update("key", old -> 0L);
+        Optional<Instant> expiry = handles.get(0).fetch("key").expiry();
+        cluster.advance(Duration.ofMinutes(10));
+
+        for (int i = 0; i < 20; i++) {
+            handles.get(i % handles.size()).update("key", old -> old.orElseThrow() + 1);
+            handles.get(i % handles.size())
+                    .async()
+                    .compute("key", old -> old.map(n -> n + 1))
+                    .join();
+        }
+
+        assertThat(handles.get(0).get("key")).contains(40L);
+        assertThat(handles.get(0).fetch("key").expiry()).isPresent().isEqualTo(expiry);
+        handles.get(0).with(WriteOptions.defaults()).update("key", old -> 0L);
+        assertThat(handles.get(0).fetch("key").expiry()).isEmpty();
+    }
+
+    @Test
+    void a_value_without_an_expiry_does_not_get_that_of_the_bucket() {
+        bucket(cluster.node(0), "later").put("key", 1L);
+        cluster.node(0)
+                .defineBucket("later", BucketOptions.builder().expireAfter(HOUR).build());
+
+        for (BucketOperations caller : ConcurrentCallers.nodesAndClient(cluster)) {
+            bucket(caller, "later").keepingExpiry().update("key", old -> 2L);
+            assertThat(bucket(caller, "later").fetch("key").expiry()).isEmpty();
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void strict_applies_to_reads_and_writes() {
+        cluster.node(0)
+                .createBucket("single", BucketOptions.builder().replicas(1).build());
+        Bucket<String, Long> sloppy = bucket(cluster.node(0), "single");
+        Bucket<String, Long> strict =
+                sloppy.strict().expireAfter(HOUR).timeout(TIMEOUT).keepingExpiry();
+        String key = IntStream.range(0, 100)
+                .mapToObj(number -> "key" + number)
+                .filter(candidate -> sloppy.holders(candidate)
+                        .get(0)
+                        .nodeId()
+                        .equals(cluster.node(2).nodeId()))
+                .findFirst()
+                .orElseThrow();
+        cluster.isolate(2);
+
+        sloppy.put(key, 1L);
+        assertThatExceptionOfType(QuorumUnavailableException.class).isThrownBy(() -> strict.put(key, 2L));
+        assertThatExceptionOfType(QuorumUnavailableException.class).isThrownBy(() -> strict.get(key));
+    }
+
+    @Test
+    void rejects_a_time_out_of_range() {
+        Bucket<String, Long> values = bucket(cluster.node(0), "rejected");
+        assertThatIllegalArgumentException().isThrownBy(() -> values.timeout(Duration.ZERO));
+        assertThatIllegalArgumentException().isThrownBy(() -> values.expireAfter(Duration.ofSeconds(-1)));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> values.put("key", 1L, Duration.ZERO))
+                .withMessageContaining("1 millisecond to 100 years");
+        assertThat(values.get("key")).isEmpty();
+    }
+
+    @Test
+    void a_mismatch_names_only_the_option_that_differs() {
+        cluster.node(0).createBucket("mismatch", BucketOptions.defaults());
+        BucketOptions synced =
+                BucketOptions.builder().durability(Durability.FSYNC).build();
+
+        for (BucketOperations caller : List.of(cluster.node(1), cluster.client())) {
+            assertThatExceptionOfType(BucketMismatchException.class)
+                    .isThrownBy(() -> caller.createBucket("mismatch", synced))
+                    .withMessageContaining("durability is ASYNC, but FSYNC was requested")
+                    .withMessageNotContaining("readQuorum");
+        }
+    }
+}

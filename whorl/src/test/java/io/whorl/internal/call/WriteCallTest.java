@@ -1,0 +1,35 @@
+package io.whorl.internal.call;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.core.coordinate.CoordinatorOptions;
+import io.whorl.core.message.Mutation;
+import io.whorl.core.ring.ClusterLevel;
+import io.whorl.core.version.DotSet;
+import io.whorl.internal.call.DataCall.WriteCall;
+import org.junit.jupiter.api.Test;
+
+class WriteCallTest {
+    private static final byte[] KEY = {1};
+    private static final Mutation ADD = Mutation.addition(1, 0);
+    private static final Mutation UPDATE = new Mutation(KEY, DotSet.empty(), 0, DotSet.empty(), false);
+
+    private static WriteCall call(Mutation write) {
+        return new WriteCall(1, KEY, write, CoordinatorOptions.of(0, 1), 0);
+    }
+
+    @Test
+    void an_add_needs_the_read_right_only_if_it_returns_the_total() {
+        assertThat(call(ADD.keepingExpiry()).rights()).containsExactly(Right.WRITE);
+        assertThat(call(ADD.returningTotal()).rights()).containsExactlyInAnyOrder(Right.READ, Right.WRITE);
+    }
+
+    @Test
+    void a_member_that_would_skip_the_total_or_the_kept_expiry_must_reject_the_call() {
+        assertThat(call(ADD).memberLevel()).isEqualTo(ClusterLevel.FIRST);
+        assertThat(call(UPDATE).memberLevel()).isEqualTo(ClusterLevel.FIRST);
+        assertThat(call(ADD.returningTotal()).memberLevel()).isEqualTo(ClusterLevel.CHANGES);
+        assertThat(call(ADD.keepingExpiry()).memberLevel()).isEqualTo(ClusterLevel.CHANGES);
+        assertThat(call(UPDATE.keepingExpiry()).memberLevel()).isEqualTo(ClusterLevel.CHANGES);
+    }
+}
