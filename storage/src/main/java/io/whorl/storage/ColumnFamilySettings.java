@@ -21,8 +21,10 @@ import org.rocksdb.IndexType;
  * @param cache the block cache
  * @param bloom the Bloom filter for column families that serve point lookups
  * @param writeBufferBytes the engine's write buffer budget
+ * @param filtersLastLevel whether the last level of the records has Bloom filters
  */
-record ColumnFamilySettings(RocksOptions options, Cache cache, BloomFilter bloom, long writeBufferBytes) {
+record ColumnFamilySettings(
+        RocksOptions options, Cache cache, BloomFilter bloom, long writeBufferBytes, boolean filtersLastLevel) {
     private static final int TABLE_FORMAT = 6;
     private static final String INSERT_HINT = "memtable_insert_with_hint_prefix_extractor";
     private static final int BUDGET_PARTS = 16;
@@ -63,6 +65,7 @@ record ColumnFamilySettings(RocksOptions options, Cache cache, BloomFilter bloom
         return switch (space) {
             case RECORDS ->
                 of(6, true, REPLICA_BYTES)
+                        .setOptimizeFiltersForHits(!filtersLastLevel)
                         .setMemtableWholeKeyFiltering(true)
                         .setMemtablePrefixBloomSizeRatio(MEMTABLE_BLOOM_RATIO);
             // Dot logs need no Bloom filter: they are scanned in order, never read by key, and deleted soon.

@@ -27,6 +27,7 @@ final class RocksHandles implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RocksHandles.class);
     private static final Space[] SPACES = Space.values();
     private static final int BLOOM_BITS_PER_KEY = 10;
+    private static final String KEYS_PROPERTY = "rocksdb.estimate-num-keys";
     private static final long INFO_LOG_BYTES = 1 << 20;
     private static final int INFO_LOGS = 3;
 
@@ -39,20 +40,39 @@ final class RocksHandles implements AutoCloseable {
     private ReadOptions readOptions;
     private WriteOptions nonBlockingWriteOptions;
     private WriteOptions blockingWriteOptions;
+    /** The estimated size of Bloom filters for all records, when the database was opened. */
+    private long recordFilterBytes;
 
     private RocksHandles() {}
 
     /**
      * Opens the database.
      *
+     * <p>The last level has nine tenths of the records, and so of their Bloom filters. While those filters fit in the
+     * cache, they save a read for every absent key, such as the new key of a put. Once they do not fit, most lookups
+     * have to read a filter block, which costs about as much as the data block that it might save. A database of that
+     * size is therefore opened without filters on its last level. RocksDB cannot change this option while it is open.
+     *
      * @param memory the budget for its block cache and write buffers
      * @param create true to create a missing database, false to treat its absence as an error
      */
     static RocksHandles open(Path database, RocksOptions options, RocksMemory memory, boolean create)
             throws RocksDBException {
+        RocksHandles handles = open(database, options, memory, create, true);
+        if (handles.recordFilterBytes <= memory.bytesPerEngine()) {
+            return handles;
+        }
+        handles.close();
+        LOG.debug("the Bloom filters of {} exceed the block cache; its last level will have none", database);
+        return open(database, options, memory, false, false);
+    }
+
+    private static RocksHandles open(
+            Path database, RocksOptions options, RocksMemory memory, boolean create, boolean filtersLastLevel)
+            throws RocksDBException {
         RocksHandles handles = new RocksHandles();
         try {
-            handles.openAll(database, options, memory, create);
+            handles.openAll(database, options, memory, create, filtersLastLevel);
             return handles;
         } catch (RocksDBException | RuntimeException | Error e) {
             handles.close();
@@ -60,14 +80,16 @@ final class RocksHandles implements AutoCloseable {
         }
     }
 
-    private void openAll(Path database, RocksOptions options, RocksMemory memory, boolean create)
+    private void openAll(
+            Path database, RocksOptions options, RocksMemory memory, boolean create, boolean filtersLastLevel)
             throws RocksDBException {
         RocksMemoryLease lease = register(memory.acquire());
         ColumnFamilySettings settings = new ColumnFamilySettings(
                 options,
                 lease.cache(),
                 register(new BloomFilter(BLOOM_BITS_PER_KEY, false)),
-                memory.writeBufferBytesPerEngine());
+                memory.writeBufferBytesPerEngine(),
+                filtersLastLevel);
         DBOptions dbOptions = register(dbOptions(options, lease, create));
         List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
         descriptors.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, register(settings.journal())));
@@ -83,6 +105,7 @@ final class RocksHandles implements AutoCloseable {
             families[space.ordinal()] = handles.get(space.ordinal() + 1);
         }
         allFamilies = List.copyOf(handles);
+        recordFilterBytes = db.getLongProperty(family(Space.RECORDS), KEYS_PROPERTY) * BLOOM_BITS_PER_KEY / Byte.SIZE;
         readOptions = register(new ReadOptions());
         nonBlockingWriteOptions = register(new WriteOptions().setNoSlowdown(true));
         blockingWriteOptions = register(new WriteOptions());

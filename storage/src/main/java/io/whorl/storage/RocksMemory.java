@@ -31,9 +31,10 @@ public final class RocksMemory {
     /**
      * The share of the cache in which indexes, filters and data blocks that were used twice are safe from data blocks
      * that are read only once. Without it, random reads of a large database keep evicting the blocks that every read
-     * needs.
+     * needs. It must not be larger: write buffers can take nearly the other half, and new data blocks need some space in
+     * which to be used a second time.
      */
-    private static final double HIGH_PRIORITY_SHARE = 0.9;
+    private static final double HIGH_PRIORITY_SHARE = 0.5;
 
     private final long bytes;
     private final long writeBufferBytes;
@@ -78,6 +79,11 @@ public final class RocksMemory {
     /** Returns the number of bytes that the write buffers of all engines may use together. */
     public long writeBufferBytes() {
         return writeBufferBytes;
+    }
+
+    /** Returns one engine's share of {@link #bytes}. */
+    long bytesPerEngine() {
+        return bytes / engines;
     }
 
     /** Returns one engine's share of the write buffer budget. */
