@@ -53,6 +53,7 @@
     <hash4j.version>0.31.0</hash4j.version>
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
+    <guava-testlib.version>33.5.0-jre</guava-testlib.version>
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
     <bouncycastle.version>1.87</bouncycastle.version>
@@ -192,6 +193,11 @@
         <groupId>org.assertj</groupId>
         <artifactId>assertj-core</artifactId>
         <version>${assertj.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.guava</groupId>
+        <artifactId>guava-testlib</artifactId>
+        <version>${guava-testlib.version}</version>
       </dependency>
       <dependency>
         <groupId>org.awaitility</groupId>

@@ -101,6 +101,10 @@ class ExamplesTest {
                 .isTrue();
         assertThat(RegisterExamples.runNightlyJob(cluster.node(0)))
                 .isLessThan(RegisterExamples.runNightlyJob(cluster.node(1)));
+        assertThat(RegisterExamples.list(cluster.node(0).registers("seats", Codec.utf8(), Codec.utf8())))
+                .containsExactly("12A");
+        assertThat(RegisterExamples.sellPear(cluster.node(0))).isEqualTo(9);
+        assertThat(RegisterExamples.takeFromJob(cluster.node(0).locks("jobs"))).containsExactly(true, true, false);
     }
 
     @Test

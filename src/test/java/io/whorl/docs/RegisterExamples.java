@@ -3,10 +3,16 @@ package io.whorl.docs;
 import io.whorl.Whorl;
 import io.whorl.api.Change;
 import io.whorl.api.Codec;
+import io.whorl.api.Held;
 import io.whorl.api.Lock;
+import io.whorl.api.Locks;
 import io.whorl.api.Operation;
+import io.whorl.api.Page;
 import io.whorl.api.Registers;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentMap;
 
 /** The examples in docs/using/registers.md; {@link ExamplesTest} runs them. */
 final class RegisterExamples {
@@ -36,5 +42,26 @@ final class RegisterExamples {
             lock.lost().thenRun(() -> System.out.println("lock lost: stop the job"));
             return lock.token(); // the fencing token: send it with every write of the job
         }
+    }
+
+    static List<String> list(Registers<String, String> seats) {
+        List<String> taken = seats.scan().prefix("12").keys().sorted().toList();
+        Page<String, Held<String>> page = seats.scan().pageSize(100).page(); // with values and versions
+        return page.entries().size() >= taken.size() ? taken : List.of();
+    }
+
+    static long sellPear(Whorl node) {
+        ConcurrentMap<String, Long> stock =
+                node.registers("stock", Codec.utf8(), Codec.int64()).asMap();
+        stock.merge("pears", 10L, Long::sum);
+        stock.computeIfPresent("pears", (fruit, count) -> count == 1 ? null : count - 1);
+        return stock.get("pears");
+    }
+
+    static List<Boolean> takeFromJob(Locks jobs) {
+        Optional<Lock> lock = jobs.tryAcquire("report", Duration.ofSeconds(10)); // empty if it is held
+        boolean running = jobs.isLocked("report"); // for monitoring: it can change at once
+        boolean wasHeld = jobs.forceRelease("report"); // takes the lock from a job that hangs
+        return List.of(running, wasHeld, lock.orElseThrow().isHeld());
     }
 }

@@ -25,6 +25,11 @@ public interface AsyncRegisters<K, V> {
     /** Asynchronous form of {@link Registers#update}. The function runs on the callback executor. */
     CompletableFuture<Held<V>> update(K key, Function<? super Optional<V>, ? extends V> function);
 
+    /** Asynchronous form of {@link Registers#scan}. */
+    default AsyncScan<K, Held<V>> scan() {
+        throw new UnsupportedOperationException("this implementation of AsyncRegisters does not support scans");
+    }
+
     /** Returns the blocking form of this handle. */
     Registers<K, V> sync();
 }

@@ -1,6 +1,7 @@
 package io.whorl.api;
 
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * Distributed locks, each held by at most one process at a time, for purposes such as leader election or jobs that must
@@ -10,6 +11,9 @@ import java.time.Duration;
  * <p>A lock is a {@linkplain Registers register} that its owner renews. If the owner dies, the lock becomes free one
  * lease after the last renewal, whether or not a caller is waiting for it. Locks are not reentrant. Closing a node or
  * client releases its locks.
+ *
+ * <p>No waiter starves. The nodes and clients that wait for a lock get it in the order of their arrival, and so do the
+ * threads of each of them. A waiter that has died delays the next caller once, normally by less than a second.
  */
 public interface Locks {
 
@@ -30,4 +34,48 @@ public interface Locks {
      *     exception only at the end of the wait
      */
     Lock acquire(String key, Duration lease, Duration wait);
+
+    /**
+     * Acquires a lock if it is free. This is {@link #acquire} with a wait of zero, except that a held lock is a result
+     * and not an exception. The call does not overtake callers that are waiting for the lock.
+     *
+     * @param key the name of the lock
+     * @param lease as for {@link #acquire}
+     * @return the lock, or empty if this or another process holds it
+     * @throws IllegalArgumentException if {@code lease} is out of range
+     * @throws WhorlException for the same reasons as the methods of {@link Registers}
+     */
+    default Optional<Lock> tryAcquire(String key, Duration lease) {
+        try {
+            return Optional.of(acquire(key, lease, Duration.ZERO));
+        } catch (LockHeldException e) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Returns true if any process holds the lock. A lock whose lease has expired is not held. The result can be out of
+     * date as soon as it is returned, so use it for monitoring, and use {@link #tryAcquire} to take the lock.
+     *
+     * @throws WhorlException for the same reasons as {@link Registers#get}
+     */
+    default boolean isLocked(String key) {
+        throw new UnsupportedOperationException("this implementation of Locks does not support isLocked");
+    }
+
+    /**
+     * Takes a lock away from its owner, for example from a job that hangs. The owner's {@link Lock#lost} completes, and
+     * the next owner gets a higher {@linkplain Lock#token token}.
+     *
+     * <p>The call first gives the owner up to two seconds to notice, and no other caller gets the lock during that
+     * time. An owner that is paused or cut off notices only after the lock has become free. As after an expired lease,
+     * only the fencing token then protects the resource.
+     *
+     * @return true if the lock was held
+     * @throws WhorlException for the same reasons as the methods of {@link Registers}. The owner may have lost the lock
+     *     all the same
+     */
+    default boolean forceRelease(String key) {
+        throw new UnsupportedOperationException("this implementation of Locks does not support forceRelease");
+    }
 }

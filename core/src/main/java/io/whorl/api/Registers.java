@@ -2,6 +2,7 @@ package io.whorl.api;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentMap;
 import java.util.function.Function;
 
 /**
@@ -52,6 +53,33 @@ public interface Registers<K, V> {
      *     not applied
      */
     Held<V> update(K key, Function<? super Optional<V>, ? extends V> function);
+
+    /**
+     * Returns a scan of the registers that have a value. Each register is returned as it was at some instant during the
+     * scan, and a register that has a value for the whole scan is returned exactly once. The scan is not a snapshot: two
+     * registers may be from different instants.
+     *
+     * <p>The scan needs a majority of the replicas of every partition. The keys have no order, so {@link Scan#from},
+     * {@link Scan#to} and {@link Scan#descending} throw {@link IllegalArgumentException}. Through a client, a page throws
+     * {@link ChangeRefusedException} if the member that serves it runs a version that cannot scan registers.
+     */
+    default Scan<K, Held<V>> scan() {
+        throw new UnsupportedOperationException("this implementation of Registers does not support scans");
+    }
+
+    /**
+     * Returns a view of the registers as a map, which allows no null keys or values. Every method that concerns one key
+     * is atomic and linearizable, blocks, and throws the exceptions of this interface. The size, the iterators and the
+     * bulk methods use a {@linkplain #scan scan}, so they are weakly consistent and read the whole bucket.
+     *
+     * <p>Keys are compared by their encoded bytes. Two values match if they are equal, or if they have the same class
+     * and encode to the same bytes. The function of {@code compute} or {@code merge} is called again if another process
+     * changes the key first, as that of {@link #update} is. The map returns copies, so modifying a returned value does
+     * not change the map.
+     */
+    default ConcurrentMap<K, V> asMap() {
+        throw new UnsupportedOperationException("this implementation of Registers does not support asMap");
+    }
 
     /**
      * Creates an idempotency token for a future change of this register. Any process that has the token can retry the

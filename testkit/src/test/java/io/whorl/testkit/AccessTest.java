@@ -115,6 +115,7 @@ class AccessTest {
         try (WhorlClient client = clientBuilder("report").connect()) {
             Registers<String, String> owners = client.registers("owners", Codec.utf8(), Codec.utf8());
             assertThat(owners.get("job")).map(Held::value).contains("me");
+            assertThat(owners.scan().keys()).containsExactly("job");
             assertThatExceptionOfType(AccessDeniedException.class)
                     .isThrownBy(() -> owners.putIfAbsent("other", "report"))
                     .withMessageContaining("lacks the right write for bucket 'owners'");

@@ -13,6 +13,7 @@ import io.whorl.api.RequestInterruptedException;
 import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -22,6 +23,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what happens to a lock when its owner dies, is interrupted, or closes its node or client. */
 class LocksTest {
@@ -221,6 +224,92 @@ class LocksTest {
         cluster.heal();
 
         await(() -> tryOnce(locks(1), "cut-off", LONG_LEASE));
+    }
+
+    @Test
+    void try_acquire_and_is_locked_follow_the_lock() {
+        Locks client = cluster.client().locks("jobs");
+        assertThat(client.isLocked("tried")).isFalse();
+
+        Lock first = locks(0).tryAcquire("tried", LONG_LEASE).orElseThrow();
+        assertThat(client.isLocked("tried")).isTrue();
+        assertThat(client.tryAcquire("tried", LONG_LEASE)).isEmpty();
+        assertThat(locks(0).tryAcquire("tried", LONG_LEASE)).isEmpty();
+        first.close();
+
+        assertThat(locks(1).isLocked("tried")).isFalse();
+        try (Lock second = client.tryAcquire("tried", LONG_LEASE).orElseThrow()) {
+            assertThat(second.token()).isGreaterThan(first.token());
+        }
+        assertThatThrownBy(() -> client.tryAcquire("tried", Duration.ZERO))
+                .isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @ParameterizedTest(name = "through node {0}")
+    @ValueSource(ints = {0, 1})
+    void a_forced_release_notifies_the_owner_and_the_next_token_is_higher(int node) throws Exception {
+        Lock stuck = locks(0).acquire("stuck", LONG_LEASE, TIMEOUT);
+
+        assertThat(locks(node).forceRelease("stuck")).isTrue();
+
+        try (Lock next = locks(2).tryAcquire("stuck", LONG_LEASE).orElseThrow()) {
+            assertThat(next.token()).isGreaterThan(stuck.token());
+            stuck.lost().toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            assertThat(stuck.isHeld()).isFalse();
+            stuck.close();
+            assertThat(locks(1).isLocked("stuck")).isTrue();
+        }
+        assertThat(locks(node).forceRelease("stuck")).isFalse();
+    }
+
+    @Test
+    @Tag("slow")
+    void a_forced_release_frees_the_lock_of_a_dead_owner() {
+        locks(0).acquire("orphan", LONG_LEASE, TIMEOUT);
+        cluster.crash(0);
+
+        assertThat(cluster.client().locks("jobs").forceRelease("orphan")).isTrue();
+
+        assertThat(tryOnce(locks(1), "orphan", LONG_LEASE)).isTrue();
+    }
+
+    @Test
+    void skipped_time_ends_the_lease_of_a_dead_owner_and_not_that_of_a_live_one() {
+        try (TestCluster skipping = TestCluster.builder(3).partitions(8).start()) {
+            Locks observer = skipping.node(2).locks("jobs");
+            skipping.node(0).locks("jobs").acquire("dead", LONG_LEASE, TIMEOUT);
+            Lock onNode = skipping.node(1).locks("jobs").acquire("node", LONG_LEASE, TIMEOUT);
+            Lock onClient = skipping.client().locks("jobs").acquire("client", LONG_LEASE, TIMEOUT);
+            skipping.crash(0);
+
+            skipping.advance(LONG_LEASE.minusMinutes(10));
+            assertThat(observer.isLocked("dead")).isTrue();
+            skipping.advance(LONG_LEASE.plusMinutes(1));
+
+            assertThat(observer.isLocked("dead")).isFalse();
+            assertThat(observer.tryAcquire("dead", LONG_LEASE)).isPresent();
+            assertThat(List.of(onNode, onClient)).allMatch(Lock::isHeld);
+            assertThat(observer.tryAcquire("node", LONG_LEASE)).isEmpty();
+            assertThat(observer.tryAcquire("client", LONG_LEASE)).isEmpty();
+        }
+    }
+
+    @Test
+    void an_owner_that_is_cut_off_during_skipped_time_is_told_that_it_lost_the_lock() throws Exception {
+        try (TestCluster skipping = TestCluster.builder(3).partitions(8).start()) {
+            Lock cutOff = skipping.node(0).locks("jobs").acquire("cut-off", LONG_LEASE, TIMEOUT);
+            skipping.isolate(0);
+
+            skipping.advance(LONG_LEASE.plusMinutes(1));
+
+            assertThat(cutOff.isHeld()).isFalse();
+            cutOff.lost().toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            assertThat(skipping.node(1)
+                            .locks("jobs")
+                            .acquire("cut-off", LONG_LEASE, TIMEOUT)
+                            .token())
+                    .isGreaterThan(cutOff.token());
+        }
     }
 
     @Test

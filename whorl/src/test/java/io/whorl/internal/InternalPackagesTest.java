@@ -27,7 +27,8 @@ class InternalPackagesTest {
             List.of(""),
             List.of("host"),
             List.of("request"),
-            List.of("handle", "register"),
+            List.of("handle"),
+            List.of("register"),
             List.of("catalog", "admin", "status"),
             List.of("node", "client"));
 

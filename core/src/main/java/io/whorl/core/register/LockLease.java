@@ -5,7 +5,9 @@ package io.whorl.core.register;
  * therefore gives up the lock before any other caller can acquire it, provided that their clocks run at the same rate.
  */
 public final class LockLease {
-    private static final int RENEWALS_PER_LEASE = 3;
+    /** How often an owner renews its lock during one lease. */
+    public static final int RENEWALS_PER_LEASE = 3;
+
     private static final long MIN_PAUSE_NANOS = 1_000_000L;
 
     private final long token;

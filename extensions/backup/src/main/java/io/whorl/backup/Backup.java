@@ -2,9 +2,11 @@ package io.whorl.backup;
 
 import io.whorl.BucketOperations;
 import io.whorl.Whorl;
+import io.whorl.api.BucketOptions;
 import io.whorl.backup.bucket.BackupEntry;
 import io.whorl.backup.bucket.BucketReader;
 import io.whorl.backup.bucket.EntrySource;
+import io.whorl.backup.bucket.RegisterReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -36,8 +38,8 @@ import java.util.function.Consumer;
  * }</pre>
  *
  * <p>Each key is saved, with all its siblings, as a read would have returned it at some point during the backup. A
- * backup is not a snapshot: two keys that were written together may be saved at different points in time. Registers and
- * locks are not saved, and a warning in the log names their buckets.
+ * backup is not a snapshot: two keys that were written together may be saved at different points in time. Registers are
+ * saved with their versions, and are restored only {@linkplain Restore#withRegisters on request}. Locks are not saved.
  */
 public final class Backup {
     private final BucketOperations cluster;
@@ -215,7 +217,7 @@ public final class Backup {
         Files.createDirectories(BackupManifest.file(directory, bucketIndex, 0).getParent());
         Map<Integer, PartFile.PartSummary> files = new ConcurrentSkipListMap<>();
         AtomicInteger done = new AtomicInteger();
-        List<EntrySource> parts = BucketReader.parts(cluster, bucket.name(), bucket.options());
+        List<EntrySource> parts = parts(cluster, bucket.name(), bucket.options());
         List<Callable<Callable<Void>>> tasks = new ArrayList<>();
         for (int i = 0; i < parts.size(); i++) {
             int part = i;
@@ -245,6 +247,13 @@ public final class Backup {
         DurableFiles.syncParentDirectory(BackupManifest.file(directory, bucketIndex, 0));
         return new BackupManifest.SavedBucket(
                 bucket.name(), bucket.parts(), bucket.options(), new LinkedHashMap<>(files));
+    }
+
+    /** Returns one source per part of a bucket of any kind. */
+    static List<EntrySource> parts(BucketOperations cluster, String name, BucketOptions options) {
+        return options.linearizable()
+                ? RegisterReader.parts(cluster, name)
+                : BucketReader.parts(cluster, name, options);
     }
 
     /** Reads the file that an earlier attempt left. A damaged file is deleted, so that the part is saved again. */

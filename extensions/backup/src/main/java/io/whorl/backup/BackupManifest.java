@@ -18,6 +18,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
@@ -44,6 +45,9 @@ record BackupManifest(
      * The header of a differential backup. It has a higher version number, because earlier releases cannot restore one.
      */
     private static final String DIFFERENTIAL_HEADER = "whorl-backup 2";
+
+    /** The header of a backup with registers, which earlier releases would restore as ordinary values. */
+    private static final String REGISTERS_HEADER = "whorl-backup 3";
 
     private static final int POSITIONAL_FIELDS = 12;
     private static final String MAX_BYTES = "max-bytes=";
@@ -80,8 +84,22 @@ record BackupManifest(
         return checksum(text());
     }
 
+    private String header() {
+        if (buckets.stream().anyMatch(bucket -> bucket.options().linearizable())) {
+            return REGISTERS_HEADER;
+        }
+        return since.isPresent() ? DIFFERENTIAL_HEADER : HEADER;
+    }
+
+    private static String kindOfValues(BucketOptions options) {
+        if (options.linearizable()) {
+            return "registers";
+        }
+        return options.counters() ? "counters" : "values";
+    }
+
     private String text() {
-        StringBuilder text = new StringBuilder(since.isPresent() ? DIFFERENTIAL_HEADER : HEADER).append('\n');
+        StringBuilder text = new StringBuilder(header()).append('\n');
         text.append("begun ").append(begun).append("\nended ").append(ended).append("\nhints ");
         text.append(hintsHeld).append('\n');
         since.ifPresent(full -> text.append("since " + full.id() + " " + full.path() + "\n"));
@@ -100,7 +118,7 @@ record BackupManifest(
                             options.quorums().name(),
                             options.expireAfter().map(Duration::toString).orElse("never"),
                             options.partitionKeys() ? "two-parts" : "one-part",
-                            options.counters() ? "counters" : "values"))
+                            kindOfValues(options)))
                     .append(namedOptions(options))
                     .append('\n');
             bucket.files()
@@ -171,7 +189,8 @@ record BackupManifest(
     }
 
     private static boolean hasKnownHeader(String text) {
-        return text.startsWith(HEADER + "\n") || text.startsWith(DIFFERENTIAL_HEADER + "\n");
+        return Stream.of(HEADER, DIFFERENTIAL_HEADER, REGISTERS_HEADER)
+                .anyMatch(header -> text.startsWith(header + "\n"));
     }
 
     private static boolean hasValidChecksum(String text) {
@@ -214,7 +233,7 @@ record BackupManifest(
                 fields[9].equals("never") ? Optional.empty() : Optional.of(Duration.parse(fields[9])),
                 fields[10].equals("two-parts"),
                 fields[11].equals("counters"),
-                false,
+                fields[11].equals("registers"),
                 namedOption(fields, MAX_BYTES).stream()
                         .mapToLong(Long::parseLong)
                         .findFirst(),

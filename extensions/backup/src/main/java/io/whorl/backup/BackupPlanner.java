@@ -5,7 +5,7 @@ import io.whorl.ClusterMember;
 import io.whorl.NodeOperations;
 import io.whorl.WhorlClient;
 import io.whorl.api.BucketOptions;
-import io.whorl.backup.bucket.BucketReader;
+import io.whorl.backup.bucket.RegisterReader;
 import io.whorl.backup.bucket.RequestRetrier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -65,7 +65,7 @@ final class BackupPlanner {
                 throw new BackupException(
                         "the cluster has no bucket '" + name + "' that can be saved; it has " + existing.keySet());
             }
-            int parts = BucketReader.parts(cluster, name, existing.get(name)).size();
+            int parts = Backup.parts(cluster, name, existing.get(name)).size();
             buckets.add(new BackupManifest.SavedBucket(name, parts, existing.get(name), new LinkedHashMap<>()));
         }
         if (!full.map(base -> buckets.stream().allMatch(base::matches)).orElse(true)) {
@@ -159,27 +159,25 @@ final class BackupPlanner {
         }
     }
 
+    /** Returns all buckets, except for registers that a client cannot read during a rolling upgrade. */
     private SortedMap<String, BucketOptions> savableBuckets() {
         SortedMap<String, BucketOptions> buckets = new TreeMap<>(RequestRetrier.retry(cluster::buckets));
-        // Registers cannot be scanned as a consistent snapshot, and restoring one could let a second writer win a
-        // change that is already decided.
-        List<String> registers = buckets.keySet().stream()
-                .filter(name -> buckets.get(name).linearizable())
+        List<String> unreadable = selectedBuckets.orElseGet(() -> List.copyOf(buckets.keySet())).stream()
+                .filter(name -> buckets.containsKey(name) && buckets.get(name).linearizable())
+                .filter(name -> cluster instanceof WhorlClient && !RegisterReader.isSupported(cluster, name))
                 .toList();
-        for (String name : selectedBuckets.orElse(List.of())) {
-            if (registers.contains(name)) {
-                throw new BackupException("bucket '" + name
-                        + "' has registers or locks, which cannot be backed up: restoring one could let a"
-                        + " second writer win a change that is already decided. Exclude this bucket");
-            }
+        if (unreadable.isEmpty()) {
+            return buckets;
         }
-        registers.forEach(buckets::remove);
-        if (selectedBuckets.isEmpty() && !registers.isEmpty()) {
-            LOG.warn(
-                    "The backup skips {}: registers and locks are not saved. Store the data that you need to"
-                            + " recreate them in an ordinary bucket",
-                    registers);
+        if (selectedBuckets.isPresent()) {
+            throw new BackupException("the registers in " + unreadable + " cannot be backed up, because a member runs"
+                    + " a version that cannot scan registers. Upgrade all members, or exclude these buckets");
         }
+        LOG.warn(
+                "The backup skips the registers in {}, because a member runs a version that cannot scan registers."
+                        + " Upgrade all members",
+                unreadable);
+        unreadable.forEach(buckets::remove);
         return buckets;
     }
 

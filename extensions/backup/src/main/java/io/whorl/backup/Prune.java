@@ -3,6 +3,7 @@ package io.whorl.backup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,6 +25,9 @@ import org.slf4j.LoggerFactory;
  * <pre>{@code
  * Prune.in(Path.of("/backups")).keep(7);
  * }</pre>
+ *
+ * <p>Several prunes may run on one directory at the same time. Each keeps the newest restorable backups, and treats a
+ * file that has vanished as deleted by another.
  */
 public final class Prune {
     private static final Logger LOG = LoggerFactory.getLogger(Prune.class);
@@ -55,7 +59,7 @@ public final class Prune {
      * backups that a remaining backup depends on, and files that are not part of a backup.
      *
      * @param newest the number of backups to keep, at least 1
-     * @return the directories of the deleted backups, oldest first
+     * @return the directories of the backups that this call deleted, oldest first
      * @throws BackupException if there are more than {@code newest} backups and all are damaged, or if a later version
      *     of Whorl wrote one of them. Nothing is deleted in that case
      * @throws UncheckedIOException if a file cannot be read or deleted
@@ -70,8 +74,9 @@ public final class Prune {
             keepDependencies(allBackups, old);
             List<Path> deleted = new ArrayList<>();
             for (StoredBackup backup : old) {
-                delete(backup.directory(), backup.manifest());
-                deleted.add(backup.directory());
+                if (delete(backup.directory(), backup.manifest())) {
+                    deleted.add(backup.directory());
+                }
             }
             return deleted;
         } catch (IOException e) {
@@ -100,6 +105,8 @@ public final class Prune {
     private static Optional<BackupManifest> read(Path directory, String name) throws IOException {
         try {
             return BackupManifest.read(directory, name);
+        } catch (NoSuchFileException deletedMeanwhile) {
+            return Optional.empty();
         } catch (BackupException e) {
             if (BackupManifest.isFromLaterVersion(directory.resolve(name))) {
                 throw new BackupException(
@@ -132,6 +139,11 @@ public final class Prune {
                 intact.add(backup.manifest().id());
             } catch (BackupException e) {
                 LOG.warn("Prune does not count {}, which cannot be restored: {}", backup.directory(), e.getMessage());
+            } catch (UncheckedIOException e) {
+                // Another prune that keeps fewer backups may be deleting this one.
+                if (!(e.getCause() instanceof NoSuchFileException)) {
+                    throw e;
+                }
             }
         }
         if (intact.isEmpty()) {
@@ -163,11 +175,11 @@ public final class Prune {
             Set<Path> directories = realDirectories(remaining.remove());
             for (StoredBackup backup : List.copyOf(old)) {
                 String id = backup.manifest().id();
-                Path real = backup.directory().toRealPath();
+                Optional<Path> real = realPath(backup.directory());
                 // An equal id also catches one directory that is mounted under two names.
                 if (id.equals(manifest.id())
                         || manifest.since().filter(full -> full.id().equals(id)).isPresent()
-                        || directories.stream().anyMatch(fileDirectory -> fileDirectory.startsWith(real))) {
+                        || real.isPresent() && directories.stream().anyMatch(folder -> folder.startsWith(real.get()))) {
                     old.remove(backup);
                     remaining.add(backup);
                 }
@@ -181,24 +193,33 @@ public final class Prune {
         List<BackupManifest.SavedBucket> buckets = backup.manifest().buckets();
         for (int i = 0; i < buckets.size(); i++) {
             for (int part : buckets.get(i).files().keySet()) {
-                Path file = BackupManifest.file(backup.directory(), i, part);
-                if (Files.exists(file)) {
-                    directories.add(file.toRealPath().getParent());
-                }
+                realPath(BackupManifest.file(backup.directory(), i, part))
+                        .ifPresent(file -> directories.add(file.getParent()));
             }
         }
         return directories;
     }
 
+    /** Returns the path without links, or empty if the file does not exist. */
+    private static Optional<Path> realPath(Path path) throws IOException {
+        try {
+            return Files.exists(path) ? Optional.of(path.toRealPath()) : Optional.empty();
+        } catch (NoSuchFileException deletedMeanwhile) {
+            return Optional.empty();
+        }
+    }
+
     /**
      * Deletes the manifest last, so that a partly deleted backup is recognized as damaged and deleted by the next
      * prune.
+     *
+     * @return false if another prune deleted the manifest first
      */
-    private static void delete(Path directory, BackupManifest manifest) throws IOException {
+    private static boolean delete(Path directory, BackupManifest manifest) throws IOException {
         for (int i = 0; i < manifest.buckets().size(); i++) {
             Path folder = BackupManifest.file(directory, i, 0).getParent();
             if (Files.isSymbolicLink(folder)) {
-                Files.delete(folder);
+                Files.deleteIfExists(folder);
                 continue;
             }
             for (int part : manifest.buckets().get(i).files().keySet()) {
@@ -206,11 +227,12 @@ public final class Prune {
             }
             deleteIfEmpty(folder);
         }
-        for (String name :
-                List.of(RestoreLog.NAME, OriginFile.NAME, BackupManifest.PLAN, "lock", BackupManifest.FINISHED)) {
+        for (String name : List.of(RestoreLog.NAME, OriginFile.NAME, BackupManifest.PLAN, "lock")) {
             Files.deleteIfExists(directory.resolve(name));
         }
+        boolean deleted = Files.deleteIfExists(directory.resolve(BackupManifest.FINISHED));
         deleteIfEmpty(directory);
+        return deleted;
     }
 
     private static void deleteIfEmpty(Path directory) throws IOException {
@@ -218,9 +240,11 @@ public final class Prune {
             boolean empty;
             try (Stream<Path> children = Files.list(directory)) {
                 empty = children.findAny().isEmpty();
+            } catch (NoSuchFileException deletedMeanwhile) {
+                return;
             }
             if (empty) {
-                Files.delete(directory);
+                Files.deleteIfExists(directory);
             }
         }
     }

@@ -8,6 +8,7 @@ import io.whorl.backup.bucket.BackupEntry;
 import io.whorl.backup.bucket.BucketWriter;
 import io.whorl.backup.bucket.EntryBatcher;
 import io.whorl.backup.bucket.EntrySource;
+import io.whorl.backup.bucket.RegisterWriter;
 import io.whorl.backup.bucket.RequestRetrier;
 import io.whorl.backup.bucket.ValueLimit;
 import java.io.IOException;
@@ -25,7 +26,6 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,7 +37,8 @@ import org.slf4j.LoggerFactory;
  * Restore.from(Path.of("/backups/monday")).into(node);
  * }</pre>
  *
- * <p>A restore uses ordinary writes. Keys that are not in the backup are left unchanged.
+ * <p>A restore uses ordinary writes. Keys that are not in the backup are left unchanged. Registers are left out
+ * unless {@link #withRegisters} asks for them.
  */
 public final class Restore {
     private static final Logger LOG = LoggerFactory.getLogger(Restore.class);
@@ -47,6 +48,7 @@ public final class Restore {
     private final Optional<String> targetName;
     private final boolean keepsExisting;
     private final boolean resumes;
+    private final boolean writesRegisters;
     private final Consumer<Progress> listener;
 
     private Restore(
@@ -55,23 +57,25 @@ public final class Restore {
             Optional<String> targetName,
             boolean keepsExisting,
             boolean resumes,
+            boolean writesRegisters,
             Consumer<Progress> listener) {
         this.directory = directory;
         this.bucket = bucket;
         this.targetName = targetName;
         this.keepsExisting = keepsExisting;
         this.resumes = resumes;
+        this.writesRegisters = writesRegisters;
         this.listener = listener;
     }
 
     /** Returns a restore of all buckets in a backup. The saved values replace the current values of their keys. */
     public static Restore from(Path directory) {
-        return new Restore(directory, Optional.empty(), Optional.empty(), false, false, progress -> {});
+        return new Restore(directory, Optional.empty(), Optional.empty(), false, false, false, progress -> {});
     }
 
     /** Returns a copy of this restore that restores only the given bucket. */
     public Restore bucket(String name) {
-        return new Restore(directory, Optional.of(name), targetName, keepsExisting, resumes, listener);
+        return new Restore(directory, Optional.of(name), targetName, keepsExisting, resumes, writesRegisters, listener);
     }
 
     /**
@@ -79,12 +83,25 @@ public final class Restore {
      * data alongside the current data.
      */
     public Restore bucketAs(String name, String into) {
-        return new Restore(directory, Optional.of(name), Optional.of(into), keepsExisting, resumes, listener);
+        return new Restore(
+                directory, Optional.of(name), Optional.of(into), keepsExisting, resumes, writesRegisters, listener);
     }
 
     /** Returns a copy of this restore that skips keys which already have a value in the cluster. */
     public Restore keepExisting() {
-        return new Restore(directory, bucket, targetName, true, resumes, listener);
+        return new Restore(directory, bucket, targetName, true, resumes, writesRegisters, listener);
+    }
+
+    /**
+     * Returns a copy of this restore that also writes the saved registers. Each is written as a change, and gets a
+     * version that is higher than both its current and its saved version. A register that is a held lock is not
+     * overwritten.
+     *
+     * <p>This undoes the decisions that were made since the backup: a seat that was sold since then can be sold again.
+     * Without this option, the restore leaves the registers out, and logs a warning with their number.
+     */
+    public Restore withRegisters() {
+        return new Restore(directory, bucket, targetName, keepsExisting, resumes, true, listener);
     }
 
     /**
@@ -94,7 +111,7 @@ public final class Restore {
      * parts are not restored again, even if they were changed or deleted in the meantime.
      */
     public Restore resume() {
-        return new Restore(directory, bucket, targetName, keepsExisting, true, listener);
+        return new Restore(directory, bucket, targetName, keepsExisting, true, writesRegisters, listener);
     }
 
     /**
@@ -102,7 +119,7 @@ public final class Restore {
      * worker threads.
      */
     public Restore progress(Consumer<Progress> progressListener) {
-        return new Restore(directory, bucket, targetName, keepsExisting, resumes, progressListener);
+        return new Restore(directory, bucket, targetName, keepsExisting, resumes, writesRegisters, progressListener);
     }
 
     /**
@@ -110,8 +127,8 @@ public final class Restore {
      * buckets keep their current options. After a failure, the restore can be repeated or {@linkplain #resume resumed}.
      *
      * @return the number of keys written to each bucket
-     * @throws BackupException if the backup is damaged or unfinished, lacks the requested bucket, cannot be
-     *     {@linkplain #resume resumed}, or contains a value larger than the node's {@code maxValueSize}. Nothing is
+     * @throws BackupException if the backup is damaged or unfinished, lacks the requested bucket, has registers in
+     *     that bucket although {@link #withRegisters} was not called, cannot be {@linkplain #resume resumed}, or contains a value larger than the node's {@code maxValueSize}. Nothing is
      *     written in these cases. Also thrown at the end, after everything else is restored, if the siblings of a key
      *     exceed 16 MiB in total; only the newest siblings that fit are written
      * @throws BucketMismatchException if a bucket exists with a different conflict policy or a different kind of keys
@@ -142,10 +159,7 @@ public final class Restore {
             AtomicLong totalKeys = new AtomicLong();
             Set<String> tooLarge;
             try (BackupWorkerPool workers = BackupWorkerPool.withMaxThreads("whorl-restore")) {
-                List<Integer> bucketIndexes = IntStream.range(0, names.size())
-                        .filter(i -> bucket.isEmpty() || bucket.get().equals(names.get(i)))
-                        .boxed()
-                        .toList();
+                List<Integer> bucketIndexes = selectBuckets(manifest);
                 tooLarge = verify(manifest, bucketIndexes, full, cluster, workers);
                 List<BackupManifest.SavedBucket> buckets =
                         bucketIndexes.stream().map(manifest.buckets()::get).toList();
@@ -177,6 +191,35 @@ public final class Restore {
         } catch (IOException e) {
             throw new UncheckedIOException("the restore from " + directory + " failed: " + e, e);
         }
+    }
+
+    /** Returns the indexes of the buckets to restore, and reports the registers that are left out. */
+    private List<Integer> selectBuckets(BackupManifest manifest) {
+        List<Integer> selected = new ArrayList<>();
+        SortedMap<String, Long> leftOut = new TreeMap<>();
+        for (int i = 0; i < manifest.buckets().size(); i++) {
+            BackupManifest.SavedBucket saved = manifest.buckets().get(i);
+            if (bucket.isPresent() && !bucket.get().equals(saved.name())) {
+                continue;
+            }
+            if (writesRegisters || !saved.options().linearizable()) {
+                selected.add(i);
+            } else if (bucket.isPresent()) {
+                throw new BackupException("bucket '" + saved.name() + "' has " + saved.keys() + " registers, which"
+                        + " were left out: restoring them undoes the decisions that were made since the backup. To"
+                        + " restore them, use withRegisters(), or --registers");
+            } else if (saved.keys() > 0) {
+                leftOut.put(saved.name(), saved.keys());
+            }
+        }
+        if (!leftOut.isEmpty()) {
+            LOG.warn(
+                    "The restore leaves out {} registers, by bucket {}. To restore them, use withRegisters(), or"
+                            + " --registers",
+                    leftOut.values().stream().mapToLong(Long::longValue).sum(),
+                    leftOut);
+        }
+        return selected;
     }
 
     /**
@@ -305,7 +348,10 @@ public final class Restore {
             AtomicLong totalKeys)
             throws IOException {
         // Use the bucket's current options, because they determine the expiry of a put that specifies none.
-        BucketWriter target = BucketWriter.of(cluster, name, Import.bucketOptions(cluster, name), keepsExisting);
+        BucketOptions options = Import.bucketOptions(cluster, name);
+        BucketWriter target = options.linearizable()
+                ? new RegisterWriter(cluster, name, keepsExisting)
+                : BucketWriter.of(cluster, name, options, keepsExisting);
         RestoreLog.RestoreDestination destination = destination(saved, RequestRetrier.retry(cluster::bucketIds));
         AtomicInteger done = new AtomicInteger();
         List<Callable<Void>> tasks = new ArrayList<>();

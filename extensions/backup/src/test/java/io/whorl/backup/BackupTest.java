@@ -457,22 +457,6 @@ class BackupTest {
     }
 
     @Test
-    void register_buckets_are_skipped_by_default_and_rejected_when_named() {
-        try (Whorl node = Whorl.builder().partitions(4).start();
-                Whorl other = Whorl.builder().partitions(4).start()) {
-            carts(node).put("alice", "book");
-            node.registers("names", Codec.utf8(), Codec.utf8()).putIfAbsent("alice", "taken");
-
-            Backup.of(node).to(monday);
-
-            assertThat(Restore.from(monday).into(other)).containsOnlyKeys("carts");
-            assertThatThrownBy(() -> Backup.of(node).buckets("names").to(directory.resolve("tuesday")))
-                    .isInstanceOf(BackupException.class)
-                    .hasMessageContainingAll("names", "registers");
-        }
-    }
-
-    @Test
     void a_backup_is_restored_after_replicas_quorums_and_expiry_have_changed() {
         try (Whorl node = Whorl.builder().partitions(4).start()) {
             carts(node).put("alice", "book");

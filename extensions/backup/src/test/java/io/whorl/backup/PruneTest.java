@@ -10,7 +10,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -184,5 +188,27 @@ class PruneTest {
 
         assertThat(Prune.in(backups).keep(1)).isEmpty();
         assertRestorable(Files.createSymbolicLink(root.resolve("elsewhere"), latest));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    void simultaneous_prunes_both_succeed_and_report_each_backup_once(int keptByOther) throws Exception {
+        Path original = full("0");
+        for (int round = 0; round < 10; round++) {
+            List<Path> older = new ArrayList<>(List.of(original));
+            for (int i = 0; i < 5; i++) {
+                older.add(full(round + "-" + i));
+            }
+            original = full(round + "-newest");
+
+            CompletableFuture<List<Path>> other =
+                    CompletableFuture.supplyAsync(() -> Prune.in(backups).keep(keptByOther));
+            List<Path> deleted = new ArrayList<>(Prune.in(backups).keep(1));
+            deleted.addAll(other.get(1, TimeUnit.MINUTES));
+
+            assertThat(deleted).containsExactlyInAnyOrderElementsOf(older);
+            assertThat(backups.toFile().list()).containsExactly(round + "-newest");
+            assertRestorable(original);
+        }
     }
 }

@@ -234,6 +234,18 @@ class CommandLineTest {
     }
 
     @Test
+    void restores_registers_only_with_the_flag() {
+        String backup = directory.resolve("monday").toString();
+        whorl("bucket", "create", "seats", "--registers");
+        whorl("backup", backup);
+
+        assertThat(whorl("restore", backup, "--bucket", "seats", "--as", "old"))
+                .matches(rejected -> rejected.code() == 4 && rejected.err().contains("--registers"));
+        assertThat(whorl("restore", backup, "--bucket", "seats", "--as", "old", "--registers"))
+                .isEqualTo(new CommandResult(0, "old: 0 keys restored\n", ""));
+    }
+
+    @Test
     void an_import_that_fails_halfway_reports_an_unknown_outcome() throws Exception {
         whorl("bucket", "create", "carts");
         Path file = Files.write(

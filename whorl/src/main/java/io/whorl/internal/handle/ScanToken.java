@@ -6,7 +6,7 @@ import java.util.Objects;
 import java.util.zip.CRC32C;
 
 /** Encodes the position of a scan as text: Base64 of the format, bucket, partition, key and checksum. */
-final class ScanToken {
+public final class ScanToken {
     private static final byte ASCENDING_FORMAT = 1;
     /** A format of its own, so that a version without descending scans rejects the token. */
     private static final byte DESCENDING_FORMAT = 2;
@@ -54,6 +54,24 @@ final class ScanToken {
         byte[] from = new byte[bytes.length - HEADER_BYTES - Integer.BYTES];
         in.get(from);
         return new PageFetcher.ScanPosition(partition, from, format == DESCENDING_FORMAT);
+    }
+
+    /**
+     * The position of a scan of registers.
+     *
+     * @param lastKey the last key of the partition that the scan has covered; empty at the start of the partition
+     */
+    public record RegisterScanPosition(int partition, byte[] lastKey) {}
+
+    /** Encodes the position of a scan of registers. No other kind of scan accepts it, because the bucket differs. */
+    public static String ofRegisters(long bucket, RegisterScanPosition position) {
+        return of(bucket, new PageFetcher.ScanPosition(position.partition(), position.lastKey()));
+    }
+
+    /** Like {@link #parse}, for a scan of registers. */
+    public static RegisterScanPosition parseRegisters(String token, long bucket, String name) {
+        PageFetcher.ScanPosition position = parse(token, bucket, name);
+        return new RegisterScanPosition(position.partition(), position.from());
     }
 
     private static String invalidToken(String problem) {

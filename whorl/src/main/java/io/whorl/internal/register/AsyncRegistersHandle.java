@@ -1,6 +1,7 @@
 package io.whorl.internal.register;
 
 import io.whorl.api.AsyncRegisters;
+import io.whorl.api.AsyncScan;
 import io.whorl.api.Change;
 import io.whorl.api.Held;
 import io.whorl.api.Registers;
@@ -39,6 +40,11 @@ final class AsyncRegistersHandle<K, V> implements AsyncRegisters<K, V> {
     @Override
     public CompletableFuture<Held<V>> update(K key, Function<? super Optional<V>, ? extends V> function) {
         return ops.update(key, function).start();
+    }
+
+    @Override
+    public AsyncScan<K, Held<V>> scan() {
+        return new AsyncRegisterScanHandle<>(RegisterScanHandle.of(ops));
     }
 
     @Override

@@ -12,8 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The lock state of one node or client, shared by all its handles: the locks that it holds or is releasing, and those
- * that it has seen held by other owners.
+ * The lock state of one node or client, shared by all its handles: the locks that it holds or is releasing, those
+ * that it has seen held by other owners, and the threads that wait for a lock.
  */
 public final class LocalLocks {
     private static final int MAX_CLAIMS = 1_024;
@@ -27,7 +27,23 @@ public final class LocalLocks {
     /** By owner, least recently used first; guarded by itself. */
     private final Map<UUID, LeaseObserver> claims = new LinkedHashMap<>(16, 0.75f, true);
 
+    private final LocalLockTurns turns = new LocalLockTurns();
+    private final long id = UUID.randomUUID().getLeastSignificantBits();
     private volatile boolean closed;
+
+    LocalLockTurns turns() {
+        return turns;
+    }
+
+    /** Returns a random number that identifies this node or client among the waiters for a lock. */
+    long id() {
+        return id;
+    }
+
+    /** Returns the number of locks that this node or client holds. */
+    int heldCount() {
+        return held.size();
+    }
 
     /**
      * Registers an acquired lock. Returns false if the node or client has already released its locks; the caller must

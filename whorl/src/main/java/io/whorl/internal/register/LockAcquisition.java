@@ -13,16 +13,16 @@ import io.whorl.api.RequestKind;
 import io.whorl.api.RequestTimedOutException;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
-import io.whorl.core.message.RegisterMessage.RegisterOperationType;
-import io.whorl.core.message.consensus.RegisterAge;
 import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.register.RegisterResult;
+import io.whorl.internal.register.LocalLockTurns.LockName;
 import io.whorl.internal.request.Op;
 import io.whorl.internal.request.PreparedOp;
 import io.whorl.internal.request.RequestDispatcher;
 import io.whorl.internal.request.RequestSender;
 import io.whorl.internal.request.SingleRequest;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -38,11 +38,25 @@ import java.util.function.Function;
  * that write was sent. If the register turns out to hold this owner from an earlier write, it is written again, because
  * that version has already been ageing.
  *
+ * <p>Callers take turns in the order of their arrival: threads in {@link LocalLockTurns}, and nodes and clients in the
+ * {@link LockQueue}. A caller leaves a free lock to an earlier waiter. It does so even past its own deadline, until
+ * that waiter has taken the lock or counts as dead, so that the call fails only if the lock was really held.
+ *
  * <p>A call that throws releases whatever its writes may have acquired.
  */
 final class LockAcquisition {
     private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final int POLLS_PER_LEASE = 10;
+
+    /** Well below a waiter's grace period, within which the waiter must notice that the lock is free. */
+    private static final long MAX_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
+
+    private static final long MIN_POLL_NANOS_PER_WAITER = TimeUnit.MILLISECONDS.toNanos(2);
+
+    /** The pause between polls is at most this fraction of the time for which the lock has had its owner. */
+    private static final int TENURE_PER_POLL = 4;
+
+    private static final long NO_VERSION = -1;
 
     /** Attempts after the end of the wait, made only while the last one did not show whether the lock is available. */
     private static final int MAX_EXTRA_ATTEMPTS = 3;
@@ -57,7 +71,23 @@ final class LockAcquisition {
     private final LockOwnership self;
     private final Duration wait;
     private final long deadline;
+    private final LockQueue queue;
     private int extraAttempts;
+
+    /** True while no other thread of this node or client comes before this one. */
+    private boolean isFirstLocally;
+
+    /** True if the last attempt found the lock free, and left it to an earlier waiter. */
+    private boolean deferring;
+
+    /** The register's version when this caller last deferred. */
+    private long deferredVersion = NO_VERSION;
+
+    /** True if the lock was taken and released again between the last two attempts that deferred. */
+    private boolean takenMeanwhile;
+
+    /** When this caller last saw the lock's owner change. */
+    private long ownerChangedAt = System.nanoTime();
 
     /** The other owner that the last attempt found; null if it found none. */
     private LockOwnership otherOwner;
@@ -80,11 +110,29 @@ final class LockAcquisition {
         this.self = LockOwnership.newOwner(lease);
         this.wait = wait;
         this.deadline = System.nanoTime() + TimeUnit.NANOSECONDS.convert(wait);
+        this.queue = new LockQueue(ops, ops.encoding().key(key), locks.id());
     }
 
     Lock acquire() {
+        requests.requireMayBlock();
+        LockName name = new LockName(ops.bucket().number(), key);
+        // A caller that does not get the turn in time still makes one attempt, which shows why it cannot have the lock.
+        isFirstLocally = !wait.isZero() && locks.turns().enter(name, deadline - System.nanoTime());
         try {
-            return attemptUntilDeadline();
+            return acquireOrRelease();
+        } finally {
+            if (isFirstLocally) {
+                locks.turns().leave(name);
+            }
+            queue.leave();
+        }
+    }
+
+    private Lock acquireOrRelease() {
+        try {
+            Lock lock = attemptUntilDeadline();
+            queue.removeOvertaken();
+            return lock;
         } catch (RuntimeException | Error e) {
             if (mayOwn) {
                 LockRelease release = new LockRelease(ops, locks, key, self);
@@ -101,6 +149,9 @@ final class LockAcquisition {
             CompletableFuture<Void> previousWrite = lastWrite;
             try {
                 lock = attemptUnlessClosing();
+                if (lock.isEmpty() && isFirstLocally && !isPastDeadline()) {
+                    queue.join(self);
+                }
             } catch (QuorumUnavailableException
                     | RequestTimedOutException
                     | OverloadedException
@@ -114,20 +165,32 @@ final class LockAcquisition {
                 if (isPastDeadline()) {
                     throw e;
                 }
-                pause(MAX_PAUSE_NANOS);
+                pause(MAX_PAUSE_NANOS, deadline - System.nanoTime());
                 continue;
             }
             if (lock.isPresent()) {
                 return lock.get();
             }
-            if (otherOwner == null && mayRetryAtOnce()) {
+            if (deferring && !takenMeanwhile) {
+                pause(pollNanos(), Long.MAX_VALUE);
+                continue;
+            }
+            if (!deferring && otherOwner == null && mayRetryAtOnce()) {
                 continue;
             }
             if (isPastDeadline()) {
                 throw lockHeld();
             }
-            pause(Math.min(self.leaseNanos() / POLLS_PER_LEASE, MAX_PAUSE_NANOS));
+            pause(pollNanos(), deadline - System.nanoTime());
         }
+    }
+
+    /** Polls often while the lock changes hands quickly and this caller is next, and seldom while one owner keeps it. */
+    private long pollNanos() {
+        long nanos = Math.max(
+                MIN_POLL_NANOS_PER_WAITER * (1 + queue.position()),
+                (System.nanoTime() - ownerChangedAt) / TENURE_PER_POLL);
+        return Math.min(nanos, Math.min(self.leaseNanos() / POLLS_PER_LEASE, MAX_POLL_NANOS));
     }
 
     private boolean isPastDeadline() {
@@ -154,18 +217,14 @@ final class LockAcquisition {
     }
 
     private Optional<LockHandle> attempt() {
-        RegisterOperation get = ops.readRequest(key).needingAge();
-        RegisterResult read =
-                Op.counted(requests, RequestKind.GET, () -> ops.prepare(get)).await();
-        Optional<Held<LockOwnership>> current = ops.toHeld(get, read);
-        otherOwner = otherOwner(current);
-        if (otherOwner != null && !isExpired(current.get(), read.age())) {
+        queue.refresh(isFirstLocally);
+        long readAt = System.nanoTime();
+        LockState state = LockState.read(ops, locks, key);
+        queue.onRoundTrip(System.nanoTime() - readAt);
+        if (!mayWrite(state)) {
             return Optional.empty();
         }
-        RegisterOperation write = current.isEmpty()
-                ? ops.changeRequest(RegisterOperationType.PUT_IF_ABSENT, key, 0, self)
-                : ops.changeRequest(
-                        RegisterOperationType.REPLACE, key, current.get().version(), self);
+        RegisterOperation write = ops.writeRequest(key, state.stored(), self);
         long sent = System.nanoTime();
         RegisterResult written = send(write);
         otherOwner = otherOwner(ops.toHeld(write, written));
@@ -175,6 +234,28 @@ final class LockAcquisition {
         LockHandle lock = new LockHandle(ops, locks, key, new Held<>(self, written.version()), sent);
         // A write can take longer than a short lease, for example while the register's writer changes.
         return lock.isHeld() || !mayRetryAtOnce() ? Optional.of(lock) : Optional.empty();
+    }
+
+    /** Returns true if the register holds this caller already, or the lock is free and it is this caller's turn. */
+    private boolean mayWrite(LockState state) {
+        LockOwnership previousOwner = otherOwner;
+        otherOwner = otherOwner(state.stored());
+        if (!Objects.equals(previousOwner, otherOwner)) {
+            ownerChangedAt = System.nanoTime();
+        }
+        deferring = false;
+        if (state.stored().isPresent() && otherOwner == null) {
+            return true;
+        }
+        if (state.owner().isPresent()) {
+            return false;
+        }
+        deferring = !queue.mayTakeFreeLock();
+        if (deferring) {
+            takenMeanwhile = deferredVersion != NO_VERSION && deferredVersion != state.version();
+            deferredVersion = state.version();
+        }
+        return !deferring;
     }
 
     private RegisterResult send(RegisterOperation write) {
@@ -196,12 +277,6 @@ final class LockAcquisition {
 
     private LockOwnership otherOwner(Optional<Held<LockOwnership>> current) {
         return current.map(Held::value).filter(owner -> !owner.equals(self)).orElse(null);
-    }
-
-    private boolean isExpired(Held<LockOwnership> lock, RegisterAge age) {
-        LockOwnership owner = lock.value();
-        long ageNanos = owner.countsLeaseFromWrite() ? age.storedNanos() : age.committedNanos();
-        return ageNanos > owner.leaseNanos() || locks.observeExpiry(lock);
     }
 
     /** Wraps the callback of a write that is about to be sent. */
@@ -234,7 +309,7 @@ final class LockAcquisition {
             locks.remove(self);
             throw requests.closedException();
         }
-        lock.renewLater();
+        lock.start();
     }
 
     private LockHeldException lockHeld() {
@@ -253,9 +328,10 @@ final class LockAcquisition {
         return new LockHeldException(lock + " is held by " + owner + waited + "; wait longer, or do without it");
     }
 
-    private void pause(long maxNanos) {
+    /** Waits for a random time up to {@code maxNanos}, but no longer than {@code remainingNanos}. */
+    private void pause(long maxNanos, long remainingNanos) {
         long nanos = 1 + ThreadLocalRandom.current().nextLong(maxNanos);
-        LockSupport.parkNanos(this, Math.min(nanos, deadline - System.nanoTime()));
+        LockSupport.parkNanos(this, Math.min(nanos, remainingNanos));
         if (Thread.currentThread().isInterrupted()) {
             throw new RequestInterruptedException("waiting for a lock: the calling thread was interrupted");
         }

@@ -6,7 +6,9 @@ import io.whorl.api.Lock;
 import io.whorl.api.Registers;
 import io.whorl.api.WhorlException;
 import io.whorl.core.register.LockLease;
+import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.spi.Lane;
+import io.whorl.internal.request.Op;
 import io.whorl.internal.request.RequestDispatcher;
 import java.time.Duration;
 import java.util.Optional;
@@ -15,6 +17,12 @@ import java.util.concurrent.CompletionStage;
 
 /** An acquired lock, which renews its own lease. {@link LockLease} tracks how long it is held. */
 final class LockHandle implements Lock {
+    /** How often an owner checks whether its lock was released by force, if its renewals are further apart. */
+    private static final long CHECK_INTERVAL_NANOS = 500_000_000L;
+
+    /** Limits the checks of a node or client that holds many locks to 200 per second. */
+    private static final long MIN_CHECK_INTERVAL_NANOS_PER_LOCK = 5_000_000L;
+
     private final RegisterOps<String, LockOwnership> ops;
     private final LocalLocks locks;
     private final RequestDispatcher requests;
@@ -25,11 +33,12 @@ final class LockHandle implements Lock {
     private final String acquiredBy = Thread.currentThread().getName();
     private final CompletableFuture<Void> lost = new CompletableFuture<>();
     private Lane.Timer nextRenewal = () -> {};
+    private Lane.Timer nextCheck = () -> {};
     private long renewals;
     private boolean ended;
 
     /**
-     * Creates a lock that is not renewed until {@link #renewLater} is called.
+     * Creates a lock that is not renewed until {@link #start} is called.
      *
      * @param acquired when the request that acquired the lock was sent
      */
@@ -68,7 +77,57 @@ final class LockHandle implements Lock {
         return lost.minimalCompletionStage();
     }
 
-    void renewLater() {
+    /** Starts to renew and to check the lock. */
+    void start() {
+        renewLater();
+        if (owner.leaseNanos() > LockLease.RENEWALS_PER_LEASE * CHECK_INTERVAL_NANOS) {
+            checkLater();
+        }
+    }
+
+    private void checkLater() {
+        long delayNanos = Math.max(CHECK_INTERVAL_NANOS, MIN_CHECK_INTERVAL_NANOS_PER_LOCK * locks.heldCount());
+        Lane.Timer timer = requests.schedule(delayNanos, this::check, this::lose);
+        synchronized (this) {
+            if (!ended) {
+                nextCheck = timer;
+                return;
+            }
+        }
+        timer.cancel();
+    }
+
+    /** Reads the register, so that an owner with a long lease learns of a forced release before its next renewal. */
+    private void check() {
+        if (hasEnded()) {
+            return;
+        }
+        RegisterOperation get = ops.readRequest(key);
+        Op.uncounted(() -> ops.prepare(get))
+                .start()
+                .thenApply(result -> ops.toHeld(get, result))
+                .whenComplete((current, failure) -> {
+                    if (failure != null || isOwnedElseLose(current)) {
+                        checkLater();
+                    }
+                });
+    }
+
+    /** Returns true if the register holds this owner. Otherwise ends the lock, and confirms a forced release. */
+    private boolean isOwnedElseLose(Optional<Held<LockOwnership>> current) {
+        Optional<LockOwnership> stored = current.map(Held::value);
+        if (stored.equals(Optional.of(owner))) {
+            return true;
+        }
+        if (stored.equals(Optional.of(owner.revoked()))) {
+            surrender();
+        } else {
+            lose();
+        }
+        return false;
+    }
+
+    private void renewLater() {
         long number;
         synchronized (this) {
             number = ++renewals;
@@ -149,10 +208,8 @@ final class LockHandle implements Lock {
             while (isHeld()) {
                 long sent = System.nanoTime();
                 Change<LockOwnership> change = registers.replace(key, version(), owner);
-                Optional<Held<LockOwnership>> own =
-                        change.current().filter(held -> held.value().equals(owner));
-                if (own.isEmpty()) {
-                    lose();
+                Optional<Held<LockOwnership>> own = change.current();
+                if (!isOwnedElseLose(own)) {
                     return false;
                 }
                 synchronized (this) {
@@ -181,8 +238,7 @@ final class LockHandle implements Lock {
     }
 
     private void onRegisterRead(Optional<Held<LockOwnership>> current, long sent, boolean renewed) {
-        if (current.isEmpty() || !current.get().value().equals(owner)) {
-            lose();
+        if (!isOwnedElseLose(current)) {
             return;
         }
         synchronized (this) {
@@ -196,19 +252,22 @@ final class LockHandle implements Lock {
     }
 
     /**
-     * Ends the lock and cancels its renewal, whose timer would keep it on the heap. Returns false if it had already
+     * Ends the lock and cancels its renewal and its check, whose timers would keep it on the heap. Returns false if it had already
      * ended.
      */
     private boolean end() {
-        Lane.Timer timer;
+        Lane.Timer renewal;
+        Lane.Timer check;
         synchronized (this) {
             if (ended) {
                 return false;
             }
             ended = true;
-            timer = nextRenewal;
+            renewal = nextRenewal;
+            check = nextCheck;
         }
-        timer.cancel();
+        renewal.cancel();
+        check.cancel();
         return true;
     }
 
@@ -223,7 +282,10 @@ final class LockHandle implements Lock {
         requests.callbacks().run(() -> lost.complete(null));
     }
 
-    /** Reports the lock as lost and starts its release, because its node or client is closing. Does not block. */
+    /**
+     * Reports the lock as lost and starts its release, because it was revoked or its node or client is closing. Does
+     * not block.
+     */
     void surrender() {
         if (end()) {
             reportLoss();

@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes an owner's value from a lock's register, if it is there.
+ * Removes an owner's value, or the revocation of that owner, from a lock's register, if it is there.
  *
  * <p>The steps run on the timer lane. They need neither the caller's thread, which may be interrupted, nor the callback
  * executor, on which the caller may be waiting; and their requests are admitted while the node is closing. A failed
@@ -79,7 +79,8 @@ final class LockRelease {
 
     private void removeIfOwned(RegisterOperation request, RegisterResult result) {
         ops.toHeld(request, result)
-                .filter(current -> current.value().equals(owner))
+                .filter(current ->
+                        current.value().equals(owner) || current.value().equals(owner.revoked()))
                 .map(Held::version)
                 .ifPresentOrElse(this::remove, () -> settled.complete(null));
     }

@@ -4,6 +4,7 @@ import io.whorl.api.DurationText;
 import io.whorl.api.Lock;
 import io.whorl.api.Locks;
 import java.time.Duration;
+import java.util.Objects;
 
 /**
  * The handle of a bucket of locks. Each lock is a register that holds its owner and lease. {@link LockAcquisition}
@@ -28,12 +29,24 @@ public final class LocksHandle implements Locks {
 
     @Override
     public Lock acquire(String key, Duration lease, Duration wait) {
+        Objects.requireNonNull(lease, "lease");
+        Objects.requireNonNull(wait, "wait");
         if (lease.compareTo(MIN_LEASE) < 0 || lease.compareTo(MAX_LEASE) > 0 || wait.isNegative()) {
             throw new IllegalArgumentException("the lease was " + DurationText.of(lease) + " and the time to wait "
                     + DurationText.of(wait) + "; expected a lease from " + DurationText.of(MIN_LEASE) + " to "
                     + DurationText.of(MAX_LEASE) + ", and a wait that is not negative");
         }
         return new LockAcquisition(ops, locks, key, lease, wait).acquire();
+    }
+
+    @Override
+    public boolean isLocked(String key) {
+        return LockState.read(ops, locks, key).owner().isPresent();
+    }
+
+    @Override
+    public boolean forceRelease(String key) {
+        return new LockRevocation(ops, locks, key).run();
     }
 
     @Override

@@ -9,16 +9,21 @@ import io.whorl.api.WhorlException;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.register.RegisterOperation;
+import io.whorl.core.register.RegisterPage;
+import io.whorl.core.register.RegisterRange;
 import io.whorl.core.register.RegisterResult;
 import io.whorl.core.request.KeyRequest.RegisterRequest;
+import io.whorl.core.request.KeyRequest.RegisterScanRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.KeyHash;
+import io.whorl.internal.register.RegisterUpdate.RegisterEdit;
 import io.whorl.internal.request.Encoding;
 import io.whorl.internal.request.Op;
 import io.whorl.internal.request.PreparedOp;
 import io.whorl.internal.request.RequestDispatcher;
 import io.whorl.internal.request.RequestSender;
 import io.whorl.internal.request.SingleRequest;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -48,8 +53,12 @@ public record RegisterOps<K, V>(
         return new RegisterOps<>(requests, bucket, encoding, highestVersions, nanos, repeatedOperation);
     }
 
-    private int partition(byte[] key) {
-        return KeyHash.partition(bucket.hash(key), highestVersions.length());
+    int partitions() {
+        return highestVersions.length();
+    }
+
+    int partition(byte[] key) {
+        return KeyHash.partition(bucket.hash(key), partitions());
     }
 
     Operation operation(K key) {
@@ -80,7 +89,13 @@ public record RegisterOps<K, V>(
     }
 
     Op<Held<V>> update(K key, Function<? super Optional<V>, ? extends V> function) {
-        return Op.counted(requests, RequestKind.UPDATE, () -> new RegisterUpdate<>(this, key, function));
+        return Op.counted(requests, RequestKind.UPDATE, () -> {
+            Objects.requireNonNull(function, "function");
+            RegisterOps<K, V> fresh = with(null);
+            RegisterEdit<V> edit =
+                    current -> Optional.of(fresh.writeRequest(key, current, function.apply(current.map(Held::value))));
+            return new RegisterUpdate<K, V, Held<V>>(fresh, key, edit, Optional::orElseThrow);
+        });
     }
 
     private Op<Change<V>> changeOp(RequestKind kind, RegisterOperationType type, K key, long version, V value) {
@@ -107,9 +122,22 @@ public record RegisterOps<K, V>(
                 repeatedOperation != null);
     }
 
+    /** Returns the change that writes a value, on the condition that the register is still as it was read. */
+    RegisterOperation writeRequest(K key, Optional<Held<V>> current, V value) {
+        return current.isPresent()
+                ? changeRequest(
+                        RegisterOperationType.REPLACE, key, current.get().version(), value)
+                : changeRequest(RegisterOperationType.PUT_IF_ABSENT, key, 0, value);
+    }
+
     RequestSender<RegisterResult> sender(RegisterOperation request) {
         return (gateway, callback) ->
                 gateway.submit(bucket, new RegisterRequest(request), CoordinatorOptions.of(0, timeoutNanos), callback);
+    }
+
+    RequestSender<RegisterPage> scanSender(int partition, RegisterRange range) {
+        return (gateway, callback) -> gateway.submit(
+                bucket, new RegisterScanRequest(partition, range), CoordinatorOptions.of(0, timeoutNanos), callback);
     }
 
     /** Returns an operation that sends one request, and returns its result undecoded. */

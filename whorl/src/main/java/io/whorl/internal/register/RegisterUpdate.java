@@ -7,7 +7,6 @@ import io.whorl.api.ReplicasFailedException;
 import io.whorl.api.RequestTimedOutException;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
-import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.register.RegisterResult;
 import io.whorl.internal.request.FailureTranslator;
@@ -16,7 +15,6 @@ import io.whorl.internal.request.PreparedOp;
 import io.whorl.internal.request.RequestDispatcher;
 import io.whorl.internal.request.UpdateQueues;
 import io.whorl.internal.request.UpdateQueues.UpdateTurn;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -28,27 +26,36 @@ import java.util.function.Function;
  *
  * <p>Updates of one register on a node or client take turns in {@code UpdateQueues}, so only different processes
  * conflict.
+ *
+ * @param <R> the result of the update
  */
-final class RegisterUpdate<K, V> implements PreparedOp<Held<V>> {
+final class RegisterUpdate<K, V, R> implements PreparedOp<R> {
     private final RegisterOps<K, V> ops;
     private final RequestDispatcher requests;
-    private final K key;
     private final RegisterOperation read;
-    private final Function<? super Optional<V>, ? extends V> function;
+    private final RegisterEdit<V> edit;
+    private final Function<Optional<Held<V>>, R> toResult;
     private final long deadline;
     private volatile UpdateTurn turn;
 
-    RegisterUpdate(RegisterOps<K, V> ops, K key, Function<? super Optional<V>, ? extends V> function) {
-        this.ops = ops.with(null);
+    /** Decides what an attempt writes. */
+    interface RegisterEdit<V> {
+        /** Returns a change that is conditional on the given state, or empty to leave the register as it is. */
+        Optional<RegisterOperation> change(Optional<Held<V>> current);
+    }
+
+    /** @param toResult receives the state of the register after the update */
+    RegisterUpdate(RegisterOps<K, V> ops, K key, RegisterEdit<V> edit, Function<Optional<Held<V>>, R> toResult) {
+        this.ops = ops;
         this.requests = ops.requests();
-        this.key = key;
-        this.function = Objects.requireNonNull(function, "function");
+        this.edit = edit;
+        this.toResult = toResult;
         this.read = ops.readRequest(key);
         this.deadline = System.nanoTime() + ops.timeoutNanos();
     }
 
     @Override
-    public Held<V> await() {
+    public R await() {
         requests.requireMayBlock();
         requests.enter();
         Thread caller = Thread.currentThread();
@@ -57,10 +64,13 @@ final class RegisterUpdate<K, V> implements PreparedOp<Held<V>> {
             turn.await();
             Optional<Held<V>> current = ops.toHeld(read, await(read));
             while (true) {
-                RegisterOperation write = write(current);
-                Change<V> change = ops.toChange(write, await(write));
+                Optional<RegisterOperation> write = edit.change(current);
+                if (write.isEmpty()) {
+                    return toResult.apply(current);
+                }
+                Change<V> change = ops.toChange(write.get(), await(write.get()));
                 if (change.applied()) {
-                    return change.current().orElseThrow();
+                    return toResult.apply(change.current());
                 }
                 current = change.current();
             }
@@ -84,16 +94,16 @@ final class RegisterUpdate<K, V> implements PreparedOp<Held<V>> {
 
     /** Starts the update, whose steps run on the callback executor. */
     @Override
-    public void start(OpCompletion<Held<V>> completion) {
+    public void start(OpCompletion<R> completion) {
         requests.enter();
-        CompletableFuture<Held<V>> outcome = new CompletableFuture<>();
+        CompletableFuture<R> outcome = new CompletableFuture<>();
         CompletableFuture<Void> turnGranted = new CompletableFuture<>();
         turn = enqueue(() -> turnGranted.complete(null));
-        outcome.whenComplete((held, thrown) -> {
+        outcome.whenComplete((result, thrown) -> {
             turn.end();
             requests.leave();
             if (thrown == null) {
-                completion.complete(held);
+                completion.complete(result);
             } else {
                 completion.fail(thrown);
             }
@@ -101,16 +111,20 @@ final class RegisterUpdate<K, V> implements PreparedOp<Held<V>> {
         turnGranted.thenRun(() -> requests.callbacks().run(() -> step(outcome, () -> read(outcome))));
     }
 
-    private void read(CompletableFuture<Held<V>> outcome) {
+    private void read(CompletableFuture<R> outcome) {
         send(read, outcome, result -> attempt(ops.toHeld(read, result), outcome));
     }
 
-    private void attempt(Optional<Held<V>> current, CompletableFuture<Held<V>> outcome) {
-        RegisterOperation write = write(current);
-        send(write, outcome, result -> {
-            Change<V> change = ops.toChange(write, result);
+    private void attempt(Optional<Held<V>> current, CompletableFuture<R> outcome) {
+        Optional<RegisterOperation> write = edit.change(current);
+        if (write.isEmpty()) {
+            outcome.complete(toResult.apply(current));
+            return;
+        }
+        send(write.get(), outcome, result -> {
+            Change<V> change = ops.toChange(write.get(), result);
             if (change.applied()) {
-                outcome.complete(change.current().orElseThrow());
+                outcome.complete(toResult.apply(change.current()));
             } else {
                 attempt(change.current(), outcome);
             }
@@ -149,14 +163,6 @@ final class RegisterUpdate<K, V> implements PreparedOp<Held<V>> {
 
     private UpdateTurn enqueue(Runnable onTurn) {
         return requests.updates().enter(ops.bucket().number(), read.key(), deadline, onTurn);
-    }
-
-    private RegisterOperation write(Optional<Held<V>> current) {
-        V next = function.apply(current.map(Held::value));
-        return current.isPresent()
-                ? ops.changeRequest(
-                        RegisterOperationType.REPLACE, key, current.get().version(), next)
-                : ops.changeRequest(RegisterOperationType.PUT_IF_ABSENT, key, 0, next);
     }
 
     /** Returns the operations with the remaining time as their timeout. */

@@ -6,9 +6,11 @@ import io.whorl.api.DurationText;
 import io.whorl.api.Held;
 import io.whorl.api.Operation;
 import io.whorl.api.Registers;
+import io.whorl.api.Scan;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -55,6 +57,16 @@ public final class RegistersHandle<K, V> implements Registers<K, V> {
     @Override
     public Held<V> update(K key, Function<? super Optional<V>, ? extends V> function) {
         return ops.update(key, function).await();
+    }
+
+    @Override
+    public Scan<K, Held<V>> scan() {
+        return RegisterScanHandle.of(ops);
+    }
+
+    @Override
+    public ConcurrentMap<K, V> asMap() {
+        return new RegisterMap<>(ops);
     }
 
     @Override

@@ -23,7 +23,7 @@ import java.util.Objects;
  */
 public record Encoding<K, V>(Codec<K> keys, Codec<V> values, int maxValueSize) {
     /** The maximum size of a key, in bytes. */
-    static final int MAX_KEY_SIZE = 64 << 10;
+    public static final int MAX_KEY_SIZE = 64 << 10;
 
     /** The maximum length of a key or a token in a message. */
     private static final int MAX_QUOTED_CHARS = 300;

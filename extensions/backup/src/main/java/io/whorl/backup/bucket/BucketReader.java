@@ -18,7 +18,7 @@ import java.util.function.Function;
 /** Reads the entries of a bucket from a running cluster. */
 public final class BucketReader {
     /** Exceeds any cluster's partition count, so that a scan is split into as many parts as possible. */
-    private static final int MAX_PARTS = 1 << 20;
+    static final int MAX_PARTS = 1 << 20;
 
     private BucketReader() {}
 
@@ -42,7 +42,7 @@ public final class BucketReader {
                 .toList();
     }
 
-    private static <V> EntrySource source(
+    static <V> EntrySource source(
             Scan<ByteBuffer, V> part, ScanThrottle throttle, Function<Map.Entry<ByteBuffer, V>, BackupEntry> toEntry) {
         return entries -> {
             Scan<ByteBuffer, V> remaining = part;

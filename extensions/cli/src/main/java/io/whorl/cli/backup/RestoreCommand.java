@@ -37,6 +37,11 @@ public final class RestoreCommand extends DestructiveCommand {
     @Option(names = "--resume", description = "Resume an interrupted restore of this backup.")
     private boolean resume;
 
+    @Option(
+            names = "--registers",
+            description = "Also restore registers, which undoes the decisions that were made since the backup.")
+    private boolean registers;
+
     private final BulkWriteTracker writes = new BulkWriteTracker();
 
     @Override
@@ -63,6 +68,7 @@ public final class RestoreCommand extends DestructiveCommand {
             restore = targetName == null ? restore.bucket(bucket) : restore.bucketAs(bucket, targetName);
         }
         restore = keepExisting ? restore.keepExisting() : restore;
+        restore = registers ? restore.withRegisters() : restore;
         restore = resume ? restore.resume() : restore;
         SortedMap<String, Long> keys;
         try (ProgressBar progress = new ProgressBar(this)) {

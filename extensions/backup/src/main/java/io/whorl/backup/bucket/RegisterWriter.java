@@ -1,0 +1,75 @@
+package io.whorl.backup.bucket;
+
+import io.whorl.BucketOperations;
+import io.whorl.api.Change;
+import io.whorl.api.Codec;
+import io.whorl.api.Held;
+import io.whorl.api.Operation;
+import io.whorl.api.Registers;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Writes the entries of a {@link RegisterReader} to a bucket of registers, as ordinary compare-and-sets.
+ *
+ * <p>A restored register gets a version above its current one, and also above the saved one. In a new cluster, versions
+ * would otherwise start again at 1, and a version that an application remembers could name a different value. The
+ * writer of a partition skips all versions up to the one in the {@link Operation} of a {@code putIfAbsent}, whether or
+ * not that call is applied.
+ */
+public final class RegisterWriter implements BucketWriter {
+    private final Registers<ByteBuffer, byte[]> registers;
+    private final boolean keepsExisting;
+
+    /** Creates a writer for an existing bucket of registers. */
+    public RegisterWriter(BucketOperations cluster, String name, boolean keepsExisting) {
+        this.registers = cluster.registers(name, new RawKeyCodec(false), Codec.bytes());
+        this.keepsExisting = keepsExisting;
+    }
+
+    @Override
+    public int write(List<BackupEntry> entries) {
+        int written = 0;
+        for (BackupEntry entry : entries) {
+            ByteBuffer key = ByteBuffer.wrap(entry.key());
+            written += RequestRetrier.retry(() -> write(key, RegisterReader.toRegister(entry))) ? 1 : 0;
+        }
+        return written;
+    }
+
+    /** Returns false if the register keeps its value. */
+    private boolean write(ByteBuffer key, Held<byte[]> saved) {
+        Optional<Held<byte[]>> current = registers.get(key);
+        while (!current.map(this::isKept).orElse(false)) {
+            Change<byte[]> change = current.isEmpty() ? putAbove(key, saved) : replace(key, current.get(), saved);
+            if (change.applied()) {
+                return true;
+            }
+            current = change.current();
+        }
+        return false;
+    }
+
+    /** A backup has the locks of owners that ran an older release. They must not displace today's owners. */
+    private boolean isKept(Held<byte[]> current) {
+        return keepsExisting || RegisterReader.isLock(current.value());
+    }
+
+    private Change<byte[]> replace(ByteBuffer key, Held<byte[]> current, Held<byte[]> saved) {
+        if (current.version() < saved.version()) {
+            Change<byte[]> skip = putAbove(key, saved);
+            if (skip.applied()) {
+                return skip;
+            }
+        }
+        return registers.replace(key, current.version(), saved.value());
+    }
+
+    private Change<byte[]> putAbove(ByteBuffer key, Held<byte[]> saved) {
+        Operation fresh = registers.operation(key);
+        return registers
+                .with(new Operation(fresh.id(), Math.max(fresh.after(), saved.version())))
+                .putIfAbsent(key, saved.value());
+    }
+}

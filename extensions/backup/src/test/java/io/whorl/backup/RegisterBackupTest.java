@@ -1,0 +1,149 @@
+package io.whorl.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.entry;
+
+import io.whorl.Whorl;
+import io.whorl.api.BucketMismatchException;
+import io.whorl.api.Codec;
+import io.whorl.api.Held;
+import io.whorl.api.Lock;
+import io.whorl.api.Registers;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that backups contain registers but no locks, and that a restore writes registers only on request. */
+class RegisterBackupTest {
+    private static final Duration LEASE = Duration.ofHours(1);
+
+    @TempDir
+    Path directory;
+
+    private Path monday;
+    private Whorl node;
+    private Whorl other;
+
+    @BeforeEach
+    void start() {
+        monday = directory.resolve("monday");
+        node = Whorl.builder().partitions(4).start();
+        other = Whorl.builder().partitions(2).start();
+        node.bucket("carts", Codec.utf8(), Codec.utf8()).put("alice", "book");
+        for (int i = 0; i < 20; i++) {
+            seats(node).asMap().put("12A", "alice");
+            seats(node).asMap().put("14C", "carol");
+        }
+    }
+
+    @AfterEach
+    void close() {
+        node.close();
+        other.close();
+    }
+
+    private static Registers<String, String> seats(Whorl whorl) {
+        return whorl.registers("seats", Codec.utf8(), Codec.utf8());
+    }
+
+    private static Held<String> seat(Whorl whorl, String key) {
+        return seats(whorl).get(key).orElseThrow();
+    }
+
+    @Test
+    void a_restore_leaves_registers_out_and_says_how_many() {
+        assertThat(Backup.of(node).to(monday).keys()).containsEntry("seats", 2L);
+
+        String warnings = StderrCapture.during(
+                () -> assertThat(Restore.from(monday).into(other)).containsOnlyKeys("carts"));
+
+        assertThat(warnings).contains("2 registers", "seats", "--registers");
+        assertThat(other.buckets()).containsOnlyKeys("carts");
+        assertThatThrownBy(() -> Restore.from(monday).bucket("seats").into(other))
+                .isInstanceOf(BackupException.class)
+                .hasMessageContainingAll("seats", "2 registers", "withRegisters()");
+    }
+
+    @Test
+    void restored_registers_get_versions_above_their_current_ones() {
+        Backup.of(node).to(monday);
+        seats(node).asMap().remove("14C");
+        seats(node).asMap().put("15D", "dave");
+        long newer = seats(node).update("12A", old -> "bob").version();
+
+        assertThat(Restore.from(monday).withRegisters().into(node)).containsEntry("seats", 2L);
+
+        assertThat(seats(node).asMap())
+                .containsOnly(entry("12A", "alice"), entry("14C", "carol"), entry("15D", "dave"));
+        assertThat(seat(node, "12A").version()).isGreaterThan(newer);
+        assertThat(seats(node).replace("12A", newer, "stale").applied()).isFalse();
+    }
+
+    @Test
+    void in_another_cluster_the_versions_are_above_the_saved_ones() {
+        Backup.of(node).to(monday);
+        seats(other).putIfAbsent("12A", "bob");
+
+        Restore.from(monday).withRegisters().into(other);
+
+        for (String key : seats(node).asMap().keySet()) {
+            assertThat(seat(other, key).value()).isEqualTo(seat(node, key).value());
+            assertThat(seat(other, key).version()).isGreaterThan(seat(node, key).version());
+        }
+    }
+
+    @Test
+    void a_differential_backup_is_restored_and_existing_registers_can_be_kept() {
+        Path tuesday = directory.resolve("tuesday");
+        Backup.of(node).to(monday);
+        seats(node).putIfAbsent("15D", "dave");
+        Backup.of(node).since(monday).to(tuesday);
+        seats(other).putIfAbsent("12A", "bob");
+
+        assertThat(Restore.from(tuesday).withRegisters().keepExisting().into(other))
+                .containsEntry("seats", 2L);
+
+        assertThat(seats(other).asMap()).containsOnly(entry("12A", "bob"), entry("14C", "carol"), entry("15D", "dave"));
+    }
+
+    @Test
+    void locks_are_not_saved_and_a_held_lock_is_not_overwritten() {
+        node.locks("jobs").acquire("nightly", LEASE, Duration.ZERO);
+        Lock held = other.locks("seats").acquire("12A", LEASE, Duration.ZERO);
+
+        assertThat(Backup.of(node).to(monday).keys()).containsEntry("jobs", 0L);
+        assertThat(Restore.from(monday).withRegisters().into(other)).containsEntry("seats", 1L);
+
+        assertThat(other.locks("jobs").isLocked("nightly")).isFalse();
+        assertThat(other.registers("seats", Codec.utf8(), Codec.bytes()).get("12A"))
+                .map(Held::version)
+                .contains(held.token());
+    }
+
+    @Test
+    void registers_are_not_restored_into_an_ordinary_bucket() {
+        Backup.of(node).to(monday);
+
+        assertThatThrownBy(() -> Restore.from(monday)
+                        .withRegisters()
+                        .bucketAs("seats", "carts")
+                        .into(node))
+                .isInstanceOf(BucketMismatchException.class);
+    }
+
+    @Test
+    void only_a_backup_with_registers_has_a_format_that_earlier_releases_reject() throws IOException {
+        Path carts = directory.resolve("carts");
+        Backup.of(node).to(monday);
+        Backup.of(node).buckets("carts").to(carts);
+
+        assertThat(Files.readString(monday.resolve(BackupManifest.FINISHED))).startsWith("whorl-backup 3\n");
+        assertThat(Files.readString(carts.resolve(BackupManifest.FINISHED))).startsWith("whorl-backup 1\n");
+    }
+}

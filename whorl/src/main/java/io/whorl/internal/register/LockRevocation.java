@@ -1,0 +1,62 @@
+package io.whorl.internal.register;
+
+import io.whorl.api.Change;
+import io.whorl.api.Held;
+import io.whorl.api.RequestInterruptedException;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * One call of {@code forceRelease}, on the caller's thread.
+ *
+ * <p>Removing the register at once would let the next caller in while the owner still believes that it holds the lock.
+ * The call therefore first replaces the owner with its {@linkplain LockOwnership#revoked revocation}, which keeps other
+ * callers out. A live owner finds the revocation at its next check, reports the loss, and removes the register. If the
+ * owner does not react, this call removes the register. If this caller dies too, the revocation expires like any lease.
+ */
+final class LockRevocation {
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private final RegisterOps<String, LockOwnership> ops;
+    private final LocalLocks locks;
+    private final String key;
+
+    LockRevocation(RegisterOps<String, LockOwnership> ops, LocalLocks locks, String key) {
+        this.ops = ops;
+        this.locks = locks;
+        this.key = key;
+    }
+
+    /** Frees the lock, and returns true if it was held. */
+    boolean run() {
+        Optional<Held<LockOwnership>> current = LockState.read(ops, locks, key).owner();
+        while (current.isPresent() && !current.get().value().isRevoked()) {
+            LockOwnership owner = current.get().value();
+            // The change fails if the lock was renewed, or passed on, since it was read.
+            Change<LockOwnership> change =
+                    ops.replace(key, current.get().version(), owner.revoked()).await();
+            current = change.current();
+            if (change.applied()) {
+                locks.find(owner).ifPresent(LockHandle::surrender);
+            }
+        }
+        current.ifPresent(this::removeAfterNotice);
+        return current.isPresent();
+    }
+
+    private void removeAfterNotice(Held<LockOwnership> revocation) {
+        long noticeEnd = System.nanoTime() + revocation.value().leaseNanos();
+        while (ops.get(key).await().equals(Optional.of(revocation))) {
+            if (System.nanoTime() - noticeEnd >= 0) {
+                ops.remove(key, revocation.version()).await();
+                return;
+            }
+            LockSupport.parkNanos(this, POLL_NANOS);
+            if (Thread.currentThread().isInterrupted()) {
+                throw new RequestInterruptedException("releasing a lock by force: the calling thread was interrupted;"
+                        + " the lock becomes free within seconds all the same");
+            }
+        }
+    }
+}

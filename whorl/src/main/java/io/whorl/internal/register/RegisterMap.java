@@ -1,0 +1,282 @@
+package io.whorl.internal.register;
+
+import io.whorl.api.Change;
+import io.whorl.api.CodecException;
+import io.whorl.api.Held;
+import io.whorl.api.KeyTooLargeException;
+import io.whorl.api.RequestKind;
+import io.whorl.api.ValueTooLargeException;
+import io.whorl.core.message.RegisterMessage.RegisterOperationType;
+import io.whorl.core.register.RegisterOperation;
+import io.whorl.core.register.RegisterResult;
+import io.whorl.internal.request.Op;
+import java.util.AbstractMap;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * A bucket of registers as a {@link ConcurrentMap}. {@link RegisterMapViews} has its collection views.
+ *
+ * <p>Every change reads the register, decides on the decoded value, and writes on the condition that the version is
+ * unchanged. The cluster never compares values, because equal objects can have different bytes, as the JSON of two
+ * equal maps does. The inherited {@code compute} and {@code merge} would not do either: they retry until {@code equals}
+ * matches, which is never for a class without {@code equals}.
+ */
+final class RegisterMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K, V> {
+    private final RegisterOps<K, V> ops;
+
+    /** The value of a key before and after a call; null for none. */
+    private record ValueTransition<V>(V before, V after, boolean changed) {}
+
+    RegisterMap(RegisterOps<K, V> ops) {
+        this.ops = ops.with(null);
+    }
+
+    RegisterScanHandle<K, V> scan() {
+        return RegisterScanHandle.of(ops);
+    }
+
+    @Override
+    public int size() {
+        return (int) Math.min(Integer.MAX_VALUE, scan().count());
+    }
+
+    @Override
+    public boolean isEmpty() {
+        return scan().limit(1).keys().findAny().isEmpty();
+    }
+
+    @Override
+    public boolean containsKey(Object key) {
+        return asKey(key)
+                .map(valid -> Op.counted(ops.requests(), RequestKind.GET, () -> ops.prepare(ops.readRequest(valid))))
+                .map(read -> read.await().value() != null)
+                .orElse(false);
+    }
+
+    @Override
+    public boolean containsValue(Object value) {
+        Objects.requireNonNull(value, "value");
+        return scan().stream().anyMatch(entry -> matches(entry.getValue().value(), value));
+    }
+
+    @Override
+    public V get(Object key) {
+        return asKey(key)
+                .flatMap(valid -> ops.get(valid).await())
+                .map(Held::value)
+                .orElse(null);
+    }
+
+    @Override
+    public V put(K key, V value) {
+        requireEncodable(value);
+        return changeIf(key, current -> true, current -> value).before();
+    }
+
+    @Override
+    public V putIfAbsent(K key, V value) {
+        Change<V> change = ops.putIfAbsent(key, value).await();
+        return change.applied() ? null : change.current().orElseThrow().value();
+    }
+
+    @Override
+    public V remove(Object key) {
+        return asKey(key)
+                .map(valid -> changeIf(valid, Objects::nonNull, current -> null).before())
+                .orElse(null);
+    }
+
+    @Override
+    public boolean remove(Object key, Object value) {
+        return asKey(key)
+                .filter(valid -> value != null)
+                .map(valid -> changeIf(valid, current -> matches(current, value), current -> null))
+                .map(ValueTransition::changed)
+                .orElse(false);
+    }
+
+    @Override
+    public V replace(K key, V value) {
+        requireEncodable(value);
+        return changeIf(key, Objects::nonNull, current -> value).before();
+    }
+
+    @Override
+    public boolean replace(K key, V oldValue, V newValue) {
+        Objects.requireNonNull(oldValue, "oldValue");
+        requireEncodable(newValue);
+        return changeIf(key, current -> matches(current, oldValue), current -> newValue)
+                .changed();
+    }
+
+    @Override
+    public V computeIfAbsent(K key, Function<? super K, ? extends V> function) {
+        Objects.requireNonNull(function, "function");
+        return changeIf(key, Objects::isNull, current -> function.apply(key)).after();
+    }
+
+    @Override
+    public V computeIfPresent(K key, BiFunction<? super K, ? super V, ? extends V> function) {
+        Objects.requireNonNull(function, "function");
+        return changeIf(key, Objects::nonNull, current -> function.apply(key, current))
+                .after();
+    }
+
+    @Override
+    public V compute(K key, BiFunction<? super K, ? super V, ? extends V> function) {
+        Objects.requireNonNull(function, "function");
+        return changeIf(key, current -> true, current -> function.apply(key, current))
+                .after();
+    }
+
+    @Override
+    public V merge(K key, V value, BiFunction<? super V, ? super V, ? extends V> function) {
+        Objects.requireNonNull(value, "value");
+        Objects.requireNonNull(function, "function");
+        return compute(key, (same, current) -> current == null ? value : function.apply(current, value));
+    }
+
+    @Override
+    public void replaceAll(BiFunction<? super K, ? super V, ? extends V> function) {
+        Objects.requireNonNull(function, "function");
+        scan().keys()
+                .forEach(key -> computeIfPresent(
+                        key,
+                        (same, current) ->
+                                Objects.requireNonNull(function.apply(key, current), "the function returned null")));
+    }
+
+    /** Does not decode the values, so that a map with undecodable values can be cleared. */
+    @Override
+    public void clear() {
+        scan().keys().forEach(this::removeUnread);
+    }
+
+    private void removeUnread(K key) {
+        RegisterOperation read = ops.readRequest(key);
+        RegisterResult current = Op.counted(ops.requests(), RequestKind.GET, () -> ops.prepare(read))
+                .await();
+        if (current.value() != null) {
+            // If the removal fails, another caller has put a value since the call began, which may stay.
+            RegisterOperation removal = ops.changeRequest(RegisterOperationType.REMOVE, key, current.version(), null);
+            Op.counted(ops.requests(), RequestKind.DELETE, () -> ops.prepare(removal))
+                    .await();
+        }
+    }
+
+    /** Removes the entries that match, except for those that have changed since the filter saw them. */
+    boolean removeEntriesIf(Predicate<? super Map.Entry<K, V>> filter) {
+        boolean removed = false;
+        for (Iterator<Map.Entry<K, Held<V>>> entries = scan().stream().iterator(); entries.hasNext(); ) {
+            Map.Entry<K, Held<V>> entry = entries.next();
+            Held<V> held = entry.getValue();
+            removed |= filter.test(Map.entry(entry.getKey(), held.value()))
+                    && ops.remove(entry.getKey(), held.version()).await().applied();
+        }
+        return removed;
+    }
+
+    @Override
+    public Set<K> keySet() {
+        return new RegisterMapViews.RegisterKeySet<>(this);
+    }
+
+    @Override
+    public Collection<V> values() {
+        return new RegisterMapViews.RegisterValues<>(this);
+    }
+
+    @Override
+    public Set<Map.Entry<K, V>> entrySet() {
+        return new RegisterMapViews.RegisterEntrySet<>(this);
+    }
+
+    /**
+     * Atomically replaces a key's value with the result of the function, if the condition holds. Both receive the
+     * current value, or null if there is none. A result of null removes the key.
+     */
+    private ValueTransition<V> changeIf(K key, Predicate<V> condition, Function<V, ? extends V> function) {
+        AtomicReference<ValueTransition<V>> lastAttempt = new AtomicReference<>();
+        RegisterUpdate.RegisterEdit<V> edit = current -> {
+            V before = current.map(Held::value).orElse(null);
+            boolean applies = condition.test(before);
+            V after = applies ? function.apply(before) : before;
+            boolean changes = applies && (before != null || after != null);
+            lastAttempt.set(new ValueTransition<>(before, after, changes));
+            if (!changes) {
+                return Optional.empty();
+            }
+            return Optional.of(
+                    after == null
+                            ? ops.changeRequest(
+                                    RegisterOperationType.REMOVE,
+                                    key,
+                                    current.get().version(),
+                                    null)
+                            : ops.writeRequest(key, current, after));
+        };
+        return Op.counted(
+                        ops.requests(),
+                        RequestKind.UPDATE,
+                        () -> new RegisterUpdate<>(ops, key, edit, result -> lastAttempt.get()))
+                .await();
+    }
+
+    /** Rejects a value before anything is sent. */
+    private void requireEncodable(V value) {
+        ops.encoding().value(value);
+    }
+
+    /** Returns the argument of a query as a key, or empty if no register can have it as its key. */
+    private Optional<K> asKey(Object candidate) {
+        @SuppressWarnings("unchecked") // the codec's ClassCastException shows that the cast was wrong
+        K key = (K) candidate;
+        try {
+            ops.encoding().key(key);
+            return Optional.of(key);
+        } catch (IllegalArgumentException | KeyTooLargeException e) {
+            return Optional.empty();
+        } catch (CodecException e) {
+            if (e.getCause() instanceof ClassCastException) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    /**
+     * Returns true if the values are equal, or encode to the same bytes. A stored value is a copy, so an array or an
+     * object without {@code equals} could never match otherwise.
+     *
+     * @param stored the decoded value of a register; null for none
+     */
+    boolean matches(V stored, Object candidate) {
+        if (stored == null || candidate == null) {
+            return false;
+        }
+        if (Objects.deepEquals(stored, candidate)) {
+            return true;
+        }
+        if (stored.getClass() != candidate.getClass()) {
+            return false;
+        }
+        @SuppressWarnings("unchecked") // it has the class of a V
+        V value = (V) candidate;
+        try {
+            return Arrays.equals(ops.encoding().value(stored), ops.encoding().value(value));
+        } catch (CodecException | ValueTooLargeException e) {
+            return false; // this handle could not have stored such a value
+        }
+    }
+}
