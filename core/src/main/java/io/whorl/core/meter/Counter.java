@@ -144,6 +144,8 @@ public enum Counter {
      * missing the dots.
      */
     DOT_LOG_OVERFLOWS,
+    /** Keys that this node evicted from bounded buckets. The other replica nodes merge the delete without counting it. */
+    EVICTIONS,
     /** Times that the disk became too full for writes. */
     STORAGE_FILLED,
     /** Replicas quarantined because they had unreadable data. */

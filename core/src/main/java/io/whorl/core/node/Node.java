@@ -10,6 +10,7 @@ import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.TimestampSource;
+import io.whorl.core.eviction.BucketUsages;
 import io.whorl.core.handoff.HintBudget;
 import io.whorl.core.membership.MembershipStore;
 import io.whorl.core.membership.NodeIdentity;
@@ -80,7 +81,8 @@ public final class Node implements Gateway, ShutdownControl {
     public void start() {
         startIncarnation();
         cluster.losses().load();
-        shards.open(new ShardServices(outbox, liveness, timestamps, hintBudget, cluster));
+        BucketUsages bucketUsages = new BucketUsages(context.ports().lanes().size());
+        shards.open(new ShardServices(outbox, liveness, timestamps, hintBudget, bucketUsages, cluster));
         cluster.open();
         TransportListener listener =
                 new TransportListener(context, connections, shards, cluster.membership(), cluster.readiness());

@@ -2,6 +2,8 @@ package io.whorl.core.repair;
 
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaContext;
+import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.store.SizeLedger;
 import io.whorl.core.version.DotSet;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -14,6 +16,7 @@ import java.util.Set;
  * abandoned streams.
  */
 final class MaintenanceScheduler {
+    private static final long MIN_BOUNDED_LOG_LIMIT = 64;
     private static final int MAX_RESTRIPPED_PER_STEP = 64;
     private static final int MAX_SETTLED_PER_STEP = 256;
 
@@ -69,7 +72,24 @@ final class MaintenanceScheduler {
                 peerDurable.add(exchange.marks().peerDurable());
             }
         }
-        shard.commits().execute(new DotLogPruneStep(replica, peerDurable, dotLogLimit, shard.meters()));
+        shard.commits().execute(new DotLogPruneStep(replica, peerDurable, logLimit(replica), shard.meters()));
+    }
+
+    /**
+     * A bounded bucket may be written many times over while a replica node is down, and its log would outgrow its
+     * records. A stream is cheaper than such a log, so the log is cut to about the size of the replica.
+     */
+    private long logLimit(Replica replica) {
+        SizeLedger ledger = replica.maintenance().ledger();
+        BucketDefinition bucket = ledger == null
+                ? null
+                : shard.state().bucket(replica.id().bucket()).orElse(null);
+        if (bucket == null || bucket.options().keepChanges().isPresent()) {
+            return dotLogLimit;
+        }
+        boolean allUp = shard.state().replicaNodes(bucket, replica.id().partition()).stream()
+                .allMatch(node -> node.equals(shard.self()) || shard.isReachable(node));
+        return allUp ? dotLogLimit : Math.min(dotLogLimit, Math.max(MIN_BOUNDED_LOG_LIMIT, ledger.keys()));
     }
 
     /** Adds the dots of values from abandoned streams to the seen-set. */

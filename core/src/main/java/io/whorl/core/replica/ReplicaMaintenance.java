@@ -7,6 +7,7 @@ import io.whorl.core.store.HealthTracker;
 import io.whorl.core.store.PruneResult;
 import io.whorl.core.store.ReplicaHealth;
 import io.whorl.core.store.ReplicaStore;
+import io.whorl.core.store.SizeLedger;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.RetiredIncarnations;
 import java.util.Collection;
@@ -126,6 +127,28 @@ public final class ReplicaMaintenance {
      */
     public long unsweptExpiry() {
         return store.unsweptExpiry();
+    }
+
+    // ---- the size of a replica of a bounded bucket
+
+    /** Returns the replica's size and oldest keys, or null if no ledger is open. */
+    public SizeLedger ledger() {
+        return store.ledger();
+    }
+
+    /** See {@link ReplicaStore#openLedger}. */
+    public void openLedger(SizeLedger.SizeAccount account, int minCapacity, boolean empty) {
+        store.openLedger(account, minCapacity, empty);
+    }
+
+    /** See {@link ReplicaStore#closeLedger}. */
+    public void closeLedger() {
+        store.closeLedger();
+    }
+
+    /** Reads about {@code pageBytes} bytes of records into the ledger. */
+    public void survey(int pageBytes) {
+        steps.run(() -> store.ledger().survey(pageBytes));
     }
 
     // ---- the dot log and stripped contexts

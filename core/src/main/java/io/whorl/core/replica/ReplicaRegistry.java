@@ -28,17 +28,32 @@ public final class ReplicaRegistry {
     private final Map<Long, BitSet> idlePartitions = new TreeMap<>();
 
     private final Consumer<ReplicaId> opener;
+    private final List<ReplicaObserver> observers = new ArrayList<>();
     private int idleCount;
+
+    /** Is notified when replicas are opened and closed. */
+    public interface ReplicaObserver {
+        /** Called when a replica was opened, or woken from being idle. */
+        void onOpened(Replica replica);
+
+        /** Called when a replica was dropped or made idle. It may not have been open. */
+        void onClosed(ReplicaId id);
+    }
 
     /** @param opener opens an idle replica and {@linkplain #add adds} it */
     public ReplicaRegistry(Consumer<ReplicaId> opener) {
         this.opener = opener;
     }
 
+    public void observe(ReplicaObserver observer) {
+        observers.add(observer);
+    }
+
     public void add(Replica replica) {
         removeIdle(replica.id());
         replicas.put(replica.id(), replica);
         table.put(replica.id(), replica);
+        observers.forEach(observer -> observer.onOpened(replica));
     }
 
     /** Registers an empty replica as idle, and drops its open instance if there is one. */
@@ -82,6 +97,7 @@ public final class ReplicaRegistry {
     public void remove(ReplicaId id) {
         replicas.remove(id);
         table.remove(id);
+        observers.forEach(observer -> observer.onClosed(id));
     }
 
     /** Returns the buckets that have at least one replica on this lane. */

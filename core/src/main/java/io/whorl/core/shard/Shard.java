@@ -11,6 +11,7 @@ import io.whorl.core.coordinate.PeerHealth;
 import io.whorl.core.coordinate.RequestTable;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.coordinate.ShardContext.ShardStorage;
+import io.whorl.core.eviction.Evictor;
 import io.whorl.core.handoff.HintDispatcher;
 import io.whorl.core.handoff.HintService;
 import io.whorl.core.handoff.HintStore;
@@ -94,6 +95,7 @@ public final class Shard {
     private final SlotMover transfers;
     private final RegisterHost registers;
     private final ReplicaRoster roster;
+    private final Evictor evictor;
     private final RepairScheduler repairScheduler;
     private final LaneStatusReporter statusReporter;
     private final ParkedMessages parked;
@@ -167,6 +169,8 @@ public final class Shard {
         recovery = new ReplicaRecovery(context, antiEntropy);
         roster = new ReplicaRoster(
                 nodeContext, context, ownsPartition, replicas, directReads, antiEntropy, recovery, retirement);
+        evictor = new Evictor(context, index, replicas, services.bucketUsages(), this::onQuarantine);
+        replicas.observe(evictor);
         statusReporter = new LaneStatusReporter(index, replicas, antiEntropy, gauges);
         registers = new RegisterHost(nodeContext, outbox, context, ownsPartition, random.fork("registers"));
         SlotMover.TransferServices transferServices = new SlotMover.TransferServices(
@@ -221,6 +225,7 @@ public final class Shard {
     /** Starts a caller's request that has been admitted and has not expired. */
     private void handle(PendingRequest<?> request) {
         shardRequests.start(request);
+        evictor.evictOverflow();
     }
 
     /**
@@ -270,6 +275,7 @@ public final class Shard {
                 inbox.rejectFrozen(delivery);
             } else {
                 dispatch(admitted);
+                evictor.evictOverflow();
             }
         } catch (QuarantinedException e) {
             onQuarantine();
@@ -342,6 +348,7 @@ public final class Shard {
         repairScheduler.onActivity();
         retirement.adopt(newer.retirement());
         roster.adopt(newer);
+        evictor.adopt(newer);
         registers.adopt(newer);
         transfers.onStateAdopted();
         directReads.resume(newer, context::hasStopped);

@@ -1,6 +1,7 @@
 package io.whorl.core.shard;
 
 import io.whorl.core.coordinate.TimestampSource;
+import io.whorl.core.eviction.BucketUsages;
 import io.whorl.core.handoff.HintBudget;
 import io.whorl.core.runtime.LivenessTable;
 import io.whorl.core.runtime.Outbox;
@@ -12,6 +13,7 @@ import io.whorl.core.runtime.Outbox;
  * @param liveness shows which peers are dead or suspected
  * @param timestamps issues the timestamps of this node's writes
  * @param hintBudget bounds the hints of all shards together
+ * @param bucketUsages the sizes of the bounded buckets in all shards together
  * @param cluster the parts that run on the cluster lane
  */
 public record ShardServices(
@@ -19,4 +21,5 @@ public record ShardServices(
         LivenessTable liveness,
         TimestampSource timestamps,
         HintBudget hintBudget,
+        BucketUsages bucketUsages,
         ClusterLink cluster) {}

@@ -49,6 +49,9 @@ public final class ReplicaStore {
     /** The origin of this replica's counter subtotals, or 0 if it has not been loaded. */
     private long origin;
 
+    /** Null unless the bucket is bounded. */
+    private SizeLedger ledger;
+
     private GroupCommit commits;
     private Runnable onRollback = () -> {};
     private Runnable onChange = () -> {};
@@ -142,8 +145,15 @@ public final class ReplicaStore {
 
     /** Called when the staged changes are stored or obsolete. */
     public void committed() {
-        log.committed();
+        onApplied();
         forgetStaged();
+    }
+
+    private void onApplied() {
+        log.committed();
+        if (ledger != null) {
+            ledger.committed();
+        }
     }
 
     private void forgetStaged() {
@@ -162,6 +172,9 @@ public final class ReplicaStore {
         origin = 0;
         onRollback.run();
         log.undo();
+        if (ledger != null) {
+            ledger.undo();
+        }
         ownContexts.clear();
         recoverOwnContexts();
     }
@@ -203,6 +216,9 @@ public final class ReplicaStore {
         seen = DotSet.empty();
         durable = DotSet.empty();
         origin = 0;
+        if (ledger != null) {
+            ledger.reset();
+        }
         return healthTracker.quarantine(cause);
     }
 
@@ -258,6 +274,27 @@ public final class ReplicaStore {
         return log;
     }
 
+    /** Returns the ledger, or null if none is open. */
+    public SizeLedger ledger() {
+        return ledger;
+    }
+
+    /**
+     * Starts to track the replica's size. No change may be staged.
+     *
+     * @param minCapacity how many keys the ledger may list, however small the replica is
+     * @param empty true if the replica is known to have no records
+     */
+    public void openLedger(SizeLedger.SizeAccount account, int minCapacity, boolean empty) {
+        ledger = new SizeLedger(records, account, minCapacity, empty);
+    }
+
+    /** Stops tracking the replica's size, and takes it out of its account. */
+    public void closeLedger() {
+        ledger.close();
+        ledger = null;
+    }
+
     public StoredRecords records() {
         return records;
     }
@@ -270,6 +307,9 @@ public final class ReplicaStore {
      */
     public Record store(byte[] key, Record stored, Record filled, DotSet after, WriteBatch batch) {
         Record stripped = filled.strip(after);
+        if (ledger != null) {
+            ledger.onStore(key, stored, stripped);
+        }
         boolean removable = stripped.siblings().isEmpty() && stripped.context().isEmpty();
         if (bugs.has(PlantedBug.EARLY_REMOVE)) {
             removable = stripped.siblings().isEmpty();
@@ -332,8 +372,9 @@ public final class ReplicaStore {
      */
     public Record commit(byte[] key, Record stored, Record filled, Dot dot, DotSet after) {
         WriteBatch batch = isStaging() ? commits.batch() : new WriteBatch();
-        log.add(dot, key, batch, seen, after);
+        // The record comes first: storing it may fail on a read, and the dot must not be logged without it.
         Record stripped = store(key, stored, filled, after, batch);
+        log.add(dot, key, batch, seen, after);
         if (ownContexts.size() > 0) {
             restripInto(batch, after, List.of(new ByteKey(key)), MAX_RESTRIPPED_PER_STEP);
         }
@@ -365,7 +406,7 @@ public final class ReplicaStore {
         lockFreeReader.withdraw();
         try {
             storage.apply(batch);
-            log.committed();
+            onApplied();
             seen = after;
         } catch (StorageException e) {
             if (StorageFailure.isDiskFull(e)) {

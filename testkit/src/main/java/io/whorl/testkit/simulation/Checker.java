@@ -76,7 +76,9 @@ public enum Checker {
     /** P9: a node stopped itself although its disk was healthy, or failed to start. */
     NODE_STOPPED("P9"),
     /** P9: a node keeps running after a disk error. */
-    SERVED_AFTER_ERROR("P9");
+    SERVED_AFTER_ERROR("P9"),
+    /** P3: a node of a settled cluster stores more of a bounded bucket than its bound. */
+    OVER_BOUND("P3");
 
     private final String promise;
 

@@ -25,6 +25,7 @@ import io.whorl.testkit.simulation.checks.LossReportCheck;
 import io.whorl.testkit.simulation.checks.OutcomeCheck;
 import io.whorl.testkit.simulation.checks.ReplicaHistory;
 import io.whorl.testkit.simulation.checks.StoredLayout;
+import io.whorl.testkit.simulation.clients.CachingClients;
 import io.whorl.testkit.simulation.clients.CountingClients;
 import io.whorl.testkit.simulation.clients.ExpiringClients;
 import io.whorl.testkit.simulation.clients.SimulatedClients;
@@ -71,6 +72,7 @@ final class ConvergencePhase {
     private final SimulatedClients clients;
     private final CountingClients countingClients;
     private final ExpiringClients expiringClients;
+    private final CachingClients cachingClients;
     private final List<BucketDefinition> buckets;
     private final List<SimulationResult.KeyValues> values = new ArrayList<>();
 
@@ -85,6 +87,7 @@ final class ConvergencePhase {
             SimulatedClients clients,
             CountingClients countingClients,
             ExpiringClients expiringClients,
+            CachingClients cachingClients,
             List<BucketDefinition> buckets,
             MemberFaults memberFaults) {
         this.kernel = kernel;
@@ -98,6 +101,7 @@ final class ConvergencePhase {
         this.clients = clients;
         this.countingClients = countingClients;
         this.expiringClients = expiringClients;
+        this.cachingClients = cachingClients;
         this.buckets = buckets;
     }
 
@@ -329,6 +333,7 @@ final class ConvergencePhase {
         List<BucketDefinition> result = new ArrayList<>(buckets);
         result.addAll(countingClients.buckets());
         result.addAll(expiringClients.buckets());
+        result.addAll(cachingClients.buckets());
         return result;
     }
 

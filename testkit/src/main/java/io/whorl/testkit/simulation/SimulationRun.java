@@ -13,6 +13,7 @@ import io.whorl.testkit.simulation.checks.OutcomeCheck;
 import io.whorl.testkit.simulation.checks.SiblingReportTracker;
 import io.whorl.testkit.simulation.clients.AppendingClients;
 import io.whorl.testkit.simulation.clients.BatchingClients;
+import io.whorl.testkit.simulation.clients.CachingClients;
 import io.whorl.testkit.simulation.clients.CountingClients;
 import io.whorl.testkit.simulation.clients.ExpiringClients;
 import io.whorl.testkit.simulation.clients.RegisterClients;
@@ -39,6 +40,7 @@ final class SimulationRun {
     static final long START_TIMEOUT_NANOS = 90 * Kernel.SECOND;
     private static final double COUNTERS_PROBABILITY = 0.3;
     private static final double EXPIRY_PROBABILITY = 0.3;
+    private static final double BOUND_PROBABILITY = 0.25;
     private static final double REGISTERS_PROBABILITY = 0.2;
     /** The fraction of runs with a rolling upgrade, among those whose buckets the first release supports. */
     private static final double UPGRADE_PROBABILITY = 0.3;
@@ -60,6 +62,7 @@ final class SimulationRun {
     private final CountingClients countingClients;
     private final BatchingClients batchingClients;
     private final ExpiringClients expiringClients;
+    private final CachingClients cachingClients;
     private final RegisterClients registerClients;
     private final FaultInjector injector;
     private final List<BucketDefinition> buckets = new ArrayList<>();
@@ -67,6 +70,7 @@ final class SimulationRun {
     private final ResizeReadClient resizeReader;
     private final boolean withCounters;
     private final boolean withExpiry;
+    private final boolean withBound;
     private final boolean withRegisters;
 
     SimulationRun(Simulation simulation) {
@@ -87,6 +91,7 @@ final class SimulationRun {
         }
         this.withCounters = random.fork("counters").chance(COUNTERS_PROBABILITY);
         this.withExpiry = random.fork("expiry").chance(EXPIRY_PROBABILITY);
+        this.withBound = random.fork("bound").chance(BOUND_PROBABILITY);
         // Registers cannot compensate for what a replica node forgets when its disk is rolled back.
         this.withRegisters = !enabled.contains(FaultClass.ROLLED_BACK_DISK)
                 && random.fork("linearizable").chance(REGISTERS_PROBABILITY);
@@ -105,6 +110,7 @@ final class SimulationRun {
         this.batchingClients =
                 new BatchingClients(kernel, options, history, outcomes, violations, buckets, random.fork("batching"));
         this.expiringClients = new ExpiringClients(kernel, options, history, outcomes, random.fork("expiring"));
+        this.cachingClients = new CachingClients(kernel, options, history, outcomes, random.fork("caching"));
         this.registerClients = new RegisterClients(kernel, options, hostRegistry, violations, random.fork("registers"));
         MemberFaults memberFaults =
                 new MemberFaults(kernel, hostRegistry, history, options, buckets, this::joiningConfig);
@@ -120,6 +126,7 @@ final class SimulationRun {
                 clients,
                 countingClients,
                 expiringClients,
+                cachingClients,
                 buckets,
                 memberFaults);
         this.resizeReader = new ResizeReadClient(
@@ -139,6 +146,7 @@ final class SimulationRun {
     private void configureInitialNodes(SplitMixRandom phaseRandom) {
         boolean firstLevelOnly = !withCounters
                 && !withExpiry
+                && !withBound
                 && !withRegisters
                 && options.buckets().stream().allMatch(bucket -> ClusterLevel.of(bucket) == ClusterLevel.FIRST);
         boolean upgrades =
@@ -193,6 +201,7 @@ final class SimulationRun {
             countingClients.stop();
             batchingClients.stop();
             expiringClients.stop();
+            cachingClients.stop();
             registerClients.stop();
             // A message sent before the healing may still arrive, however late, and be executed.
             kernel.runUntil(Math.max(network.lastArrival(), kernel.now() + options.timeout()));
@@ -254,6 +263,14 @@ final class SimulationRun {
                         expiringClients.buckets())) {
             return false;
         }
+        if (withBound
+                && !createBucket(
+                        "pages",
+                        cachingClients.bucketOptions(),
+                        phaseRandom.pick(hostRegistry.inService()),
+                        cachingClients.buckets())) {
+            return false;
+        }
         if (withRegisters
                 && !createBucket(
                         "registers",
@@ -293,6 +310,7 @@ final class SimulationRun {
         int bucketCount = buckets.size()
                 + countingClients.buckets().size()
                 + expiringClients.buckets().size()
+                + cachingClients.buckets().size()
                 + registerClients.buckets().size();
         return hostRegistry.inService().stream()
                 .allMatch(host -> host.isReady()
@@ -307,6 +325,7 @@ final class SimulationRun {
         countingClients.begin();
         batchingClients.begin();
         expiringClients.begin();
+        cachingClients.begin();
         registerClients.begin();
         injector.begin();
         new RollingUpgrade(kernel, hostRegistry, index -> options.nodeConfig(index, simulation.plantedBug()))

@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
  * <p>A subclass implements {@link #change}, which changes the replica, and {@link #committed}, which calls
  * {@link #replicate}. This class handles storage failures and changes of the slots.
  */
-abstract sealed class WriteStep implements LocalWrite, GroupCommit.Step permits ReplicaPut, BatchPut, Removal {
+abstract sealed class WriteStep implements LocalWrite, GroupCommit.Step
+        permits ReplicaPut, BatchPut, Removal, Eviction {
     private static final Logger LOG = LoggerFactory.getLogger(WriteStep.class);
 
     final ShardContext shard;

@@ -48,6 +48,8 @@ public final class ConvergenceCheck {
             for (int partition = 0; partition < state.ring().partitions(); partition++) {
                 compare(new ReplicaId(bucket.number(), partition), replicaNodes(bucket, partition));
             }
+            nodes.forEach((node, replicas) -> BoundCheck.excess(bucket, node, replicas)
+                    .ifPresent(excess -> addDifference(Checker.OVER_BOUND, excess)));
         }
         new StableRingCheck(history.hostRegistry(), state, nodes, this::addDifference).check();
         for (SimulatedHost host : history.hostRegistry().surviving()) {

@@ -119,7 +119,7 @@ public final class History implements HostObserver {
         return expirationCheck;
     }
 
-    /** Returns the number of deletes that replicas have created themselves, to sweep expired records. */
+    /** Returns the number of deletes that replicas have created themselves, to sweep or evict records. */
     public long sweepCount() {
         return sweepCount;
     }
@@ -352,6 +352,11 @@ public final class History implements HostObserver {
                             + keyed.event());
             return;
         }
+        if (isBounded(replica.id) && recordWith(dot, batch).isEmpty()) {
+            onSweep(host, replica, dot, key, held);
+            probes().hit(Probe.EVICTED);
+            return;
+        }
         ClientRequest request = causeForKey(key);
         boolean requested = request != null
                 && Arrays.equals(request.key, key)
@@ -437,7 +442,12 @@ public final class History implements HostObserver {
         return after[0];
     }
 
-    /** Records the delete with which a replica sweeps a record that has expired as a whole. */
+    private boolean isBounded(ReplicaId id) {
+        return epochs.optionsOf(id.bucket()).stream()
+                .anyMatch(options -> options.maxBytes().isPresent());
+    }
+
+    /** Records the delete with which a replica evicts a record, or sweeps one that has expired as a whole. */
     private void onSweep(SimulatedHost host, ReplicaHistory replica, Dot dot, byte[] key, DotSet held) {
         KeyHistory history = replica.key(key);
         ClientRequest sweep = new ClientRequest(

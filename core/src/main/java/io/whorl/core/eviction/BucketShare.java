@@ -1,0 +1,299 @@
+package io.whorl.core.eviction;
+
+import io.whorl.core.coordinate.ShardContext;
+import io.whorl.core.coordinate.write.Eviction;
+import io.whorl.core.eviction.EvictionRound.OldestKeys;
+import io.whorl.core.replica.Replica;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.ReplicaSlots;
+import io.whorl.core.spi.StorageFailure;
+import io.whorl.core.store.SizeLedger;
+import io.whorl.core.store.SizeLedger.ListedKey;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.TreeMap;
+
+/**
+ * One lane's replicas of a bounded bucket. It surveys them, lists their oldest keys for an {@link EvictionRound}, and
+ * evicts from them. Confined to the lane, except where a method says otherwise.
+ */
+final class BucketShare implements SizeLedger.SizeAccount {
+    /** The ledgers of a bucket may list this many keys on a node, which takes about 10 MiB. Large buckets list more. */
+    private static final int MIN_LISTED_KEYS = 1 << 16;
+
+    private static final int MIN_LISTED_KEYS_PER_REPLICA = 16;
+
+    /** Bounds the time for which a round occupies the lane. */
+    private static final int MAX_KEYS_PER_ROUND = 4_096;
+
+    private static final int SURVEY_PAGE_BYTES = 256 << 10;
+    private static final long RECOUNT_DELAY_NANOS = 1_000_000_000L;
+
+    private final ShardContext shard;
+    private final BucketUsage usage;
+    private final Runnable onOverflow;
+    private final Runnable onQuarantine;
+
+    /** The replicas that have a ledger, by partition. */
+    private final Map<Integer, Replica> replicas = new TreeMap<>();
+
+    private volatile long maxBytes;
+    private boolean countScheduled;
+
+    /** By how much writes have grown the replicas since the last call of {@link #evictOverflow}, while near the limit. */
+    private long overflowGrowth;
+
+    /** The size that the node must not keep after that growth. */
+    private long overflowLimit;
+
+    /**
+     * @param onOverflow called during a write, if {@link #evictOverflow} has to be called after it
+     * @param onQuarantine called when a replica cannot be read
+     */
+    BucketShare(ShardContext shard, BucketUsage usage, long maxBytes, Runnable onOverflow, Runnable onQuarantine) {
+        this.shard = shard;
+        this.usage = usage;
+        this.maxBytes = maxBytes;
+        this.onOverflow = onOverflow;
+        this.onQuarantine = onQuarantine;
+    }
+
+    // ---- the replicas
+
+    /** Gives a replica a ledger, unless it has one. */
+    void add(Replica replica) {
+        if (replicas.putIfAbsent(replica.id().partition(), replica) == null) {
+            int capacity = MIN_LISTED_KEYS / shard.state().ring().partitions();
+            replica.maintenance()
+                    .openLedger(this, Math.max(MIN_LISTED_KEYS_PER_REPLICA, capacity), replica.isUntouched());
+            if (!ledger(replica).isCounted()) {
+                scheduleCount(0);
+            }
+        }
+    }
+
+    /** Closes the ledger of a partition's replica, if it has one. */
+    void remove(int partition) {
+        Replica replica = replicas.remove(partition);
+        if (replica != null) {
+            replica.maintenance().closeLedger();
+        }
+    }
+
+    /** Closes all ledgers. A round in flight still ends, but evicts nothing here. */
+    void close() {
+        List.copyOf(replicas.keySet()).forEach(this::remove);
+    }
+
+    void setMaxBytes(long bytes) {
+        if (bytes != maxBytes) {
+            maxBytes = bytes;
+            usage.onBoundChanged(this);
+        }
+    }
+
+    private static SizeLedger ledger(Replica replica) {
+        return replica.maintenance().ledger();
+    }
+
+    // ---- the account
+
+    /** Callable on any thread. */
+    @Override
+    public long maxBytes() {
+        return maxBytes;
+    }
+
+    @Override
+    public void onWritten(long deltaBytes) {
+        usage.add(deltaBytes, this);
+        if (deltaBytes <= 0) {
+            return;
+        }
+        // The next write may be stored before its eviction is, so the limit leaves room for one of the same size. That
+        // is not possible if the bucket holds only one such value.
+        long limit = 2 * Math.min(maxBytes, Long.MAX_VALUE / 2) - (deltaBytes <= maxBytes / 2 ? deltaBytes : 0);
+        if (usage.bytes() > limit) {
+            overflowGrowth += deltaBytes;
+            overflowLimit = limit;
+            onOverflow.run();
+        }
+    }
+
+    @Override
+    public void onCorrected(long deltaBytes) {
+        usage.add(deltaBytes, this);
+    }
+
+    @Override
+    public void onReset() {
+        scheduleCount(RECOUNT_DELAY_NANOS);
+    }
+
+    // ---- surveys
+
+    private void scheduleCount(long delayNanos) {
+        if (countScheduled) {
+            return;
+        }
+        countScheduled = true;
+        shard.schedule(
+                delayNanos,
+                () -> afterSurveys(() -> {
+                    countScheduled = false;
+                    if (!replicas.values().stream()
+                            .allMatch(replica -> ledger(replica).isCounted())) {
+                        scheduleCount(RECOUNT_DELAY_NANOS); // A quarantined replica is counted once it is rebuilt.
+                    }
+                }));
+    }
+
+    /**
+     * Runs a task on the lane, once the ledgers of all readable replicas know their oldest keys. Each page of a survey
+     * is a task of its own, so that requests go on. Callable on any thread.
+     */
+    void afterSurveys(Runnable task) {
+        shard.execute(() -> {
+            for (Replica replica : replicas.values()) {
+                if (!replica.health().isQuarantined() && ledger(replica).needsSurvey()) {
+                    StorageFailure.runUnlessQuarantined(
+                            () -> replica.maintenance().survey(SURVEY_PAGE_BYTES), failure -> onQuarantine.run());
+                    afterSurveys(task);
+                    return;
+                }
+            }
+            task.run();
+        });
+    }
+
+    /** Callable on any thread. */
+    void execute(Runnable task) {
+        shard.execute(task);
+    }
+
+    void schedule(long delayNanos, Runnable task) {
+        shard.schedule(delayNanos, task);
+    }
+
+    // ---- evictions
+
+    /** The position in one replica's list while the lists are merged. */
+    private record ListHead(Replica replica, ListedKey listed, Iterator<ListedKey> rest)
+            implements Comparable<ListHead> {
+        @Override
+        public int compareTo(ListHead other) {
+            return listed.compareTo(other.listed);
+        }
+    }
+
+    /** Lists the oldest keys of this lane, until they have the given size or the next one is not known. */
+    OldestKeys listOldest(long bytes) {
+        Queue<ListHead> heads = new PriorityQueue<>();
+        for (Replica replica : replicas.values()) {
+            if (ledger(replica).oldest() != null) {
+                Iterator<ListedKey> keys = ledger(replica).oldestFirst();
+                heads.add(new ListHead(replica, keys.next(), keys));
+            }
+        }
+        List<Victim> victims = new ArrayList<>();
+        long listedBytes = 0;
+        while (!heads.isEmpty() && listedBytes < bytes && victims.size() < MAX_KEYS_PER_ROUND) {
+            ListHead head = heads.remove();
+            victims.add(new Victim(head.replica, head.listed));
+            listedBytes += head.listed.bytes();
+            if (head.rest.hasNext()) {
+                heads.add(new ListHead(head.replica, head.rest.next(), head.rest));
+            } else if (!ledger(head.replica).listsAllKeys()) {
+                return new OldestKeys(victims, false);
+            }
+        }
+        return new OldestKeys(victims, heads.isEmpty());
+    }
+
+    /**
+     * Evicts keys that a round has selected.
+     *
+     * @param forced whether to evict from the partitions in which another node comes first
+     * @return false if some keys were left to other nodes, or could not be evicted
+     */
+    boolean evict(List<Victim> victims, boolean forced) {
+        Map<Integer, List<ListedKey>> byPartition = new TreeMap<>();
+        for (Victim victim : victims) {
+            int partition = victim.replica().id().partition();
+            if (replicas.get(partition) == victim.replica()
+                    && ledger(victim.replica()).isCurrent(victim.listed())) {
+                byPartition.computeIfAbsent(partition, any -> new ArrayList<>()).add(victim.listed());
+            }
+        }
+        boolean all = true;
+        for (Map.Entry<Integer, List<ListedKey>> entry : byPartition.entrySet()) {
+            Replica replica = replicas.get(entry.getKey());
+            all &= mayEvict(replica, forced) && evict(replica, entry.getValue());
+        }
+        // On a full disk the evictions may fail, and another round at once would only fail again.
+        return all && shard.hasSpace();
+    }
+
+    /**
+     * Keeps the node below twice its bound when the writes outpace the rounds. There is no time to ask the other lanes,
+     * so this lane evicts its own oldest keys. It evicts only as much as the writes have added: if the bound was
+     * lowered, the rest is the work of rounds.
+     */
+    void evictOverflow() {
+        long excess = Math.min(overflowGrowth, usage.bytes() - overflowLimit);
+        overflowGrowth = 0;
+        while (excess > 0) {
+            Victim victim = oldestEvictable();
+            if (victim == null || !evict(victim.replica(), List.of(victim.listed()))) {
+                return;
+            }
+            excess -= victim.listed().bytes();
+        }
+    }
+
+    private Victim oldestEvictable() {
+        Victim oldest = null;
+        for (Replica replica : replicas.values()) {
+            ListedKey listed = ledger(replica).oldest();
+            if (listed != null
+                    && (oldest == null || listed.compareTo(oldest.listed()) < 0)
+                    && mayEvict(replica, true)) {
+                oldest = new Victim(replica, listed);
+            }
+        }
+        return oldest;
+    }
+
+    private boolean mayEvict(Replica replica, boolean forced) {
+        ReplicaSlots slots = shard.slots(replica.id(), replica.bucket()).slots();
+        if (!slots.isReader(shard.self()) || shard.hasStopped(replica.id().partition())) {
+            return false;
+        }
+        return forced || isFirstReachable(slots);
+    }
+
+    private boolean isFirstReachable(ReplicaSlots slots) {
+        for (NodeId node : slots.readers()) {
+            if (node.equals(shard.self()) || shard.isReachable(node)) {
+                return node.equals(shard.self());
+            }
+        }
+        return false;
+    }
+
+    /** Returns false if the replica turned out to be unreadable. */
+    private boolean evict(Replica replica, List<ListedKey> keys) {
+        return StorageFailure.runUnlessQuarantined(
+                () -> {
+                    for (int from = 0; from < keys.size(); from += Eviction.MAX_KEYS) {
+                        Eviction.begin(
+                                shard, replica, keys.subList(from, Math.min(keys.size(), from + Eviction.MAX_KEYS)));
+                    }
+                },
+                failure -> onQuarantine.run());
+    }
+}

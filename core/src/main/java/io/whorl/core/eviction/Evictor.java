@@ -1,0 +1,114 @@
+package io.whorl.core.eviction;
+
+import io.whorl.core.coordinate.ShardContext;
+import io.whorl.core.replica.Replica;
+import io.whorl.core.replica.ReplicaRegistry;
+import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.state.ClusterState;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The part of a shard that evicts from bounded buckets. It keeps a {@link BucketShare} for each such bucket in line with
+ * the cluster state and with the lane's replicas. Confined to the lane.
+ */
+public final class Evictor implements ReplicaRegistry.ReplicaObserver {
+    private final ShardContext shard;
+    private final int lane;
+    private final ReplicaRegistry replicas;
+    private final BucketUsages usages;
+    private final Runnable onQuarantine;
+
+    /** By bucket number. */
+    private final Map<Long, BucketShare> shares = new TreeMap<>();
+
+    private boolean overflowing;
+
+    /**
+     * @param lane the index of the shard's lane
+     * @param onQuarantine called when a replica cannot be read
+     */
+    public Evictor(ShardContext shard, int lane, ReplicaRegistry replicas, BucketUsages usages, Runnable onQuarantine) {
+        this.shard = shard;
+        this.lane = lane;
+        this.replicas = replicas;
+        this.usages = usages;
+        this.onQuarantine = onQuarantine;
+    }
+
+    /** Applies the bounds and the slots of a state that the shard and its replicas have adopted. */
+    public void adopt(ClusterState state) {
+        for (long number : List.copyOf(shares.keySet())) {
+            Optional<BucketDefinition> bucket = state.bucket(number);
+            if (bucket.isEmpty() || bucket.get().options().maxBytes().isEmpty()) {
+                usages.of(number).setShare(lane, null);
+                shares.remove(number).close();
+            }
+            if (bucket.isEmpty()) {
+                usages.forget(number);
+            }
+        }
+        for (BucketDefinition bucket : state.buckets()) {
+            bucket.options().maxBytes().ifPresent(maxBytes -> bound(bucket.number(), maxBytes));
+        }
+        if (!shares.isEmpty()) {
+            replicas.openReplicas().forEach(this::onOpened);
+        }
+    }
+
+    private void bound(long bucket, long maxBytes) {
+        BucketShare share = shares.get(bucket);
+        if (share != null) {
+            share.setMaxBytes(maxBytes);
+            return;
+        }
+        BucketUsage usage = usages.of(bucket);
+        share = new BucketShare(shard, usage, maxBytes, this::onOverflow, onQuarantine);
+        shares.put(bucket, share);
+        usage.setShare(lane, share);
+    }
+
+    /** A former replica does not count: it receives no evictions, and is about to be dropped. */
+    @Override
+    public void onOpened(Replica replica) {
+        BucketShare share = shares.get(replica.id().bucket());
+        if (share == null) {
+            return;
+        }
+        if (shard.slots(replica.id(), replica.bucket()).slots().isWriter(shard.self())) {
+            share.add(replica);
+        } else {
+            share.remove(replica.id().partition());
+        }
+    }
+
+    @Override
+    public void onClosed(ReplicaId id) {
+        BucketShare share = shares.get(id.bucket());
+        if (share != null) {
+            share.remove(id.partition());
+        }
+    }
+
+    /** The task covers the writes that do not come from a request or a message, such as one that a timer resumes. */
+    private void onOverflow() {
+        if (!overflowing) {
+            overflowing = true;
+            shard.execute(this::evictOverflow);
+        }
+    }
+
+    /**
+     * Evicts at once if a write has taken a bucket to twice its bound. The shard calls this method after each request
+     * and each message, so that the eviction is usually stored in the same batch as that write.
+     */
+    public void evictOverflow() {
+        if (overflowing && !shard.requests().isStopped()) {
+            overflowing = false;
+            shares.values().forEach(BucketShare::evictOverflow);
+        }
+    }
+}

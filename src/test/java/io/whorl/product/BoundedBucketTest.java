@@ -1,0 +1,190 @@
+package io.whorl.product;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.whorl.Whorl;
+import io.whorl.WhorlClient;
+import io.whorl.api.Bucket;
+import io.whorl.api.BucketOptions;
+import io.whorl.api.Codec;
+import io.whorl.api.Conflicts;
+import io.whorl.api.ReadOptions;
+import io.whorl.testkit.TestCluster;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests buckets with {@code maxBytes} as an application uses them. */
+class BoundedBucketTest {
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    /** With a key of 8 bytes and the overhead of 32, an entry with this value counts as 1,000 bytes. */
+    private static final byte[] VALUE = new byte[960];
+
+    private static BucketOptions bounded(int entries) {
+        return BucketOptions.builder()
+                .conflicts(Conflicts.LAST_WRITE_WINS)
+                .maxBytes(1_000L * entries)
+                .build();
+    }
+
+    private static Bucket<Long, byte[]> pages(Whorl node) {
+        return node.bucket("pages", Codec.int64(), Codec.bytes());
+    }
+
+    private static void fill(Bucket<Long, byte[]> bucket, long from, long to) {
+        for (long key = from; key < to; key++) {
+            bucket.put(key, VALUE);
+        }
+    }
+
+    private static List<Long> keys(Bucket<Long, byte[]> bucket) {
+        return bucket.scan().stream().map(Map.Entry::getKey).sorted().toList();
+    }
+
+    private static List<Long> awaitAtMost(int entries, Bucket<Long, byte[]> bucket) {
+        return await().atMost(TIMEOUT).until(() -> keys(bucket), keys -> keys.size() <= entries);
+    }
+
+    private static long evictions(Whorl node) {
+        return node.metrics().counters().get("evictions");
+    }
+
+    @Test
+    void the_oldest_writes_of_all_lanes_go_first_and_an_overwrite_renews_a_key() {
+        try (Whorl node = Whorl.builder().lanes(4).start()) {
+            node.createBucket("pages", bounded(5));
+            Bucket<Long, byte[]> pages = pages(node);
+            fill(pages, 0, 5);
+            pages.put(0L, VALUE);
+            fill(pages, 5, 7);
+            assertThat(awaitAtMost(5, pages)).containsExactly(0L, 3L, 4L, 5L, 6L);
+            await().atMost(TIMEOUT).until(() -> evictions(node) == 2);
+
+            pages.delete(3L);
+            pages.put(7L, VALUE);
+            assertThat(keys(pages)).containsExactly(0L, 4L, 5L, 6L, 7L);
+        }
+    }
+
+    @Test
+    void a_value_above_the_bound_is_evicted_and_displaces_nothing() {
+        try (Whorl node = Whorl.builder().lanes(2).start()) {
+            node.createBucket("pages", bounded(5));
+            Bucket<Long, byte[]> pages = pages(node);
+            fill(pages, 0, 3);
+            pages.put(98L, new byte[5_001]);
+            pages.put(99L, new byte[100_000]);
+            assertThat(awaitAtMost(3, pages)).containsExactly(0L, 1L, 2L);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void many_writers_never_take_a_node_to_twice_its_bound() {
+        ExecutorService threads = Executors.newFixedThreadPool(64);
+        // A scan sees the one partition at one instant.
+        try (Whorl node = Whorl.builder().partitions(1).lanes(1).start()) {
+            node.createBucket("pages", bounded(10));
+            Bucket<Long, byte[]> pages = pages(node);
+            CompletableFuture<Void> writers = CompletableFuture.allOf(IntStream.range(0, 64)
+                    .mapToObj(i -> CompletableFuture.runAsync(() -> fill(pages, 300L * i, 300L * (i + 1)), threads))
+                    .toArray(CompletableFuture<?>[]::new));
+            do {
+                assertThat(pages.scan().page().entries()).hasSizeLessThanOrEqualTo(20);
+            } while (!writers.isDone());
+            writers.join();
+            assertThat(awaitAtMost(10, pages)).hasSize(10);
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void a_bound_can_be_added_lowered_and_removed_through_a_client() {
+        try (TestCluster cluster = TestCluster.start(3)) {
+            WhorlClient client = cluster.client();
+            client.createBucket("pages", bounded(1).toBuilder().unbounded().build());
+            Bucket<Long, byte[]> pages = client.bucket("pages", Codec.int64(), Codec.bytes());
+            fill(pages, 0, 400);
+
+            client.defineBucket("pages", bounded(160));
+            assertThat(client.buckets().get("pages")).isEqualTo(bounded(160));
+            assertThat(awaitAtMost(160, pages)).hasSizeGreaterThan(130).allMatch(key -> key >= 220);
+
+            client.defineBucket("pages", bounded(4));
+            assertThat(awaitAtMost(4, pages)).contains(399L);
+
+            client.defineBucket("pages", bounded(1).toBuilder().unbounded().build());
+            cluster.awaitConvergence();
+            fill(pages, 400, 450);
+            cluster.awaitConvergence();
+            assertThat(keys(pages)).hasSizeGreaterThan(50);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void the_bound_holds_while_a_node_is_down_and_after_all_have_restarted() {
+        try (TestCluster cluster = TestCluster.builder(3).onRocksDb().start()) {
+            cluster.node(0).createBucket("pages", bounded(100));
+            fill(pages(cluster.node(0)), 0, 150);
+            cluster.crash(2);
+            fill(pages(cluster.node(1)), 150, 600);
+            assertThat(awaitAtMost(100, pages(cluster.node(0))))
+                    .hasSizeGreaterThan(80)
+                    .allMatch(key -> key >= 480);
+
+            cluster.restart(2);
+            cluster.awaitConvergence();
+            for (int node = 0; node < 3; node++) {
+                cluster.crash(node);
+                cluster.restart(node);
+            }
+            fill(pages(cluster.node(2)), 600, 650);
+            awaitAtMost(100, pages(cluster.node(2)));
+            cluster.awaitConvergence();
+            List<Long> kept = keys(pages(cluster.node(2)).with(ReadOptions.quorum(1)));
+            assertThat(kept).hasSizeBetween(80, 100).allMatch(key -> key >= 530);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void a_bucket_with_more_keys_than_are_listed_in_memory_still_evicts_the_oldest() {
+        try (Whorl node = Whorl.builder().start()) {
+            // An entry counts as 41 bytes, so the bucket holds 80,000. A node lists 65,536.
+            node.createBucket(
+                    "pages", BucketOptions.builder().maxBytes(41L * 80_000).build());
+            Bucket<Long, byte[]> pages = pages(node);
+            byte[] small = new byte[1];
+            for (long key = 0; key < 170_000; key++) {
+                pages.put(key, small);
+            }
+            assertThat(awaitAtMost(80_000, pages))
+                    .hasSizeGreaterThanOrEqualTo(75_000)
+                    .allMatch(key -> key >= 89_000);
+        }
+    }
+
+    @Test
+    void the_examples_of_the_manual_create_and_lower_a_bound() {
+        try (Whorl node = Whorl.builder().start()) {
+            BucketOptions options = BucketOptions.builder()
+                    .conflicts(Conflicts.LAST_WRITE_WINS)
+                    .maxBytes(64L << 20)
+                    .build();
+            node.createBucket("pages", options);
+            node.defineBucket("pages", options.toBuilder().maxBytes(16L << 20).build());
+            assertThat(pages(node).options().maxBytes()).hasValue(16L << 20);
+        }
+    }
+}
