@@ -100,8 +100,8 @@ public final class CachingStorageEngine implements StorageEngine {
     }
 
     @Override
-    public byte[] cachedPrefix(Space space, byte[] key) {
-        return space != Space.RECORDS || closed ? null : cache.getPrefix(key, cache.hash(key));
+    public <T> T readCachedPrefix(Space space, byte[] key, ValueDecoder<T> decoder) {
+        return space != Space.RECORDS || closed ? null : cache.readPrefix(key, cache.hash(key), decoder);
     }
 
     @Override

@@ -5,12 +5,12 @@ import io.whorl.core.spi.StorageEngine.Cursor;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.spi.WriteBatch.BatchOperation;
 import io.whorl.core.version.ByteReader;
-import io.whorl.core.version.ByteWriter;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
@@ -51,13 +51,17 @@ final class DotJournal {
      */
     private static final int TRUNCATION_STEPS = 16;
 
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
     private final RocksHandles rocks;
     private final RocksBatches batches;
     private final StallAwareWriter writer;
     private final long maxBytes;
     private final ReadWriteLock lock = new ReentrantReadWriteLock(true);
     private final JournalIndex index = new JournalIndex();
-    private final Queue<JournalPage> pendingPages = new ConcurrentLinkedQueue<>();
+
+    /** The stored pages that are not indexed yet. Guarded by the write lock, or by the read lock and its own monitor. */
+    private final List<JournalPage> pendingPages = new ArrayList<>();
 
     /** The position of the next page. Positions are measured in bytes. */
     private final AtomicLong end = new AtomicLong();
@@ -177,18 +181,21 @@ final class DotJournal {
             batch.put(rocks.journal(), key(page.position()), bytes);
             writer.write(batch);
         }
-        pendingPages.add(page);
+        synchronized (pendingPages) {
+            pendingPages.add(page);
+        }
     }
 
     private static byte[] key(long position) {
-        return new ByteWriter(Long.BYTES).i64(position).finish();
+        byte[] key = new byte[Long.BYTES];
+        LONGS.set(key, 0, position);
+        return key;
     }
 
     /** Indexes the pending pages by position, which is the order in which recovery would replay them. */
     private void indexPendingPages() {
-        List<JournalPage> pages = new ArrayList<>(pendingPages);
-        pages.sort(Comparator.comparingLong(JournalPage::position));
-        pages.forEach(page -> page.replay(index));
+        pendingPages.sort(Comparator.comparingLong(JournalPage::position));
+        pendingPages.forEach(page -> page.replay(index));
         pendingPages.clear();
     }
 

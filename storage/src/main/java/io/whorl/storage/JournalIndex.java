@@ -72,6 +72,9 @@ final class JournalIndex {
     private static final class DotSeries {
         private static final int MAX_RESCAN_SIZE = 1_024;
 
+        /** Smaller arrays are not shrunk, because a series grows again after each pruning. */
+        private static final int MIN_SHRINKING_CAPACITY = 256;
+
         private JournalPage[] pages = new JournalPage[2];
         private int[] offsets = new int[2];
         private int size;
@@ -155,7 +158,7 @@ final class JournalIndex {
                 Arrays.fill(pages, newSize, size, null);
             }
             size = newSize;
-            if (size < pages.length / 8) {
+            if (pages.length >= MIN_SHRINKING_CAPACITY && size < pages.length / 8) {
                 resize(2 * size);
             }
         }

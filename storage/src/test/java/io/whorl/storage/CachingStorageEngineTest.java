@@ -64,7 +64,7 @@ class CachingStorageEngineTest {
                         assertThat(value)
                                 .describedAs("seed %d, step %d", seed, step)
                                 .isEqualTo(underlying.get(Space.RECORDS, key));
-                        byte[] prefix = engine.cachedPrefix(Space.RECORDS, key);
+                        byte[] prefix = engine.readCachedPrefix(Space.RECORDS, key, Arrays::copyOfRange);
                         if (prefix != null) {
                             prefixHits++;
                             assertThat(Arrays.copyOf(underlying.get(Space.RECORDS, key), prefix.length))
@@ -165,7 +165,8 @@ class CachingStorageEngineTest {
             underlying.afterApply = () -> engine.apply(new WriteBatch().deleteRange(Space.RECORDS, bytes(0), bytes(9)));
             engine.apply(new WriteBatch().put(Space.RECORDS, bytes(1), bytes(2)));
             assertThat(engine.get(Space.RECORDS, bytes(1))).isNull();
-            assertThat(engine.cachedPrefix(Space.RECORDS, bytes(1))).isNull();
+            assertThat(engine.<byte[]>readCachedPrefix(Space.RECORDS, bytes(1), Arrays::copyOfRange))
+                    .isNull();
         }
     }
 

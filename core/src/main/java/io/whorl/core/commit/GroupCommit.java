@@ -7,7 +7,9 @@ import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.spi.WriteBatch.BatchOperation;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 
 /**
@@ -34,9 +36,12 @@ public final class GroupCommit {
     private final Runnable onQuarantine;
     private final Runnable finishTask = this::finish;
     private final Queue<StagedState> participants = new ArrayDeque<>();
-    private final Queue<StepOutcome> outcomes = new ArrayDeque<>();
+    private final Queue<Step> finished = new ArrayDeque<>();
     private final List<WaitingReader> readers = new ArrayList<>();
-    private final Queue<StepOutcome> steps = new ArrayDeque<>();
+    private final Queue<Step> steps = new ArrayDeque<>();
+
+    /** For those of the {@link #finished} steps that were not stored, the reason. */
+    private final Map<Step, RuntimeException> rejections = new LinkedHashMap<>();
 
     /** The staged changes, or null if there are none. */
     private WriteBatch batch;
@@ -70,19 +75,21 @@ public final class GroupCommit {
         void rejected(RuntimeException cause);
     }
 
-    /**
-     * An executed step. Running this task reports the step's outcome.
-     *
-     * @param rejection why the step was not stored, or null if it was or will be
-     */
-    private record StepOutcome(Step step, Lane.Trace trace, RuntimeException rejection) implements Runnable {
+    /** An executed step, which is retried and reported in the trace context of its request. */
+    private record TracedStep(Step step, Lane.Trace trace) implements Step {
         @Override
-        public void run() {
-            if (rejection == null) {
-                step.committed();
-            } else {
-                step.rejected(rejection);
-            }
+        public void change() {
+            trace.run(step::change);
+        }
+
+        @Override
+        public void committed() {
+            trace.run(step::committed);
+        }
+
+        @Override
+        public void rejected(RuntimeException cause) {
+            trace.run(() -> step.rejected(cause));
         }
     }
 
@@ -128,7 +135,8 @@ public final class GroupCommit {
                 batch.truncate(stagedChanges);
             }
         }
-        steps.add(new StepOutcome(step, lane.trace(), null));
+        Lane.Trace trace = lane.trace();
+        steps.add(trace == Lane.Trace.NONE ? step : new TracedStep(step, trace));
         if (batch != null && (batch.changes().size() >= MAX_CHANGES || bytes >= MAX_BYTES)) {
             flush();
         }
@@ -151,7 +159,7 @@ public final class GroupCommit {
 
     /** Returns true if steps are waiting to be applied or reported, which also delays readers. */
     public boolean isWaiting() {
-        return !steps.isEmpty() || !outcomes.isEmpty();
+        return !steps.isEmpty() || !finished.isEmpty();
     }
 
     /**
@@ -217,7 +225,7 @@ public final class GroupCommit {
                 participants.remove().committed();
             }
             while (!steps.isEmpty()) {
-                outcomes.add(steps.remove());
+                finished.add(steps.remove());
             }
         } else {
             retryOneByOne();
@@ -244,12 +252,12 @@ public final class GroupCommit {
 
     private void retryOneByOne() {
         // A retried step flushes first, and must find nothing staged.
-        List<StepOutcome> executed = List.copyOf(steps);
+        List<Step> executed = List.copyOf(steps);
         List<StagedState> staged = List.copyOf(participants);
         steps.clear();
         participants.clear();
         staged.forEach(this::undo);
-        executed.forEach(outcome -> outcome.trace.run(() -> retryAlone(outcome)));
+        executed.forEach(this::retryAlone);
     }
 
     /**
@@ -259,14 +267,12 @@ public final class GroupCommit {
         StorageFailure.runUnlessQuarantined(participant::undo, this::onFailure);
     }
 
-    private void retryAlone(StepOutcome executed) {
-        boolean stored = StorageFailure.run(executed.step::change, failure -> {
+    private void retryAlone(Step step) {
+        StorageFailure.run(step::change, failure -> {
             onFailure(failure);
-            outcomes.add(new StepOutcome(executed.step, executed.trace, failure.cause()));
+            rejections.put(step, failure.cause());
         });
-        if (stored) {
-            outcomes.add(executed);
-        }
+        finished.add(step);
     }
 
     private void onFailure(StorageFailure failure) {
@@ -278,13 +284,27 @@ public final class GroupCommit {
     private void finish() {
         scheduled = false;
         flush();
-        for (StepOutcome outcome = outcomes.poll(); outcome != null; outcome = outcomes.poll()) {
-            runCallback(outcome.trace, outcome);
+        while (!finished.isEmpty()) {
+            report(finished.remove());
         }
         if (!readers.isEmpty()) {
             List<WaitingReader> due = List.copyOf(readers);
             readers.clear();
-            due.forEach(reader -> runCallback(reader.trace, reader.task));
+            due.forEach(reader -> runReader(reader));
+        }
+    }
+
+    /** Reports the outcome of a step. Unreadable data or a full disk in its callback does not affect the other steps. */
+    private void report(Step step) {
+        RuntimeException rejection = rejections.isEmpty() ? null : rejections.remove(step);
+        try {
+            if (rejection == null) {
+                step.committed();
+            } else {
+                step.rejected(rejection);
+            }
+        } catch (RuntimeException e) {
+            onFailure(StorageFailure.of(e));
         }
     }
 
@@ -294,16 +314,17 @@ public final class GroupCommit {
      */
     public void abandon() {
         steps.clear();
-        outcomes.clear();
+        finished.clear();
+        rejections.clear();
         List<WaitingReader> due = List.copyOf(readers);
         readers.clear();
         due.forEach(reader -> reader.trace.run(reader.task));
     }
 
-    /** Runs a callback. Unreadable data or a full disk in one callback does not prevent the others from running. */
-    private void runCallback(Lane.Trace trace, Runnable outcome) {
+    /** Runs a reader. Unreadable data or a full disk in one reader does not prevent the others from running. */
+    private void runReader(WaitingReader reader) {
         try {
-            trace.run(outcome);
+            reader.trace.run(reader.task);
         } catch (RuntimeException e) {
             onFailure(StorageFailure.of(e));
         }

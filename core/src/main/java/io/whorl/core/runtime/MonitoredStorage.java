@@ -107,8 +107,8 @@ final class MonitoredStorage implements StorageEngine {
     }
 
     @Override
-    public byte[] cachedPrefix(Space space, byte[] key) {
-        return engine.cachedPrefix(space, key);
+    public <T> T readCachedPrefix(Space space, byte[] key, ValueDecoder<T> decoder) {
+        return engine.readCachedPrefix(space, key, decoder);
     }
 
     @Override

@@ -96,7 +96,7 @@ public interface StorageEngine extends AutoCloseable {
     /** Decodes a stored value from a range of an array. */
     interface ValueDecoder<T> {
         /**
-         * Returns the decoded value, which must not be null. The array may belong to the engine, which may hold a lock
+         * Returns the decoded value, which may be null only for a {@linkplain #readCachedPrefix prefix}. The array may belong to the engine, which may hold a lock
          * meanwhile. A decoder therefore must not modify or retain the array, and must not call the engine.
          */
         T decode(byte[] bytes, int start, int end);
@@ -113,13 +113,13 @@ public interface StorageEngine extends AutoCloseable {
     }
 
     /**
-     * Returns a prefix of a key's value, possibly the whole value, if it is still in memory as it was passed to
+     * Decodes a prefix of a key's value, possibly the whole value, if it is still in memory as it was passed to
      * {@link #apply}. The caller may trust these bytes without validating the whole value, unlike the result of
      * {@link #get}, which may have been read from disk.
      *
-     * @return the prefix, or null if it is not in memory; null does not mean that the key is absent
+     * @return the decoder's result, or null if no prefix is in memory; null does not mean that the key is absent
      */
-    default byte[] cachedPrefix(Space space, byte[] key) {
+    default <T> T readCachedPrefix(Space space, byte[] key, ValueDecoder<T> decoder) {
         return null;
     }
 

@@ -65,8 +65,7 @@ public final class StoredRecords {
      */
     public Record head(byte[] key) {
         if (staged(key) == null) {
-            byte[] prefix = storage.cachedPrefix(Space.RECORDS, storageKey(key));
-            Record head = prefix == null ? null : StoredValueCodec.headOfRecord(prefix);
+            Record head = storage.readCachedPrefix(Space.RECORDS, storageKey(key), StoredValueCodec::headOfRecord);
             if (head != null) {
                 return head.resolved(retiredActors);
             }

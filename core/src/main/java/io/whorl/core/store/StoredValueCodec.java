@@ -63,12 +63,12 @@ final class StoredValueCodec {
      * Decodes a record without its values from a prefix of what {@link #putRecord} stores. Returns null if the
      * prefix is too short or the record has several siblings. The checksum is not verified.
      */
-    static Record headOfRecord(byte[] prefix) {
-        if (prefix.length == 0 || prefix[0] != FORMAT) {
+    static Record headOfRecord(byte[] bytes, int start, int end) {
+        if (start == end || bytes[start] != FORMAT) {
             return null;
         }
         try {
-            return RecordCodec.readHead(new ByteReader(prefix, 1, prefix.length));
+            return RecordCodec.readHead(new ByteReader(bytes, start + 1, end));
         } catch (MalformedBytesException e) {
             return null; // the head extends beyond the prefix
         }

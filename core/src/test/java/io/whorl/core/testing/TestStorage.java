@@ -8,7 +8,6 @@ import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.spi.WriteBatch.BatchOperation;
 import io.whorl.core.store.ByteKey;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.List;
@@ -30,7 +29,7 @@ public final class TestStorage implements StorageEngine {
     public int scans;
     /** The number of values that were read by gets and scans. */
     public int reads;
-    /** The maximum length of the prefix that {@link #cachedPrefix} returns; 0 if it returns none. */
+    /** The maximum length of the prefix that {@link #readCachedPrefix} decodes; 0 if it has none. */
     public int prefixBytes;
     /** True to make syncs wait for {@link #finishSyncs}. */
     public boolean holdsSyncs;
@@ -130,9 +129,9 @@ public final class TestStorage implements StorageEngine {
     }
 
     @Override
-    public byte[] cachedPrefix(Space space, byte[] key) {
+    public <T> T readCachedPrefix(Space space, byte[] key, ValueDecoder<T> decoder) {
         byte[] value = prefixBytes == 0 ? null : spaces.get(space).get(new ByteKey(key));
-        return value == null ? null : Arrays.copyOf(value, Math.min(value.length, prefixBytes));
+        return value == null ? null : decoder.decode(value, 0, Math.min(value.length, prefixBytes));
     }
 
     @Override

@@ -142,18 +142,16 @@ public final class CacheSegment {
     }
 
     /**
-     * Returns a prefix of the value that was last written for the key, possibly the whole value. Returns null if no
+     * Decodes a prefix of the value that was last written for the key, possibly the whole value. Returns null if no
      * written value is cached or another thread holds the lock.
      */
-    byte[] getPrefix(byte[] key, int hash) {
+    <T> T readPrefix(byte[] key, int hash, ValueDecoder<T> decoder) {
         if (!lock.tryLock()) {
             return null;
         }
         try {
             int entry = findValid(key, hash);
-            return entry == NONE || !hasFlag(entry, WRITTEN)
-                    ? null
-                    : recordHit(entry, key.length, REFERENCED, Arrays::copyOfRange);
+            return entry == NONE || !hasFlag(entry, WRITTEN) ? null : recordHit(entry, key.length, REFERENCED, decoder);
         } finally {
             lock.unlock();
         }

@@ -80,9 +80,9 @@ public final class RecordCache {
         return segment(hash).read(key, hash, decoder);
     }
 
-    /** Returns a prefix of the key's value, possibly the whole value, or null on a cache miss. */
-    public byte[] getPrefix(byte[] key, int hash) {
-        return segment(hash).getPrefix(key, hash);
+    /** Decodes a prefix of the key's value, possibly the whole value, in place. Returns null on a cache miss. */
+    public <T> T readPrefix(byte[] key, int hash, ValueDecoder<T> decoder) {
+        return segment(hash).readPrefix(key, hash, decoder);
     }
 
     /** Returns the version to pass to {@link #putIfUnchanged}. Must be called before the value is read from storage. */

@@ -51,7 +51,7 @@ class RecordCacheTest {
                         }
                     }
                     case 5 -> {
-                        byte[] prefix = cache.getPrefix(key, hash);
+                        byte[] prefix = cache.readPrefix(key, hash, Arrays::copyOfRange);
                         if (prefix != null) {
                             prefixHits++;
                             assertThat(Arrays.copyOf(model.get(ByteBuffer.wrap(key)), prefix.length))
@@ -141,9 +141,9 @@ class RecordCacheTest {
         int hash = cache.hash(key);
         put(cache, key, value);
         assertThat(cache.get(key, hash)).isNull();
-        assertThat(cache.getPrefix(key, hash)).isEqualTo(Arrays.copyOf(value, 128));
+        assertThat(cache.<byte[]>readPrefix(key, hash, Arrays::copyOfRange)).isEqualTo(Arrays.copyOf(value, 128));
         cache.putIfUnchanged(key, hash, value, cache.version(hash));
-        assertThat(cache.getPrefix(key, hash))
+        assertThat(cache.<byte[]>readPrefix(key, hash, Arrays::copyOfRange))
                 .as("a value that was read from storage may be corrupt")
                 .isNull();
         assertThat(cache.get(key, hash)).isEqualTo(value);

@@ -77,8 +77,8 @@ final class CountingStorageEngine implements StorageEngine {
     }
 
     @Override
-    public byte[] cachedPrefix(Space space, byte[] key) {
-        return storage.cachedPrefix(space, key);
+    public <T> T readCachedPrefix(Space space, byte[] key, ValueDecoder<T> decoder) {
+        return storage.readCachedPrefix(space, key, decoder);
     }
 
     @Override
