@@ -94,6 +94,13 @@ class ExamplesTest {
     }
 
     @Test
+    void the_rate_limit_admits_ten_requests() {
+        for (int request = 1; request <= 12; request++) {
+            assertThat(UsingExamples.admit(cluster.node(request % 3), "alice")).isEqualTo(request <= 10);
+        }
+    }
+
+    @Test
     void a_register_has_one_winner_and_fencing_tokens_increase() {
         assertThat(RegisterExamples.bookSeat(cluster.node(0))).isEqualTo("1");
         assertThat(RegisterExamples.bookSeat(cluster.node(1))).isEqualTo("alice and bob already has this seat");

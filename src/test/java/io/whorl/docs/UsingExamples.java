@@ -58,9 +58,9 @@ final class UsingExamples {
     }
 
     static boolean putAndTouch(Bucket<String, byte[]> sessions, byte[] session) {
-        Bucket<String, byte[]> halfAnHour =
-                sessions.with(WriteOptions.defaults().expireAfter(Duration.ofMinutes(30)));
-        halfAnHour.put("s-17", session);
+        sessions.put("s-17", session, Duration.ofMinutes(30));
+        Bucket<String, byte[]> halfAnHour = sessions.expireAfter(Duration.ofMinutes(30));
+        halfAnHour.put("s-18", session);
         boolean exists = sessions.touch("s-17", Duration.ofMinutes(30)); // expires 30 minutes from now
         return exists;
     }
@@ -95,6 +95,14 @@ final class UsingExamples {
         visits.add("home", 1);
         long total = visits.get("home");
         return total;
+    }
+
+    static boolean admit(Whorl node, String user) {
+        Counters<String> requests = node.counters("requests", Codec.utf8())
+                .expireAfter(Duration.ofMinutes(1))
+                .keepingExpiry();
+        boolean admitted = requests.addAndGet(user, 1) <= 10;
+        return admitted;
     }
 
     static int compositeKeys(Whorl node, byte[] order) {

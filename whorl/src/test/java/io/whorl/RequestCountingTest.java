@@ -44,6 +44,15 @@ class RequestCountingTest {
     }
 
     @Test
+    void counts_the_blocking_and_the_asynchronous_count_alike() {
+        carts.scan().count();
+        long pages = requests(RequestKind.GET).total();
+        assertThat(pages).isPositive();
+        carts.async().scan().count().join();
+        assertThat(requests(RequestKind.GET).total()).isGreaterThan(pages);
+    }
+
+    @Test
     void counts_blocking_calls() {
         carts.put("alice", "book");
         CausalContext context = carts.fetch("alice").context();

@@ -327,13 +327,22 @@ public final class Restore {
      * Replica count, quorums, durability and expiry do not affect the meaning of the saved data, so they may differ.
      */
     private static void requireSameKindOfData(String name, BucketOptions existing, BucketOptions saved) {
-        if (existing.conflicts() != saved.conflicts()
-                || existing.partitionKeys() != saved.partitionKeys()
-                || existing.counters() != saved.counters()
-                || existing.linearizable() != saved.linearizable()) {
-            throw new BucketMismatchException("bucket '" + name + "' exists with " + existing + ", but the backup has "
-                    + saved + "; the conflict policy and the kind of keys and values must be equal. Restore the"
+        List<String> differences = new ArrayList<>();
+        compare("conflicts", existing.conflicts(), saved.conflicts(), differences);
+        compare("partitionKeys", existing.partitionKeys(), saved.partitionKeys(), differences);
+        compare("counters", existing.counters(), saved.counters(), differences);
+        compare("linearizable", existing.linearizable(), saved.linearizable(), differences);
+        if (!differences.isEmpty()) {
+            throw new BucketMismatchException("bucket '" + name + "' exists with other options: "
+                    + String.join("; ", differences)
+                    + "; the conflict policy and the kind of keys and values must be equal. Restore the"
                     + " bucket under another name, or drop it first");
+        }
+    }
+
+    private static void compare(String option, Object existing, Object saved, List<String> differences) {
+        if (!existing.equals(saved)) {
+            differences.add(option + " is " + existing + ", but the backup has " + saved);
         }
     }
 

@@ -3,9 +3,7 @@ package io.whorl.examples.spring;
 import io.whorl.Whorl;
 import io.whorl.api.Codec;
 import io.whorl.api.Counters;
-import io.whorl.api.WriteOptions;
 import java.time.Duration;
-import java.time.Instant;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.stereotype.Component;
 
@@ -19,15 +17,13 @@ class ClickLimiter {
 
     /** @param maxClicks the maximum number of clicks per visitor in a ten-second window */
     ClickLimiter(Whorl node, @Value("${shop.max-clicks:50}") long maxClicks) {
-        this.counters = node.counters("clicks", Codec.utf8())
-                .with(WriteOptions.defaults().expireAfter(WINDOW.multipliedBy(2)));
+        this.counters =
+                node.counters("clicks", Codec.utf8()).expireAfter(WINDOW).keepingExpiry();
         this.maxClicks = maxClicks;
     }
 
     /** Counts a click, and returns false if the visitor has exceeded the limit. */
     boolean tryAcquire(String visitor) {
-        String window = visitor + "/" + Instant.now().getEpochSecond() / WINDOW.toSeconds();
-        counters.add(window, 1);
-        return counters.get(window) <= maxClicks;
+        return counters.addAndGet(visitor, 1) <= maxClicks;
     }
 }
