@@ -168,20 +168,8 @@ public final class Inbox<Q extends InboxRequest<?>> {
 
     /** Processes a message on the lane, unless its timeout has passed. */
     public void serve(Delivery delivery) {
-        if (delivery.message().timeoutNanos() == 0) {
-            messageHandler.accept(delivery);
-            return;
-        }
-        long now = lane.nanoTime();
-        if (delivery.isExpired(now)) {
+        if (delivery.message().timeoutNanos() != 0 && delivery.isExpired(lane.nanoTime())) {
             context.meters().add(Counter.EXPIRED_IN_QUEUE);
-        } else if (delivery.message() instanceof ReplicaMessage.Forward
-                || delivery.message() instanceof ReplicaMessage.ForwardAll) {
-            // The write is coordinated within the remainder of its caller's timeout.
-            ReplicaMessage.ForwardRequest forward = (ReplicaMessage.ForwardRequest) delivery.message();
-            ReplicaMessage shortened = forward.withTimeout(forward.timeoutNanos() - (now - delivery.receivedNanos()));
-            messageHandler.accept(new Delivery(
-                    delivery.from(), delivery.incarnation(), delivery.epoch(), delivery.asOf(), shortened, now));
         } else {
             messageHandler.accept(delivery);
         }

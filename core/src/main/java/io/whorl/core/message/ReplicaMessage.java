@@ -323,9 +323,6 @@ public sealed interface ReplicaMessage extends Message
         /** Returns the number of zones that must acknowledge. 0 and 1 are equivalent. */
         int zones();
 
-        /** Returns a copy with the given remaining time. */
-        ForwardRequest withTimeout(long nanos);
-
         @Override
         default Urgency urgency() {
             return Urgency.CALLER;
@@ -359,9 +356,8 @@ public sealed interface ReplicaMessage extends Message
         }
 
         @Override
-        public Forward withTimeout(long nanos) {
-            return new Forward(
-                    request, replica, fingerprint, key, write, quorum, strict, nanos, latestTimestamp, zones);
+        public long newestRetirement() {
+            return write.context() == null && write.read() == null ? 0 : DotMapping.newestRetirement(this);
         }
 
         @Override
@@ -410,11 +406,6 @@ public sealed interface ReplicaMessage extends Message
         }
 
         @Override
-        public ForwardAll withTimeout(long nanos) {
-            return new ForwardAll(request, replica, fingerprint, writes, quorum, nanos, latestTimestamp, zones);
-        }
-
-        @Override
         public ForwardAll mapDots(UnaryOperator<DotSet> mapper) {
             return new ForwardAll(
                     request,
@@ -449,6 +440,11 @@ public sealed interface ReplicaMessage extends Message
         @Override
         public ForwardDone mapDots(UnaryOperator<DotSet> mapper) {
             return new ForwardDone(request, replica, mapper.apply(history), timestamp, total);
+        }
+
+        @Override
+        public long newestRetirement() {
+            return history.retiredThrough();
         }
 
         @Override

@@ -89,12 +89,12 @@ public final class DirectReader {
 
     /** Whether this node may serve reads of a replica in one cluster state. The bucket is null if it may not. */
     private record ReadPermission(ClusterState state, BucketDefinition bucket, ReplicaSlots slots) {
-        static ReadPermission of(ClusterState state, ReplicaId id, NodeId self) {
-            Optional<BucketDefinition> bucket = state.bucket(id.bucket());
+        static ReadPermission of(ClusterState state, long bucketNumber, int partition, NodeId self) {
+            Optional<BucketDefinition> bucket = state.bucket(bucketNumber);
             if (bucket.isEmpty()) {
                 return new ReadPermission(state, null, null);
             }
-            ReplicaSlots slots = state.slots(bucket.get(), id.partition());
+            ReplicaSlots slots = state.slots(bucket.get(), partition);
             return new ReadPermission(state, slots.isReader(self) ? bucket.get() : null, slots);
         }
 
@@ -134,11 +134,11 @@ public final class DirectReader {
                 .set(id.partition() / lanes, entry);
     }
 
-    private ReplicaEntry entry(ReplicaId id) {
-        AtomicReferenceArray<ReplicaEntry> bucketEntries = entries.get(id.bucket());
+    private ReplicaEntry entry(long bucket, int partition) {
+        AtomicReferenceArray<ReplicaEntry> bucketEntries = entries.get(bucket);
         return bucketEntries == null
                 ? null
-                : bucketEntries.get(id.partition() / context.ports().lanes().size());
+                : bucketEntries.get(partition / context.ports().lanes().size());
     }
 
     /** Suspends direct reads, because the lane is about to adopt another state. */
@@ -206,16 +206,15 @@ public final class DirectReader {
         if (before == null || before.state != knownState || before.stopped.get(partition)) {
             return null;
         }
-        ReplicaId id = new ReplicaId(assumed.number(), partition);
-        ReplicaEntry entry = entry(id);
-        ReadPermission permission = entry == null ? null : permission(entry, knownState, id);
+        ReplicaEntry entry = entry(assumed.number(), partition);
+        ReadPermission permission = entry == null ? null : permission(entry, knownState, assumed.number(), partition);
         if (permission == null || !permission.allows(assumed, options.quorum())) {
             return null;
         }
         Record record = entry == ReplicaEntry.IDLE
                 ? Record.empty()
                 : read(entry.reader, key, options.isStrict(permission.bucket));
-        if (entry == ReplicaEntry.IDLE && entry(id) != entry) {
+        if (entry == ReplicaEntry.IDLE && entry(assumed.number(), partition) != entry) {
             return null; // woken meanwhile; may have a write acknowledged before this read began
         }
         if (record == null || view != before || context.hasEnded()) {
@@ -224,13 +223,13 @@ public final class DirectReader {
         return ReadResult.of(record, permission.bucket.options(), context.clock()::lower);
     }
 
-    private ReadPermission permission(ReplicaEntry entry, ClusterState state, ReplicaId id) {
+    private ReadPermission permission(ReplicaEntry entry, ClusterState state, long bucket, int partition) {
         if (entry == ReplicaEntry.IDLE) {
-            return ReadPermission.of(state, id, context.id());
+            return ReadPermission.of(state, bucket, partition, context.id());
         }
         ReadPermission permission = entry.permission;
         if (permission == null || permission.state != state) {
-            permission = ReadPermission.of(state, id, context.id());
+            permission = ReadPermission.of(state, bucket, partition, context.id());
             entry.permission = permission;
         }
         return permission;

@@ -420,8 +420,8 @@ public final class ReplicaService {
     private void coordinate(Delivery delivery, Replica replica, ReplicaMessage.ForwardRequest request) {
         if (request instanceof ReplicaMessage.ForwardAll batch) {
             if (mayCoordinate(delivery, replica, batch)) {
-                RequestParameters parameters =
-                        parameters(replica, batch, batch.writes().get(0).key());
+                RequestParameters parameters = parameters(
+                        delivery, replica, batch, batch.writes().get(0).key());
                 coordinate(
                         delivery,
                         batch,
@@ -430,12 +430,15 @@ public final class ReplicaService {
             }
         } else {
             ReplicaMessage.Forward forward = (ReplicaMessage.Forward) request;
-            coordinate(delivery, replica, parameters(replica, forward, forward.key()), forward, forward.write());
+            coordinate(
+                    delivery, replica, parameters(delivery, replica, forward, forward.key()), forward, forward.write());
         }
     }
 
-    private RequestParameters parameters(Replica replica, ReplicaMessage.ForwardRequest forward, byte[] key) {
-        long deadline = shard.now() + forward.timeoutNanos();
+    private RequestParameters parameters(
+            Delivery delivery, Replica replica, ReplicaMessage.ForwardRequest forward, byte[] key) {
+        // The write is coordinated within the remainder of its caller's timeout.
+        long deadline = delivery.receivedNanos() + forward.timeoutNanos();
         return new RequestParameters(
                 replica.id(),
                 replica.bucket(),

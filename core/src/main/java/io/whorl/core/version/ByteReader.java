@@ -18,6 +18,11 @@ import java.util.Objects;
 public final class ByteReader {
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
+    private static final byte[] NO_BYTES = {};
+
+    /** Null unless the reader is {@linkplain #reusable reusable}. */
+    private ActorInterner actors;
+
     private byte[] buffer;
     private int start;
     private int end;
@@ -38,6 +43,28 @@ public final class ByteReader {
      */
     public ByteReader(byte[] buffer, int start, int end) {
         reset(buffer, start, end);
+    }
+
+    /**
+     * Returns an empty reader for many records in succession; see {@link #reset}. The records that it decodes share the
+     * instances of their actors.
+     */
+    public static ByteReader reusable() {
+        ByteReader reader = new ByteReader(NO_BYTES);
+        reader.actors = new ActorInterner();
+        return reader;
+    }
+
+    /** Drops the reference to the input, which may be large. */
+    public void clear() {
+        reset(NO_BYTES, 0, 0);
+    }
+
+    /** Returns the actor with the given encoded fields. */
+    Actor actor(long incarnation, long generationAndRole) {
+        return actors == null
+                ? Actor.of(incarnation, generationAndRole)
+                : actors.intern(incarnation, generationAndRole);
     }
 
     /**

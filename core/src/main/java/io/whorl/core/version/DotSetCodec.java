@@ -230,7 +230,7 @@ public final class DotSetCodec {
     }
 
     /** Returns the number of bytes that {@link #writeDot} writes. */
-    static int dotSize(Dot dot) {
+    public static int dotSize(Dot dot) {
         return actorSize(dot.actor()) + ByteWriter.varintSize(dot.counter() - 1);
     }
 
@@ -258,7 +258,7 @@ public final class DotSetCodec {
      * @throws MalformedBytesException if the bytes are not a canonical encoding
      */
     public static Actor readActor(ByteReader in) {
-        return Actor.of(in.i64(), readGenerationAndRole(in));
+        return in.actor(in.i64(), readGenerationAndRole(in));
     }
 
     private static long readGenerationAndRole(ByteReader in) {

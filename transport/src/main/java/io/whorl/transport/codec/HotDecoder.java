@@ -55,10 +55,14 @@ public final class HotDecoder {
         }
     }
 
-    private static final byte[] NO_BYTES = {};
+    /** As many as a cluster has partitions by default. */
+    private static final int RECENT_REPLICAS = 256;
 
     /** Reads the records and dot sets within a message. */
-    private final ByteReader part = new ByteReader(NO_BYTES);
+    private final ByteReader part = ByteReader.reusable();
+
+    /** The replica ids of earlier messages, indexed by partition, which later messages share. */
+    private final ReplicaId[] recentReplicas = new ReplicaId[RECENT_REPLICAS];
 
     private byte[] bytes;
     private int position;
@@ -115,7 +119,7 @@ public final class HotDecoder {
         } finally {
             // Do not retain a possibly large array.
             bytes = null;
-            part.reset(NO_BYTES, 0, 0);
+            part.clear();
         }
     }
 
@@ -262,8 +266,17 @@ public final class HotDecoder {
         end = outerLimit;
     }
 
+    private ReplicaId replicaId() {
+        int index = Math.floorMod(partition, RECENT_REPLICAS);
+        ReplicaId recent = recentReplicas[index];
+        if (recent == null || recent.bucket() != bucket || recent.partition() != partition) {
+            recentReplicas[index] = new ReplicaId(bucket, partition);
+        }
+        return recentReplicas[index];
+    }
+
     private ReplicaMessage message(int kind) {
-        ReplicaId replica = new ReplicaId(bucket, partition);
+        ReplicaId replica = replicaId();
         return switch (kind) {
             case HotEncoder.READ -> new Read(number1, replica, fixed3, key(), number5 != 0, number6 != 0, number7);
             case HotEncoder.READ_ANSWER -> new ReadResponse(number1, replica, record(start3, end3), dots(start4, end4));

@@ -1,5 +1,6 @@
 package io.whorl.internal.call;
 
+import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.message.Failure;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.version.ByteReader;
@@ -7,6 +8,8 @@ import io.whorl.core.version.ByteWriter;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.MalformedBytesException;
 import io.whorl.core.version.MalformedBytesException.MalformationType;
+import io.whorl.internal.call.DataCall.ReadCall;
+import io.whorl.internal.call.DataCall.WriteCall;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.Optional;
@@ -30,6 +33,10 @@ public final class CallFormat {
         }
     };
 
+    /** Enough for most calls and results, apart from their keys and values. */
+    private static final int USUAL_BYTES = 128;
+
+    private final UnaryOperator<DotSet> dots;
     private final RecordFormat records;
     private final SortedMap<String, Class<?>> calls = new TreeMap<>();
 
@@ -40,7 +47,8 @@ public final class CallFormat {
 
     /** @param dots applied to every decoded dot set; its result replaces the set */
     public CallFormat(UnaryOperator<DotSet> dots) {
-        records = new RecordFormat(dots);
+        this.dots = dots;
+        this.records = new RecordFormat(dots);
         WireNames.CALLS.forEach((callClass, name) -> calls.put(name, callClass));
     }
 
@@ -51,11 +59,24 @@ public final class CallFormat {
 
     /** Encodes a call. */
     public byte[] encode(ClientCall<?> call) {
+        byte[] handWritten = call instanceof ReadCall read ? ReadCallCodec.encode(read) : null;
+        if (handWritten != null) {
+            return handWritten;
+        }
         int level = call.memberLevel();
-        ByteWriter out =
-                new ByteWriter(64).text(level < ClusterLevel.CHANGES ? call.wireName() : call.wireName() + "@" + level);
+        ByteWriter out = new ByteWriter(USUAL_BYTES + dataBytes(call))
+                .text(level < ClusterLevel.CHANGES ? call.wireName() : call.wireName() + "@" + level);
         records.write(out, call.getClass(), call);
         return out.toByteArray();
+    }
+
+    /** Returns the size of the key and value of a write, so that a large value does not make the buffer grow twice. */
+    private static int dataBytes(ClientCall<?> call) {
+        return call instanceof WriteCall write
+                        && write.key() != null
+                        && !write.write().isDelete()
+                ? write.key().length + write.write().value().length
+                : 0;
     }
 
     /**
@@ -64,6 +85,10 @@ public final class CallFormat {
      * @throws MalformedBytesException if the bytes are not a valid call
      */
     public Optional<ClientCall<?>> decodeCall(byte[] bytes) {
+        ReadCall read = ReadCallCodec.decodeCall(bytes);
+        if (read != null) {
+            return Optional.of(read);
+        }
         ByteReader in = new ByteReader(bytes);
         Class<?> callClass = calls.get(withoutSupportedLevel(in.text()));
         if (callClass == null) {
@@ -88,7 +113,10 @@ public final class CallFormat {
 
     /** Encodes a successful response. */
     public byte[] encodeResult(ClientCall<?> call, Object result) {
-        ByteWriter out = new ByteWriter(256).u8(1);
+        if (result instanceof ReadResult read) {
+            return ReadCallCodec.encode(read);
+        }
+        ByteWriter out = new ByteWriter(USUAL_BYTES).u8(1);
         records.write(out, RESULT_TYPES.get(call.getClass()), result);
         return out.toByteArray();
     }
@@ -106,6 +134,10 @@ public final class CallFormat {
      * @throws MalformedBytesException if the bytes are not a valid response to this call
      */
     public Object decodeResponse(ClientCall<?> call, byte[] bytes) {
+        ReadResult read = call instanceof ReadCall ? ReadCallCodec.decodeResult(bytes, dots) : null;
+        if (read != null) {
+            return read;
+        }
         ByteReader in = new ByteReader(bytes);
         return records.read(in, in.u8() == 1 ? RESULT_TYPES.get(call.getClass()) : Failure.class);
     }

@@ -62,8 +62,7 @@ public final class RecordFormat {
         if (raw == boolean.class) {
             out.u8((boolean) value ? 1 : 0);
         } else if (raw == int.class || raw == long.class) {
-            long number = ((Number) value).longValue();
-            out.varint(number << 1 ^ number >> 63);
+            out.varint(toZigzag(((Number) value).longValue()));
         } else if (value == null) {
             out.u8(0);
         } else {
@@ -150,8 +149,7 @@ public final class RecordFormat {
         Class<?> raw = raw(type);
         int offset = in.offset();
         if (raw == long.class || raw == int.class) {
-            long zigzag = in.varint();
-            long number = zigzag >>> 1 ^ -(zigzag & 1);
+            long number = fromZigzag(in.varint());
             if (raw == long.class) {
                 return number;
             }
@@ -284,6 +282,15 @@ public final class RecordFormat {
             }
         }
         throw new IllegalArgumentException("there is no " + type.getSimpleName() + " " + name + " in this version");
+    }
+
+    /** Maps numbers of small magnitude, whatever their sign, to small unsigned numbers. */
+    static long toZigzag(long number) {
+        return number << 1 ^ number >> 63;
+    }
+
+    static long fromZigzag(long zigzag) {
+        return zigzag >>> 1 ^ -(zigzag & 1);
     }
 
     private static Class<?> raw(Type type) {

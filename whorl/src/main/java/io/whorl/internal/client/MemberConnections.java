@@ -126,24 +126,20 @@ public final class MemberConnections implements Transport.Sink {
      * @param preferred the members to try first, in order
      */
     public <R> void call(ClientCall<R> call, List<NodeId> preferred, long timeoutNanos, Callback<R> callback) {
-        startCall(call, Optional.empty(), preferred, timeoutNanos, callback);
+        startCall(call, false, preferred, timeoutNanos, callback);
     }
 
     /** Sends a call to this member only. */
     <R> void call(ClientCall<R> call, NodeId member, long timeoutNanos, Callback<R> callback) {
-        startCall(call, Optional.of(member), List.of(member), timeoutNanos, callback);
+        startCall(call, true, List.of(member), timeoutNanos, callback);
     }
 
     private <R> void startCall(
-            ClientCall<R> call,
-            Optional<NodeId> only,
-            List<NodeId> preferred,
-            long timeoutNanos,
-            Callback<R> callback) {
+            ClientCall<R> call, boolean pinned, List<NodeId> preferred, long timeoutNanos, Callback<R> callback) {
         long number = requestIds.incrementAndGet();
-        OutgoingCall<R> outgoing = new OutgoingCall<>(
-                this, number, call, only.map(List::of).orElse(preferred), timer.nanoTime() + timeoutNanos, callback);
-        if (only.isPresent()) {
+        OutgoingCall<R> outgoing =
+                new OutgoingCall<>(this, number, call, preferred, timer.nanoTime() + timeoutNanos, callback);
+        if (pinned) {
             outgoing.pinToPreferred();
         }
         inFlight.put(number, outgoing);

@@ -12,10 +12,9 @@ import io.whorl.core.state.ClusterState;
 import io.whorl.core.version.MalformedBytesException;
 import io.whorl.internal.call.ClientCall;
 import io.whorl.internal.call.UnknownRetirementException;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * One call of a client, from sending until a member responds.
@@ -37,7 +36,9 @@ final class OutgoingCall<R> {
     private final List<NodeId> preferred;
     private final long deadline;
     private final Callback<R> callback;
-    private final Set<NodeId> tried = new HashSet<>();
+    /** The members that have rejected the call. */
+    private List<NodeId> tried = List.of();
+
     private ClientCall<R> call;
     private byte[] body;
     private boolean mayBeApplied;
@@ -128,7 +129,7 @@ final class OutgoingCall<R> {
             if (target != null || remainingNanos() == 1) {
                 return;
             }
-            tried.clear();
+            tried = List.of();
         }
         send();
     }
@@ -251,6 +252,7 @@ final class OutgoingCall<R> {
                 && !pinned;
         synchronized (this) {
             failOver |= closed && failure.outcome() == Outcome.UNKNOWN && prepareRetry();
+            tried = new ArrayList<>(tried);
             tried.add(from);
             if (!failOver || tried.containsAll(connections.candidates(preferred))) {
                 return false;

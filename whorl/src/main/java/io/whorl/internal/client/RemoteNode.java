@@ -155,7 +155,7 @@ final class RemoteNode implements NodeOperations {
 
                     @Override
                     public void onFailure(Failure failure) {
-                        hasLeft.completeExceptionally(FailureTranslator.exception(failure));
+                        hasLeft.completeExceptionally(FailureTranslator.forCaller(failure));
                     }
                 });
         return hasLeft;

@@ -110,7 +110,7 @@ final class AsyncUpdate<V> {
 
             @Override
             public void onFailure(Failure failure) {
-                WhorlException exception = FailureTranslator.exception(failure);
+                RuntimeException exception = FailureTranslator.forCaller(failure);
                 if (retryPolicy.isRetrying()) {
                     step(() -> retryOrFail(exception));
                 } else {
@@ -153,13 +153,13 @@ final class AsyncUpdate<V> {
                             @Override
                             public void onFailure(Failure failure) {
                                 update.onWriteFailure();
-                                step(() -> retryOrFail(FailureTranslator.exception(failure)));
+                                step(() -> retryOrFail(FailureTranslator.forCaller(failure)));
                             }
                         });
     }
 
-    private void retryOrFail(WhorlException failure) {
-        if (retryPolicy.mayRetry(failure)) {
+    private void retryOrFail(RuntimeException failure) {
+        if (failure instanceof WhorlException known && retryPolicy.mayRetry(known)) {
             view.requests().schedule(retryPolicy.nextBackoff(), () -> step(this::fetch), () -> fail(failure));
         } else {
             fail(failure);

@@ -22,7 +22,6 @@ import io.whorl.internal.request.Encoding;
 import io.whorl.internal.request.PreparedOp;
 import io.whorl.internal.request.RequestDispatcher;
 import io.whorl.internal.request.RequestSender;
-import io.whorl.internal.request.SingleRequest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -123,14 +122,12 @@ public record BucketView<K, V>(
 
     /** Returns an operation that sends one request with this handle's read options. */
     <T, R> PreparedOp<R> readOp(String name, KeyRequest<T> request, Function<T, R> decode) {
-        long nanos = readNanos();
-        return new SingleRequest<>(requests, name, nanos, sender(request, reading(nanos)), decode);
+        return new KeyRequestOp<>(this, name, request, reading(readNanos()), decode);
     }
 
     /** Returns an operation that sends one request with this handle's write options. */
     <T, R> PreparedOp<R> writeOp(String name, KeyRequest<T> request, Function<T, R> decode) {
-        long nanos = writeNanos();
-        return new SingleRequest<>(requests, name, nanos, sender(request, writing(nanos)), decode);
+        return new KeyRequestOp<>(this, name, request, writing(writeNanos()), decode);
     }
 
     long readNanos() {

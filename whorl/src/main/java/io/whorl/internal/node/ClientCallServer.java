@@ -115,7 +115,8 @@ final class ClientCallServer {
 
     private <R> void submit(DataCall<R> call, IncomingCall<R> incoming) {
         Optional<ClusterState> state = node.state();
-        Optional<BucketDefinition> bucket = state.flatMap(known -> known.bucket(call.bucket()));
+        Optional<BucketDefinition> bucket =
+                state.isEmpty() ? Optional.empty() : state.get().bucket(call.bucket());
         if (state.isEmpty() || call.bucket() > state.get().epoch()) {
             // The bucket was created a moment ago, and this node will learn of it soon.
             if (System.nanoTime() + RETRY_NANOS < incoming.deadline) {
@@ -219,10 +220,10 @@ final class ClientCallServer {
 
         boolean authorize(Optional<String> bucket) {
             Optional<String> denial = gate.denialReason(client.names(), call, bucket);
-            denial.ifPresent(reason -> {
-                audit.denied(client, call, bucket, reason);
-                respond(LazyCallFormat.FORMAT.encodeFailure(notApplied(FailureType.ACCESS_DENIED, reason)));
-            });
+            if (denial.isPresent()) {
+                audit.denied(client, call, bucket, denial.get());
+                respond(LazyCallFormat.FORMAT.encodeFailure(notApplied(FailureType.ACCESS_DENIED, denial.get())));
+            }
             return denial.isEmpty();
         }
 

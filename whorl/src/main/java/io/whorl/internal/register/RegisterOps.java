@@ -5,7 +5,6 @@ import io.whorl.api.Held;
 import io.whorl.api.Operation;
 import io.whorl.api.RequestKind;
 import io.whorl.api.RequestTimedOutException;
-import io.whorl.api.WhorlException;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.register.RegisterOperation;
@@ -147,11 +146,11 @@ public record RegisterOps<K, V>(
 
     private <R> PreparedOp<R> prepare(RegisterOperation request, Function<RegisterResult, R> decode) {
         return new SingleRequest<>(requests, "register", timeoutNanos, sender(request), decode)
-                .mapFailure(thrown -> thrown instanceof WhorlException e ? withRetryToken(e, request) : thrown);
+                .mapFailure(thrown -> withRetryToken(thrown, request));
     }
 
     /** Adds the idempotency token to the timeout exception of a change. Returns any other exception unchanged. */
-    WhorlException withRetryToken(WhorlException failure, RegisterOperation request) {
+    RuntimeException withRetryToken(RuntimeException failure, RegisterOperation request) {
         if (failure instanceof RequestTimedOutException e && request.type() != RegisterOperationType.GET) {
             return new RequestTimedOutException(
                     e.acknowledged(),

@@ -147,7 +147,7 @@ final class RegisterUpdate<K, V, R> implements PreparedOp<R> {
                 turn.requestEnded();
                 requests.callbacks()
                         .run(() -> outcome.completeExceptionally(
-                                ops.withRetryToken(FailureTranslator.exception(failure), request)));
+                                ops.withRetryToken(FailureTranslator.forCaller(failure), request)));
             }
         });
     }

@@ -6,7 +6,6 @@ import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.RequestTimedOutException;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
-import io.whorl.core.message.Failure.FailureType;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
@@ -85,11 +84,9 @@ final class BlockingCallback<T> implements Callback<T> {
                         + " the request continues in the background");
             }
         }
-        if (outcome instanceof Failure failure && failure.kind() == FailureType.INVALID) {
-            throw new IllegalArgumentException(failure.detail());
-        }
+
         if (outcome instanceof Failure failure) {
-            throw FailureTranslator.exception(failure);
+            throw FailureTranslator.forCaller(failure);
         }
         @SuppressWarnings("unchecked")
         T result = outcome == NULL_RESULT ? null : (T) outcome;

@@ -22,6 +22,16 @@ public final class FailureTranslator {
     private FailureTranslator() {}
 
     /**
+     * Returns the exception with which a call fails, whether it blocks or returns a future. If a member has rejected a
+     * client's arguments, that is an {@link IllegalArgumentException}, as it would be on the member itself.
+     */
+    public static RuntimeException forCaller(Failure failure) {
+        return failure.kind() == FailureType.INVALID
+                ? new IllegalArgumentException(failure.detail())
+                : exception(failure);
+    }
+
+    /**
      * Returns the exception for a failure. Call this method on the thread that throws the exception, so that the stack
      * trace is useful.
      */

@@ -1,0 +1,38 @@
+package io.whorl.internal.handle;
+
+import io.whorl.core.coordinate.CoordinatorOptions;
+import io.whorl.core.message.Callback;
+import io.whorl.core.request.Gateway;
+import io.whorl.core.request.KeyRequest;
+import io.whorl.internal.request.OpCompletion;
+import io.whorl.internal.request.PreparedOp;
+import io.whorl.internal.request.RequestSender;
+import io.whorl.internal.request.SingleRequest;
+import java.util.function.Function;
+
+/**
+ * An operation that submits one request to a bucket. It behaves like a {@link SingleRequest} that is its own sender.
+ *
+ * @param name the name of the call, for the messages of exceptions
+ * @param <T> the result of the request
+ * @param <R> the result of the operation
+ */
+record KeyRequestOp<T, R>(
+        BucketView<?, ?> view, String name, KeyRequest<T> request, CoordinatorOptions options, Function<T, R> decode)
+        implements PreparedOp<R>, RequestSender<T> {
+
+    @Override
+    public void send(Gateway gateway, Callback<T> callback) {
+        gateway.submit(view.definition(), request, options, callback);
+    }
+
+    @Override
+    public R await() {
+        return decode.apply(view.requests().await(name, options.timeoutNanos(), this));
+    }
+
+    @Override
+    public void start(OpCompletion<R> completion) {
+        new SingleRequest<>(view.requests(), name, options.timeoutNanos(), this, decode).start(completion);
+    }
+}

@@ -1,0 +1,50 @@
+package io.whorl.internal.request;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.whorl.api.Outcome;
+import io.whorl.core.message.Failure;
+import io.whorl.core.message.Failure.FailureType;
+import io.whorl.internal.lane.CombiningLaneGroup;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class SingleRequestTest {
+    private static final long TIMEOUT_NANOS = 60_000_000_000L;
+
+    @Test
+    void arguments_that_a_member_rejects_fail_a_blocking_call_and_a_future_in_the_same_way() {
+        Failure invalid = new Failure(FailureType.INVALID, Outcome.NOT_APPLIED, 0, 0, "an invalid quorum");
+        CombiningLaneGroup lanes = new CombiningLaneGroup(0, Thread::new, 1, thrown -> {});
+        try {
+            CallbackExecutor callbacks = new CallbackExecutor(
+                    Optional.of(Runnable::run),
+                    Thread::new,
+                    TIMEOUT_NANOS,
+                    lanes.cluster()::schedule,
+                    lanes::afterTask);
+            // The sender fails without a gateway, and an uncounted operation needs none either.
+            RequestDispatcher requests =
+                    new RequestDispatcher(null, lanes, callbacks, new InFlightCounter(), () -> null);
+            Op<Object> op = Op.uncounted(() -> new SingleRequest<Object, Object>(
+                    requests,
+                    "get",
+                    TIMEOUT_NANOS,
+                    (gateway, callback) -> callback.onFailure(invalid),
+                    result -> result));
+
+            assertThatIllegalArgumentException().isThrownBy(op::await).withMessage(invalid.detail());
+            assertThat(op.start())
+                    .failsWithin(Duration.ofNanos(TIMEOUT_NANOS))
+                    .withThrowableThat()
+                    .havingCause()
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .withMessage(invalid.detail());
+            callbacks.close();
+        } finally {
+            lanes.close();
+        }
+    }
+}
