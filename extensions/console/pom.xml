@@ -18,6 +18,9 @@
 
   <properties>
     <whorl.module.name>io.whorl.console</whorl.module.name>
+    <!-- The folder of src/ that has the tests to run. -->
+    <console.tests>test</console.tests>
+    <selenium.version>4.51.0</selenium.version>
   </properties>
 
   <dependencies>
@@ -58,5 +61,33 @@
       <artifactId>slf4j-simple</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
+
+  <build>
+    <testSourceDirectory>src/${console.tests}/java</testSourceDirectory>
+    <testOutputDirectory>target/${console.tests}-classes</testOutputDirectory>
+  </build>
+
+  <profiles>
+    <!-- Tests the page in headless Chromium; see CONTRIBUTING.md. -->
+    <profile>
+      <id>browser</id>
+      <properties>
+        <console.tests>browser</console.tests>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>org.seleniumhq.selenium</groupId>
+          <artifactId>selenium-chrome-driver</artifactId>
+          <version>${selenium.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

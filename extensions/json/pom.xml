@@ -18,7 +18,6 @@
 
   <properties>
     <whorl.module.name>io.whorl.json</whorl.module.name>
-    <jackson3.version>3.1.8</jackson3.version>
   </properties>
 
   <dependencies>

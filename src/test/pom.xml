@@ -65,6 +65,23 @@
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.whorl</groupId>
+      <artifactId>whorl-json</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.whorl</groupId>
+      <artifactId>whorl-console</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- The tests of the documentation load Jackson3Codec. -->
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <version>${jackson3.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- Needed to compile the released versions. -->
     <dependency>
       <groupId>com.google.protobuf</groupId>

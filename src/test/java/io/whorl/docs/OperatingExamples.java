@@ -7,6 +7,7 @@ import io.whorl.WhorlBuilder;
 import io.whorl.api.ClusterPlan;
 import io.whorl.api.Metrics;
 import io.whorl.api.Subscription;
+import io.whorl.console.Console;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -109,6 +110,11 @@ final class OperatingExamples {
     static void shrink(Whorl node) {
         System.out.println(node.planLeave()); // the moves, their size, and each node's resulting share
         node.leave(); // transfers all data, and then closes the node
+    }
+
+    static void console(Whorl node) {
+        Console console = Console.start(node, "127.0.0.1", 0);
+        System.out.println(console.uri());
     }
 
     static void recover(Whorl node) {

@@ -1,0 +1,147 @@
+package io.whorl.console;
+
+import io.whorl.NodeOperations;
+import io.whorl.api.Liveness;
+import io.whorl.api.MemberStatus;
+import io.whorl.api.MoveStatus;
+import io.whorl.api.NodeStatus;
+import io.whorl.api.RingStatus;
+import io.whorl.api.Standing;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+
+/** Combines the status of the observable members into the report that the cluster view shows. */
+final class ClusterOverview {
+    private static final Duration REUSE = Duration.ofMillis(800);
+
+    /** The picture of the ring shows this many ranks of each preference list. */
+    private static final int RANKS = 3;
+
+    private final ClusterSource source;
+    private final MemberPoller<NodeStatus> statuses;
+    private final TrafficHistory traffic;
+    private RingStatus ring;
+    private long ringEpoch;
+
+    /**
+     * @param observer the address of the node on which the console runs; empty on a client
+     * @param ring the first ranks of each partition's preference list, as indexes into {@code members}
+     */
+    record ClusterReport(
+            String name,
+            Optional<String> observer,
+            long epoch,
+            List<MemberReport> members,
+            List<List<Integer>> ring,
+            Collection<MoveStatus> moves,
+            int slotsLeft,
+            List<ClusterWarning> warnings) {}
+
+    /** @param hints the hints that wait for the member on the observable members */
+    record MemberReport(
+            String id,
+            String address,
+            String zone,
+            int weight,
+            Standing standing,
+            Liveness liveness,
+            boolean voter,
+            long hints) {}
+
+    ClusterOverview(ClusterSource source, Executor executor, TrafficHistory traffic) {
+        this.source = source;
+        this.statuses = new MemberPoller<>(source, executor, REUSE, NodeOperations::status);
+        this.traffic = traffic;
+    }
+
+    ClusterReport report() {
+        Collection<NodeStatus> all = statuses.poll().values();
+        NodeStatus newest = all.stream()
+                .max(Comparator.comparingLong(NodeStatus::epoch))
+                .orElseThrow(() -> new RequestRejection(503, "No member responds."));
+        List<MemberReport> members = newest.members().stream()
+                .sorted(Comparator.comparing(MemberStatus::zone).thenComparing(MemberStatus::address))
+                .map(member -> describe(member, newest, all))
+                .toList();
+        RingStatus current = ring(newest.epoch());
+        return new ClusterReport(
+                current.clusterName(),
+                source.isNode() ? Optional.of(newest.address()) : Optional.empty(),
+                newest.epoch(),
+                members,
+                ranks(current, members),
+                moves(newest, all),
+                newest.slotsLeft(),
+                ClusterWarning.of(members, all, traffic.latest()));
+    }
+
+    /** A member's liveness is the worst that another member reports, so that a network partition is visible. */
+    private static MemberReport describe(MemberStatus member, NodeStatus newest, Collection<NodeStatus> all) {
+        List<MemberStatus> views = all.stream()
+                .flatMap(status -> status.member(member.nodeId()).stream())
+                .filter(view -> !view.local())
+                .toList();
+        Liveness worst = views.stream()
+                .map(ClusterOverview::liveness)
+                .max(Comparator.naturalOrder())
+                .orElse(Liveness.ALIVE);
+        boolean responds = all.stream().anyMatch(status -> status.nodeId().equals(member.nodeId()));
+        return new MemberReport(
+                member.nodeId(),
+                member.address(),
+                member.zone(),
+                member.weight(),
+                member.standing(),
+                responds && worst == Liveness.DEAD ? Liveness.SUSPECT : worst,
+                newest.voters().contains(member.nodeId()),
+                views.stream().mapToLong(view -> view.hints().count()).sum());
+    }
+
+    private static Liveness liveness(MemberStatus view) {
+        return view.liveness() == Liveness.ALIVE && !view.connected() ? Liveness.SUSPECT : view.liveness();
+    }
+
+    /** Only the node that executes a move knows its progress. */
+    private static Collection<MoveStatus> moves(NodeStatus newest, Collection<NodeStatus> all) {
+        SortedMap<Integer, MoveStatus> moves = new TreeMap<>();
+        newest.moves().forEach(move -> moves.put(move.partition(), move));
+        all.stream()
+                .flatMap(status -> status.moves().stream())
+                .filter(MoveStatus::local)
+                .forEach(move -> moves.replace(move.partition(), move));
+        return moves.values();
+    }
+
+    private synchronized RingStatus ring(long epoch) {
+        if (ring == null || epoch != ringEpoch) {
+            ring = source.observable().get().values().stream()
+                    .findFirst()
+                    .orElseThrow(() -> new RequestRejection(503, "No member responds."))
+                    .ring();
+            ringEpoch = epoch;
+        }
+        return ring;
+    }
+
+    private static List<List<Integer>> ranks(RingStatus ring, List<MemberReport> members) {
+        Map<String, Integer> indexes = new HashMap<>();
+        members.forEach(member -> indexes.put(member.id(), indexes.size()));
+        // The ring may be newer than the list of members.
+        return ring.preferenceLists().stream()
+                .map(ids -> ids.stream()
+                        .limit(RANKS)
+                        .map(indexes::get)
+                        .filter(Objects::nonNull)
+                        .toList())
+                .toList();
+    }
+}

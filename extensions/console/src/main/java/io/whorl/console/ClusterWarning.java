@@ -1,0 +1,110 @@
+package io.whorl.console;
+
+import io.whorl.api.DataLoss;
+import io.whorl.api.Liveness;
+import io.whorl.api.Metrics;
+import io.whorl.api.NodeStatus;
+import io.whorl.api.Standing;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A condition that needs an operator's attention.
+ *
+ * @param critical whether data or writes are affected, and not only redundancy
+ * @param remedy what the operator should do
+ */
+record ClusterWarning(boolean critical, String problem, String remedy) {
+    private static final int MIN_CERTIFICATE_DAYS = 14;
+
+    /**
+     * Returns the warnings of a cluster, the critical ones first.
+     *
+     * @param metrics the latest metrics of the observable members, by id
+     */
+    static List<ClusterWarning> of(
+            List<ClusterOverview.MemberReport> members, Collection<NodeStatus> statuses, Map<String, Metrics> metrics) {
+        List<ClusterWarning> warnings = new ArrayList<>();
+        members.forEach(member -> addLiveness(member, warnings));
+        for (NodeStatus status : statuses) {
+            addDataProblems(status, warnings);
+            addNodeProblems(status, warnings);
+            Optional.ofNullable(metrics.get(status.nodeId()))
+                    .map(snapshot -> snapshot.gauges().get("certificate_days_left"))
+                    .filter(days -> days < MIN_CERTIFICATE_DAYS)
+                    .ifPresent(days -> warnings.add(new ClusterWarning(
+                            days <= 0,
+                            "The certificate of " + status.address()
+                                    + (days < 0 ? " has expired." : " expires in " + days + " days."),
+                            "Replace its files. The node reloads them without a restart.")));
+        }
+        return warnings.stream()
+                .distinct()
+                .sorted(Comparator.comparing(warning -> !warning.critical))
+                .toList();
+    }
+
+    private static void addLiveness(ClusterOverview.MemberReport member, List<ClusterWarning> warnings) {
+        if (member.standing() == Standing.REMOVED) {
+            return;
+        }
+        if (member.liveness() == Liveness.DEAD) {
+            warnings.add(new ClusterWarning(
+                    false,
+                    member.address() + " is down.",
+                    "Restart it with its data directory, and it catches up. If it is lost for good, run: whorl remove "
+                            + member.id()));
+        } else if (member.liveness() == Liveness.SUSPECT) {
+            warnings.add(new ClusterWarning(
+                    false,
+                    member.address() + " does not respond to some members.",
+                    "If it is not restarting, check the network and its log for long pauses."));
+        }
+    }
+
+    private static void addDataProblems(NodeStatus status, List<ClusterWarning> warnings) {
+        for (DataLoss loss : status.lost()) {
+            warnings.add(new ClusterWarning(
+                    true,
+                    "Data is lost in " + loss.partitions() + " partitions of bucket " + loss.bucket() + ".",
+                    "Restore a backup, and acknowledge the loss with: whorl accept-loss"));
+        }
+        if (!status.inDoubt().isEmpty()) {
+            warnings.add(new ClusterWarning(
+                    true,
+                    status.address() + " has quarantined " + status.inDoubt().size()
+                            + " replicas with unreadable data.",
+                    "It rebuilds them from other replicas. Check its disk."));
+        }
+        if (status.catchingUp() > 0) {
+            warnings.add(new ClusterWarning(
+                    false,
+                    status.address() + " is catching up after a possible power loss.",
+                    "Wait. Its replicas serve strict reads again once they have heard from their peers."));
+        }
+    }
+
+    private static void addNodeProblems(NodeStatus status, List<ClusterWarning> warnings) {
+        status.stopped()
+                .ifPresent(reason -> warnings.add(new ClusterWarning(
+                        true,
+                        status.address() + " has stopped: " + reason,
+                        "Read its log, fix the cause, and restart it.")));
+        if (status.storageFull()) {
+            warnings.add(new ClusterWarning(
+                    true,
+                    "The storage of " + status.address() + " is full, so it rejects writes.",
+                    "Free some space, delete data, or add a node."));
+        }
+        if (status.stopped().isEmpty() && !status.silentLanes().isEmpty()) {
+            warnings.add(new ClusterWarning(
+                    true,
+                    status.address() + " is stalled by its disk or its CPU.",
+                    "Take a thread dump, and restart it if the stall continues."));
+        }
+    }
+}

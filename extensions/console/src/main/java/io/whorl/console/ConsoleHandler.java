@@ -1,0 +1,134 @@
+package io.whorl.console;
+
+import com.sun.net.httpserver.Headers;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
+import io.whorl.api.AccessDeniedException;
+import io.whorl.api.WhorlException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Serves the page's files and its JSON endpoints. An error is a response in plain text, which the page displays. */
+final class ConsoleHandler implements HttpHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(ConsoleHandler.class);
+    private static final Pattern FILE_NAME = Pattern.compile("[a-z]+\\.(html|css|js|svg)");
+    private static final Map<String, String> CONTENT_TYPES =
+            Map.of("html", "text/html", "css", "text/css", "js", "text/javascript", "svg", "image/svg+xml");
+
+    /** Even markup that reached the page could neither run a script nor contact another host. */
+    private static final String CONTENT_SECURITY_POLICY =
+            "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
+                    + " require-trusted-types-for 'script'";
+
+    private final RequestGuard guard;
+    private final ClusterOverview overview;
+    private final TrafficHistory traffic;
+    private final BucketDirectory buckets;
+    private final KeyBrowser keys;
+
+    private record ConsoleResponse(int status, String contentType, byte[] body) {
+        static ConsoleResponse json(Object value) {
+            return new ConsoleResponse(200, "application/json", RecordJson.write(value));
+        }
+
+        static ConsoleResponse error(int status, String message) {
+            return new ConsoleResponse(status, "text/plain", message.getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
+    ConsoleHandler(
+            RequestGuard guard,
+            ClusterOverview overview,
+            TrafficHistory traffic,
+            BucketDirectory buckets,
+            KeyBrowser keys) {
+        this.guard = guard;
+        this.overview = overview;
+        this.traffic = traffic;
+        this.buckets = buckets;
+        this.keys = keys;
+    }
+
+    @Override
+    public void handle(HttpExchange exchange) throws IOException {
+        try (exchange) {
+            ConsoleResponse response = respond(exchange);
+            Headers headers = exchange.getResponseHeaders();
+            headers.set("Content-Type", response.contentType() + "; charset=utf-8");
+            headers.set("Content-Security-Policy", CONTENT_SECURITY_POLICY);
+            headers.set("X-Content-Type-Options", "nosniff");
+            headers.set("Referrer-Policy", "no-referrer");
+            headers.set("Cache-Control", "no-store");
+            if (exchange.getRequestMethod().equals("HEAD")) {
+                exchange.sendResponseHeaders(response.status(), -1);
+            } else {
+                exchange.sendResponseHeaders(response.status(), response.body().length);
+                exchange.getResponseBody().write(response.body());
+            }
+        }
+    }
+
+    private ConsoleResponse respond(HttpExchange exchange) throws IOException {
+        try {
+            String path = guard.admit(exchange);
+            return route(path, parseQuery(exchange.getRequestURI().getRawQuery()));
+        } catch (RequestRejection e) {
+            return ConsoleResponse.error(e.status(), e.getMessage());
+        } catch (IllegalArgumentException e) {
+            return ConsoleResponse.error(400, "The request is invalid: " + e.getMessage());
+        } catch (AccessDeniedException e) {
+            return ConsoleResponse.error(403, "The console's certificate lacks a right: " + e.getMessage());
+        } catch (WhorlException e) {
+            return ConsoleResponse.error(503, "The cluster could not answer: " + e.getMessage());
+        } catch (RuntimeException e) {
+            LOG.warn("The console failed to serve a request", e);
+            return ConsoleResponse.error(500, "The console failed. Its log has the cause.");
+        }
+    }
+
+    private ConsoleResponse route(String path, Map<String, String> query) throws IOException {
+        Function<String, String> parameter = name -> query.getOrDefault(name, "");
+        return switch (path) {
+            case "" -> file("index.html");
+            case "api/cluster" -> ConsoleResponse.json(overview.report());
+            case "api/traffic" -> ConsoleResponse.json(traffic.report());
+            case "api/buckets" -> ConsoleResponse.json(buckets.report());
+            case "api/keys" ->
+                ConsoleResponse.json(
+                        keys.list(parameter.apply("bucket"), parameter.apply("prefix"), parameter.apply("after")));
+            case "api/key" -> ConsoleResponse.json(keys.inspect(parameter.apply("bucket"), parameter.apply("id")));
+            default -> file(path);
+        };
+    }
+
+    private static ConsoleResponse file(String name) throws IOException {
+        Matcher valid = FILE_NAME.matcher(name);
+        try (InputStream content = valid.matches() ? Console.class.getResourceAsStream("page/" + name) : null) {
+            if (content == null) {
+                throw new RequestRejection(404, "The console has no such page.");
+            }
+            return new ConsoleResponse(200, CONTENT_TYPES.get(valid.group(1)), content.readAllBytes());
+        }
+    }
+
+    private static Map<String, String> parseQuery(String query) {
+        Map<String, String> parameters = new HashMap<>();
+        for (String pair : Objects.requireNonNullElse(query, "").split("&")) {
+            String[] nameAndValue = pair.split("=", 2);
+            if (nameAndValue.length == 2) {
+                parameters.put(nameAndValue[0], URLDecoder.decode(nameAndValue[1], StandardCharsets.UTF_8));
+            }
+        }
+        return parameters;
+    }
+}

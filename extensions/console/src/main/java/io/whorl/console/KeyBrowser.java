@@ -1,0 +1,105 @@
+package io.whorl.console;
+
+import io.whorl.api.BucketOptions;
+import io.whorl.api.KeyReport;
+import io.whorl.api.Page;
+import io.whorl.api.WhorlException;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** Lists the keys of a bucket, and describes a single key. This is the only class that passes values to the page. */
+final class KeyBrowser {
+    private static final int KEYS_PER_PAGE = 50;
+    private static final long MAX_LISTING_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final int MAX_PREVIEW_CHARS = 120;
+    private static final int MAX_DETAIL_CHARS = 32_000;
+    private static final int MAX_SIBLINGS = 20;
+
+    private final BucketDirectory buckets;
+    private final boolean showValues;
+
+    /** @param next the token of the next page; empty on the last one */
+    record KeyListing(BucketOptions options, List<KeySummary> keys, Optional<String> next) {}
+
+    /**
+     * @param id the bytes of the key, in URL-safe Base64
+     * @param size the total size of the siblings in bytes; empty for a counter, whose digits would reveal its value
+     * @param values the first siblings; none unless values are shown
+     */
+    record KeySummary(
+            String id,
+            List<ByteText> parts,
+            int siblings,
+            Optional<Long> size,
+            Optional<Instant> expiry,
+            List<ByteText> values) {}
+
+    /**
+     * @param key empty if the read has failed
+     * @param failure why the read has failed. The replicas are most interesting then, so it does not fail the request
+     */
+    record KeyDetail(
+            List<ByteText> parts, Optional<KeySummary> key, Optional<String> failure, Optional<KeyReport> replicas) {}
+
+    KeyBrowser(BucketDirectory buckets, boolean showValues) {
+        this.buckets = buckets;
+        this.showValues = showValues;
+    }
+
+    /** Returns the next keys. A page of a scan can be short or empty, so this method reads several, for a limited time. */
+    KeyListing list(String bucketName, String prefix, String token) {
+        RawBucket bucket = buckets.open(bucketName);
+        long deadline = System.nanoTime() + MAX_LISTING_NANOS;
+        List<KeySummary> keys = new ArrayList<>();
+        Optional<String> next = Optional.of(token);
+        do {
+            Page<ByteBuffer, RawBucket.RawValues> page = bucket.page(prefix, next.get(), KEYS_PER_PAGE - keys.size());
+            page.entries()
+                    .forEach(entry -> keys.add(summarize(bucket, entry.getKey(), entry.getValue(), MAX_PREVIEW_CHARS)));
+            next = page.next();
+        } while (next.isPresent() && keys.size() < KEYS_PER_PAGE && System.nanoTime() - deadline < 0);
+        return new KeyListing(bucket.options(), keys, next);
+    }
+
+    KeyDetail inspect(String bucketName, String id) {
+        RawBucket bucket = buckets.open(bucketName);
+        ByteBuffer key = ByteBuffer.wrap(Base64.getUrlDecoder().decode(id));
+        List<ByteText> parts = parts(bucket, key, MAX_DETAIL_CHARS);
+        // Before the read, which repairs the replicas that it finds to be stale.
+        Optional<KeyReport> replicas = bucket.explain(key);
+        try {
+            return new KeyDetail(
+                    parts,
+                    Optional.of(summarize(bucket, key, bucket.read(key), MAX_DETAIL_CHARS)),
+                    Optional.empty(),
+                    replicas);
+        } catch (WhorlException e) {
+            return new KeyDetail(parts, Optional.empty(), Optional.of(e.getMessage()), replicas);
+        }
+    }
+
+    private KeySummary summarize(RawBucket bucket, ByteBuffer key, RawBucket.RawValues state, int maxChars) {
+        long size = state.values().stream().mapToLong(value -> value.length).sum();
+        return new KeySummary(
+                Base64.getUrlEncoder().withoutPadding().encodeToString(key.array()),
+                parts(bucket, key, MAX_PREVIEW_CHARS),
+                state.values().size(),
+                bucket.options().counters() ? Optional.empty() : Optional.of(size),
+                state.expiry(),
+                state.values().stream()
+                        .limit(showValues ? MAX_SIBLINGS : 0)
+                        .map(value -> ByteText.of(value, maxChars))
+                        .toList());
+    }
+
+    private static List<ByteText> parts(RawBucket bucket, ByteBuffer key, int maxChars) {
+        return bucket.parts(key).stream()
+                .map(part -> ByteText.of(part, maxChars))
+                .toList();
+    }
+}

@@ -1,0 +1,61 @@
+package io.whorl.console;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.lang.reflect.RecordComponent;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Writes records, collections and simple values as JSON. An instant becomes milliseconds since 1970, a duration becomes
+ * milliseconds, and an empty optional becomes null.
+ */
+final class RecordJson {
+    private static final JsonFactory JSON = new JsonFactory();
+
+    private RecordJson() {}
+
+    static byte[] write(Object value) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (JsonGenerator out = JSON.createGenerator(bytes)) {
+            write(value, out);
+        } catch (IOException | ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot write a " + value.getClass().getName() + " as JSON", e);
+        }
+        return bytes.toByteArray();
+    }
+
+    private static void write(Object value, JsonGenerator out) throws IOException, ReflectiveOperationException {
+        if (value instanceof Record record) {
+            out.writeStartObject();
+            for (RecordComponent component : record.getClass().getRecordComponents()) {
+                out.writeFieldName(component.getName());
+                write(component.getAccessor().invoke(record), out);
+            }
+            out.writeEndObject();
+        } else if (value instanceof Collection<?> elements) {
+            out.writeStartArray();
+            for (Object element : elements) {
+                write(element, out);
+            }
+            out.writeEndArray();
+        } else if (value instanceof Optional<?> optional) {
+            write(optional.orElse(null), out);
+        } else if (value instanceof OptionalLong optional) {
+            write(optional.isPresent() ? optional.getAsLong() : null, out);
+        } else if (value instanceof Instant instant) {
+            out.writeNumber(instant.toEpochMilli());
+        } else if (value instanceof Duration duration) {
+            out.writeNumber(duration.getSeconds() * 1e3 + duration.getNano() / 1e6);
+        } else if (value instanceof Enum<?> constant) {
+            out.writeString(constant.name());
+        } else {
+            out.writeObject(value);
+        }
+    }
+}

@@ -1,0 +1,82 @@
+// The view of one key: its siblings, and which node has which version.
+
+import { get } from './api.js';
+import { color, memberColor } from './colors.js';
+import { card, h, pill, route, show } from './dom.js';
+import { bytes, instant, plural } from './format.js';
+import { keyText, valueBlock } from './values.js';
+
+const ROLES = { HOLDER: 'replica', FILLING: 'future replica', FALLBACK: 'fallback node' };
+
+export function keyView({ bucket = '', id = '' }) {
+  const title = h('span', { id: 'key' });
+  const replicas = h('div', { id: 'replicas' });
+  const values = h('div', { id: 'values' });
+  const element = h('div', {},
+    h('h1', {}, h('a', { href: route('buckets') }, 'Buckets'), h('span.note', {}, '/'),
+      h('a', { href: route('keys', { bucket }) }, bucket), h('span.note', {}, '/'), title),
+    h('div.stack', {}, replicas, values));
+
+  async function refresh(pendingCluster) {
+    const detail = await get('key', { bucket, id });
+    // The header assigns the members' colours.
+    await Promise.allSettled([pendingCluster]);
+    show(title, detail.parts, keyText);
+    show(replicas, detail.replicas, report => report !== null && replicasCard(report));
+    show(values, [detail.key, detail.failure], () => valuesCard(detail));
+  }
+
+  return { element, refresh };
+}
+
+function replicasCard({ partition, copies }) {
+  const ids = [...new Set(copies.flatMap(copy => copy.versions.map(version => version.id)))].sort();
+  // A fallback node matters only while it has a hint.
+  const relevant = copies.filter(copy => copy.role !== 'FALLBACK' || copy.hint);
+  return card('Replicas', [`partition ${partition} `, verdict(copies)],
+    h('div.copies', {}, relevant.map(copy => h(`div.copy.${copy.silence === null ? '' : 'silent'}`, {},
+      h('span.inline', { style: { '--color': memberColor(copy.nodeId) } }, h('i.swatch', {}), h('b', {}, copy.address)),
+      h('span.note', {}, ROLES[copy.role], copy.hint && ' with a hint'),
+      copy.versions.map(version => versionChip(version, color(1 + ids.indexOf(version.id)))),
+      copy.versions.length === 0 && h('p.note', {}, copy.silence ?? (copy.hint ? 'a delete' : 'no value'))))));
+}
+
+function verdict(copies) {
+  const replicas = copies.filter(copy => copy.role === 'HOLDER');
+  const responding = replicas.filter(copy => copy.silence === null);
+  const states = new Set(responding.map(copy => copy.versions.map(version => version.id).sort().join()));
+  if (states.size > 1) {
+    return pill('the replicas differ', 'warn');
+  }
+  return responding.length === replicas.length
+    ? pill('all replicas agree', 'good')
+    : pill(`${responding.length} of ${replicas.length} replicas respond`, 'warn');
+}
+
+function versionChip(version, versionColor) {
+  const details = [
+    `written ${instant(version.written)}`,
+    version.expiry !== null && `expires ${instant(version.expiry)}`,
+    version.replaced && 'replaced on another node',
+  ];
+  return h(`div.version.${version.replaced ? 'replaced' : ''}`, { style: { '--color': versionColor } },
+    h('code', {}, version.id), h('span.note', {}, details.filter(Boolean).join(' · ')));
+}
+
+function valuesCard({ key, failure }) {
+  if (key === null) {
+    return card('Value', '', h('p.banner.bad', {}, h('b', {}, 'The read failed: '), failure));
+  }
+  if (key.siblings === 0) {
+    return card('Value', '', h('p.note', {}, 'The key has no value. It was deleted, has expired, or was never written.'));
+  }
+  const facts = [
+    key.siblings > 1 && 'concurrent writes that the application has not merged',
+    key.size !== null && bytes(key.size),
+    key.expiry !== null && `expires ${instant(key.expiry)}`,
+  ];
+  return card(key.siblings > 1 ? plural(key.siblings, 'sibling') : 'Value', facts.filter(Boolean).join(' · '),
+    key.values.length === 0
+      ? h('p.note', {}, 'Values are hidden. They are shown only if the console is started with that option.')
+      : h('div.siblings', {}, key.values.map(valueBlock)));
+}

@@ -1,0 +1,56 @@
+// Displays keys and values.
+
+import { h } from './dom.js';
+
+/** A string with an optional colon after it, a punctuation mark, or any other literal. */
+const JSON_TOKEN = /"(?:[^"\\]|\\.)*"(?:\s*:)?|[{}[\],]|[^\s{}[\],"]+/g;
+
+/** Shows bytes on one line. */
+export function inlineBytes({ text, hex, truncated }) {
+  return h(hex ? 'bdi.hex' : 'bdi', {}, text, truncated && '…');
+}
+
+/** Shows a key, with a separator between the two parts of a composite key. */
+export function keyText(parts) {
+  return h('span.key', {}, parts.map((part, index) => [index > 0 && h('span.note', {}, ' › '), inlineBytes(part)]));
+}
+
+/** Shows a whole value. JSON is indented. */
+export function valueBlock(value) {
+  return h('pre', {}, !value.hex && !value.truncated && isJson(value.text) ? indent(value.text) : inlineBytes(value));
+}
+
+function isJson(text) {
+  try {
+    JSON.parse(text);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** Works on the tokens, because parsing and printing would round large numbers and reorder fields. */
+function indent(json) {
+  const tokens = json.match(JSON_TOKEN);
+  const opens = token => token === '{' || token === '[';
+  const closes = token => token === '}' || token === ']';
+  let depth = 0;
+  const newLine = () => `\n${'  '.repeat(Math.min(depth, 40))}`;
+  return tokens.map((token, index) => {
+    if (opens(token)) {
+      depth++;
+      return closes(tokens[index + 1]) ? token : token + newLine();
+    }
+    if (closes(token)) {
+      depth--;
+      return opens(tokens[index - 1]) ? token : newLine() + token;
+    }
+    if (token === ',') {
+      return token + newLine();
+    }
+    if (token.endsWith(':')) {
+      return [h('span.json-field', {}, token), ' '];
+    }
+    return h(token.startsWith('"') ? 'span.json-string' : 'span.json-literal', {}, token);
+  });
+}

@@ -1,0 +1,247 @@
+package io.whorl.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.whorl.BucketOperations;
+import io.whorl.WhorlClient;
+import io.whorl.api.Bucket;
+import io.whorl.api.Codec;
+import io.whorl.api.RequestKind;
+import io.whorl.api.Versioned;
+import io.whorl.testkit.TestCluster;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.Socket;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+class ConsoleTest {
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
+
+    @RegisterExtension
+    static final TestCluster cluster =
+            TestCluster.builder(3).zones("east", "west").extension();
+
+    private Console console;
+
+    @AfterEach
+    void close_the_console() {
+        if (console != null) {
+            console.close();
+        }
+    }
+
+    private void start(BucketOperations source, boolean showValues) {
+        console = Console.builder(source).showValues(showValues).start();
+    }
+
+    private HttpResponse<String> request(String path) throws Exception {
+        return HTTP.send(
+                HttpRequest.newBuilder(console.uri().resolve(path)).build(), HttpResponse.BodyHandlers.ofString());
+    }
+
+    private String get(String path) throws Exception {
+        HttpResponse<String> response = request(path);
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        return response.body();
+    }
+
+    /** Uses a socket, because the JDK's client does not let its caller set the host header. */
+    private String statusLine(String method, String path, String host) throws IOException {
+        try (Socket socket = new Socket(console.uri().getHost(), console.uri().getPort())) {
+            String request = method + " " + path + " HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n\r\n";
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+
+    private static Bucket<String, String> carts(BucketOperations source) {
+        return source.bucket("carts", Codec.utf8(), Codec.utf8());
+    }
+
+    private static String id(String key) {
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(key.getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Test
+    void serves_the_page_on_loopback_with_a_policy_that_forbids_other_sources() throws Exception {
+        start(cluster.node(0), false);
+        HttpResponse<String> page = request("");
+        assertThat(console.uri().getHost()).isEqualTo("127.0.0.1");
+        assertThat(page.body()).contains("<title>Whorl</title>");
+        assertThat(page.headers().firstValue("Content-Security-Policy").orElseThrow())
+                .startsWith("default-src 'self'");
+        assertThat(request("main.js").headers().firstValue("Content-Type").orElseThrow())
+                .startsWith("text/javascript");
+    }
+
+    @Test
+    void rejects_a_request_without_the_token() throws Exception {
+        start(cluster.node(0), true);
+        String token = console.uri().getPath().replace("/", "");
+        for (String path :
+                List.of("/", "/api/cluster", "/main.js", "/" + "0".repeat(token.length()) + "/api/cluster")) {
+            assertThat(request(path).statusCode()).as(path).isEqualTo(403);
+            assertThat(request(path).body()).doesNotContain(token);
+        }
+        assertThat(console.toString()).doesNotContain(token);
+    }
+
+    @Test
+    void rejects_another_host_name_unless_it_is_configured() throws Exception {
+        console = Console.builder(cluster.node(0)).hostNames("Proxy.test").start();
+        String root = console.uri().getPath();
+        assertThat(statusLine("GET", root, "other.test")).contains("403");
+        assertThat(statusLine("GET", root, "localhost.other.test:80")).contains("403");
+        assertThat(statusLine("GET", root, "proxy.test")).contains("200");
+        assertThat(statusLine("GET", root, "localhost:9999")).contains("200");
+    }
+
+    @Test
+    void serves_only_reads_of_its_own_files() throws Exception {
+        start(cluster.node(0), false);
+        String root = console.uri().getPath();
+        assertThat(statusLine("POST", root + "api/buckets", "localhost")).contains("405");
+        assertThat(statusLine("GET", root + "../Console.class", "localhost")).contains("404");
+        assertThat(request("api/keys?bucket=missing").statusCode()).isEqualTo(404);
+        assertThat(cluster.node(0).buckets()).isEmpty();
+    }
+
+    @Test
+    void hides_values_by_default() throws Exception {
+        carts(cluster.node(0)).put("alice", "hunter2");
+        cluster.node(0).counters("visits", Codec.utf8()).add("alice", 987_654);
+        cluster.node(0).registers("owners", Codec.utf8(), Codec.utf8()).putIfAbsent("alice", "hunter2");
+        console = Console.start(cluster.node(0), "127.0.0.1", 0);
+        for (String bucket : List.of("carts", "visits", "owners")) {
+            for (String path :
+                    List.of("api/keys?bucket=" + bucket, "api/key?bucket=" + bucket + "&id=" + id("alice"))) {
+                assertThat(get(path)).contains("alice").doesNotContain("hunter2", "987654");
+            }
+        }
+    }
+
+    @Test
+    void shows_every_kind_of_bucket_through_a_client() throws Exception {
+        WhorlClient client = cluster.client();
+        client.counters("visits", Codec.utf8()).add("alice", -42);
+        client.registers("owners", Codec.utf8(), Codec.utf8()).putIfAbsent("door", "bob");
+        client.sets("tags", Codec.utf8(), Codec.utf8()).add("post", "java");
+        client.sets("tags", Codec.utf8(), Codec.utf8()).add("poster", "paper");
+        client.bucket("raw", Codec.int64(), Codec.bytes()).put(1L, new byte[] {(byte) 0xff, 0});
+        start(client, true);
+
+        assertThat(get("api/keys?bucket=visits")).contains("\"-42\"");
+        assertThat(get("api/keys?bucket=owners")).contains("\"door\"", "\"bob\"");
+        assertThat(get("api/keys?bucket=tags&prefix=post")).contains("\"java\"").doesNotContain("paper");
+        assertThat(get("api/keys?bucket=raw")).contains("00 00 00 00 00 00 00 01", "ff 00");
+    }
+
+    @Test
+    void lists_every_key_with_a_prefix_once_across_pages() throws Exception {
+        carts(cluster.node(0))
+                .putAll(IntStream.range(0, 240)
+                        .boxed()
+                        .collect(Collectors.toMap(i -> (i % 2 == 0 ? "even " : "odd ") + i, i -> "v")));
+        start(cluster.node(1), false);
+        List<String> keys = new ArrayList<>();
+        Optional<String> token = Optional.of("");
+        while (token.isPresent()) {
+            String page = get("api/keys?bucket=carts&prefix=even+&after=" + token.get());
+            keys.addAll(matches("\"text\":\"([^\"]+)", page));
+            token = matches("\"next\":\"([^\"]+)", page).stream().findFirst();
+        }
+        assertThat(keys).hasSize(120).doesNotHaveDuplicates().allMatch(key -> key.startsWith("even "));
+        assertThat(request("api/keys?bucket=carts&after=damaged").statusCode()).isEqualTo(400);
+    }
+
+    private static List<String> matches(String pattern, String text) {
+        return Pattern.compile(pattern)
+                .matcher(text)
+                .results()
+                .map(match -> match.group(1))
+                .toList();
+    }
+
+    @Test
+    void reports_the_number_of_keys_on_a_node_and_on_a_client() throws Exception {
+        carts(cluster.node(0)).putAll(Map.of("a", "1", "b", "2", "c", "3"));
+        cluster.awaitConvergence();
+        for (BucketOperations source : List.of(cluster.node(2), cluster.client())) {
+            start(source, false);
+            assertThat(get("api/buckets")).contains("\"name\":\"carts\"", "\"keys\":3,");
+            console.close();
+        }
+    }
+
+    @Test
+    void shows_siblings_and_the_replica_that_does_not_respond() throws Exception {
+        Bucket<String, String> carts = carts(cluster.node(0));
+        Versioned<String> absent = carts.fetch("alice");
+        carts.put("alice", "book", absent.context());
+        carts.put("alice", "lamp", absent.context());
+        cluster.crash(2);
+        start(cluster.node(0), true);
+        String detail = get("api/key?bucket=carts&id=" + id("alice"));
+        assertThat(detail).contains("\"siblings\":2", "\"book\"", "\"lamp\"");
+        assertThat(matches("\"silence\":(null|\")", detail)).containsExactlyInAnyOrder("null", "null", "\"");
+    }
+
+    @Test
+    void warns_of_a_crashed_member_and_shows_one_that_joins() throws Exception {
+        start(cluster.client(), false);
+        assertThat(get("api/cluster")).contains("\"east\"", "\"west\"", "\"warnings\":[]");
+        String joined = cluster.node(cluster.join()).nodeId();
+        String crashed = cluster.node(1).address();
+        cluster.crash(1);
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(
+                        () -> assertThat(request("api/cluster").body()).contains(joined, "\"problem\":\"" + crashed));
+    }
+
+    @Test
+    void counts_the_requests_of_clients_across_a_restart() {
+        ClusterSource source = ClusterSource.of(cluster.client());
+        TrafficHistory traffic = new TrafficHistory(source, Runnable::run);
+        carts(cluster.node(2)).put("before", "the restart");
+        traffic.sample();
+        cluster.restart(2);
+        for (int i = 0; i < 50; i++) {
+            carts(cluster.client()).put("key " + i, "book");
+        }
+        traffic.sample();
+
+        TrafficHistory.KindTraffic puts = traffic.report().get(0).kinds().get(RequestKind.PUT.ordinal());
+        assertThat(puts.perSecond()).isPositive();
+        assertThat(puts.failedPerSecond()).isZero();
+        assertThat(puts.p99()).isPresent();
+    }
+
+    @Test
+    void says_which_address_is_taken() {
+        start(cluster.node(0), false);
+        int port = console.uri().getPort();
+        assertThatThrownBy(() -> Console.start(cluster.node(1), "127.0.0.1", port))
+                .isInstanceOf(UncheckedIOException.class)
+                .hasMessageContaining("cannot listen on 127.0.0.1:" + port);
+    }
+}

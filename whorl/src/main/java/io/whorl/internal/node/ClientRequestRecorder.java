@@ -1,0 +1,56 @@
+package io.whorl.internal.node;
+
+import io.whorl.api.RequestKind;
+import io.whorl.core.message.Callback;
+import io.whorl.core.message.Failure;
+import io.whorl.core.message.RegisterMessage.RegisterOperationType;
+import io.whorl.internal.call.DataCall;
+import io.whorl.internal.request.FailureTranslator;
+import io.whorl.internal.request.RequestRecorder;
+
+/**
+ * Counts a client's read or write in the request metrics of the node that serves it. A client has no metrics of its own,
+ * and a server has no other requests.
+ *
+ * @param startedAt when the call arrived, by {@link System#nanoTime}
+ */
+record ClientRequestRecorder<R>(RequestRecorder recorder, RequestKind kind, long startedAt, Callback<R> callback)
+        implements Callback<R> {
+
+    /** Returns a callback that counts the call's outcome, or the given one if such a call is not counted. */
+    static <R> Callback<R> wrap(RequestRecorder recorder, DataCall<R> call, Callback<R> callback) {
+        RequestKind kind;
+        if (call instanceof DataCall.ReadCall) {
+            kind = RequestKind.GET;
+        } else if (call instanceof DataCall.WriteCall write) {
+            kind = write.write().isDelete() ? RequestKind.DELETE : RequestKind.PUT;
+        } else if (call instanceof DataCall.BatchCall) {
+            kind = RequestKind.PUT;
+        } else if (call instanceof DataCall.RegisterCall register) {
+            kind = kindOf(register.operation().type());
+        } else {
+            return callback;
+        }
+        return new ClientRequestRecorder<>(recorder, kind, System.nanoTime(), callback);
+    }
+
+    private static RequestKind kindOf(RegisterOperationType type) {
+        return switch (type) {
+            case GET -> RequestKind.GET;
+            case REMOVE -> RequestKind.DELETE;
+            default -> RequestKind.PUT;
+        };
+    }
+
+    @Override
+    public void onSuccess(R result) {
+        recorder.succeeded(kind, startedAt);
+        callback.onSuccess(result);
+    }
+
+    @Override
+    public void onFailure(Failure failure) {
+        recorder.failed(kind, FailureTranslator.exception(failure));
+        callback.onFailure(failure);
+    }
+}
