@@ -24,7 +24,6 @@ import io.whorl.core.spi.Transport.SendResult;
 import io.whorl.core.state.ClusterState;
 import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 
@@ -48,7 +47,7 @@ import java.util.Set;
  * change is then on its way, and the write restarts when it arrives. If the slots change while a replica node is
  * coordinating the write, that node handles the change.
  */
-public final class WriteForwarder implements InFlightRequest {
+public final class WriteForwarder implements InFlightRequest, ReachabilityChecks.CheckListener {
     /**
      * The failures after which a write that was not applied may still succeed on another replica node, or on this node.
      */
@@ -164,14 +163,14 @@ public final class WriteForwarder implements InFlightRequest {
     }
 
     private void checkCandidates() {
-        for (Iterator<NodeId> remaining = candidates.iterator(); remaining.hasNext(); ) {
-            NodeId candidate = remaining.next();
-            if (candidate.equals(shard.self()) || !shard.checks().beginIfNeeded(candidate, params, this::onChecked)) {
+        for (int i = 0; i < candidates.size(); i++) {
+            NodeId candidate = candidates.get(i);
+            if (candidate.equals(shard.self()) || !shard.checks().beginIfNeeded(candidate, params, this)) {
                 continue;
             }
             if (mayFallBack() && shard.peers().isProbablyUnreachable(candidate)) {
                 // The check continues without this write. A response shows later writes that the node is back.
-                remaining.remove();
+                candidates.remove(i--);
                 checksFallbacks = true;
             } else {
                 pendingChecks.add(candidate);
@@ -190,7 +189,7 @@ public final class WriteForwarder implements InFlightRequest {
         List<NodeId> preceding = FallbackPut.precedingFallbacks(shard, params);
         if (preceding.size() >= params.slots(shard).readSlotCount()) {
             for (NodeId fallback : preceding) {
-                if (shard.checks().beginIfNeeded(fallback, params, this::onChecked)) {
+                if (shard.checks().beginIfNeeded(fallback, params, this)) {
                     pendingChecks.add(fallback);
                 }
             }
@@ -209,7 +208,8 @@ public final class WriteForwarder implements InFlightRequest {
         return !params.strict() && !write.needsReplicas();
     }
 
-    private void onChecked(NodeId node, boolean responded) {
+    @Override
+    public void onChecked(NodeId node, boolean responded) {
         if (completion.isDeregistered() || !pendingChecks.remove(node)) {
             return;
         }
