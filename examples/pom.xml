@@ -27,7 +27,6 @@
   </properties>
 
   <modules>
-    <module>console</module>
     <module>testing</module>
     <module>cart</module>
     <module>recovery</module>

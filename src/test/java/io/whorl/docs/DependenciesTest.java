@@ -30,6 +30,7 @@ class DependenciesTest {
                     extensions/cli | io.whorl:whorl io.whorl:whorl-backup info.picocli:picocli org.slf4j:slf4j-simple
                     extensions/json | io.whorl:whorl com.fasterxml.jackson.core:jackson-databind com.fasterxml.jackson.datatype:jackson-datatype-jsr310 com.fasterxml.jackson.datatype:jackson-datatype-jdk8
                     extensions/console | io.whorl:whorl io.whorl:whorl-core org.slf4j:slf4j-api com.fasterxml.jackson.core:jackson-core
+                    extensions/server | io.whorl:whorl io.whorl:whorl-cli io.whorl:whorl-console info.picocli:picocli org.slf4j:slf4j-simple
                     extensions/micrometer | io.whorl:whorl io.whorl:whorl-core io.micrometer:micrometer-core
                     extensions/spring-boot-starter | io.whorl:whorl io.whorl:whorl-core io.whorl:whorl-micrometer org.slf4j:slf4j-api org.springframework.session:spring-session-core
                     whorl     | io.whorl:whorl-core io.whorl:whorl-storage io.whorl:whorl-transport org.slf4j:slf4j-api
@@ -44,7 +45,7 @@ class DependenciesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"quickstart", "console", "testing"})
+    @CsvSource({"quickstart", "testing"})
     void an_example_depends_only_on_whorl(String example) throws Exception {
         assertThat(dependencies("examples/" + example + "/pom.xml")).containsExactly("io.whorl:whorl");
     }

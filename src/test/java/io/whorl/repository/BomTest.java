@@ -35,8 +35,9 @@ class BomTest {
         String examples = select(".", "/project/properties/whorl.examples").get(0);
         for (String entry : select(".", "/project/modules/module")) {
             String module = entry.replace("${whorl.examples}", examples);
-            // The command line is a program, not a library.
-            if (!List.of("extensions/bom", "extensions/cli").contains(module)) {
+            // The command line and the server are programs, not libraries.
+            if (!List.of("extensions/bom", "extensions/cli", "extensions/server")
+                    .contains(module)) {
                 published.addAll(select(module, "/project[not(properties/maven.deploy.skip)]/artifactId"));
             }
         }

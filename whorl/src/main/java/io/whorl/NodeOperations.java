@@ -8,6 +8,7 @@ import io.whorl.api.NodeStatus;
 import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.RingStatus;
+import java.time.Duration;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 
@@ -58,6 +59,23 @@ public interface NodeOperations extends ClusterOperations {
      * on any thread, and works even if the node is overloaded or has stopped.
      */
     Metrics metrics();
+
+    /**
+     * Blocks until any single node of the cluster can be stopped without losing data, as described for
+     * {@link Whorl#nextMayStop}. This node queries every member. A client needs the right {@code watch}.
+     *
+     * @param timeout the maximum time to wait
+     * @throws RequestTimedOutException if the condition is not met in time; the message states what prevents it
+     * @throws NodeClosedException if this node is closing or closed, or the client is not connected to it
+     * @throws io.whorl.api.ChangeRefusedException if a client calls this method, and this node's version lacks the call
+     * @throws RequestInterruptedException if the calling thread is interrupted
+     * @throws IllegalArgumentException if the timeout is not positive
+     * @throws IllegalStateException if called on one of the node's internal threads
+     */
+    default void awaitNextMayStop(Duration timeout) {
+        throw new UnsupportedOperationException(
+                getClass().getName() + " cannot report when the next node may be stopped");
+    }
 
     /**
      * Returns the ring, as this node knows it. A client fetches the latest cluster state from any member, and blocks for

@@ -109,6 +109,7 @@ public interface Whorl extends BucketOperations, NodeOperations, AutoCloseable {
      * @throws IllegalArgumentException if the timeout is not positive
      * @throws IllegalStateException if called on one of the node's internal threads
      */
+    @Override
     default void awaitNextMayStop(Duration timeout) {
         throw new UnsupportedOperationException(
                 getClass().getName() + " cannot report when the next node may be stopped");

@@ -23,6 +23,11 @@ public interface AsyncCounters<K> {
     /** Asynchronous form of {@link Counters#delete}. */
     CompletableFuture<Void> delete(K key);
 
+    /** Asynchronous form of {@link Counters#explain}. */
+    default CompletableFuture<KeyReport> explain(K key) {
+        throw new UnsupportedOperationException("only the counters of a Whorl node or client support this");
+    }
+
     /** See {@link Counters#strict}. */
     default AsyncCounters<K> strict() {
         return sync().strict().async();

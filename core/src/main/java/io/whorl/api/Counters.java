@@ -67,6 +67,14 @@ public interface Counters<K> {
      */
     void delete(K key);
 
+    /**
+     * Reports which node has which versions of a counter, like {@link Bucket#explain}. Each version is the subtotal of
+     * one coordinator, so a healthy counter can have several.
+     */
+    default KeyReport explain(K key) {
+        throw new UnsupportedOperationException("only the counters of a Whorl node or client support this");
+    }
+
     /** Returns a scan over the counters and their values. */
     default Scan<K, Long> scan() {
         throw new UnsupportedOperationException(getClass().getName() + " does not support scans");

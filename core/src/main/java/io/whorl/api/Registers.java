@@ -1,6 +1,7 @@
 package io.whorl.api;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Function;
@@ -65,6 +66,11 @@ public interface Registers<K, V> {
      */
     default Scan<K, Held<V>> scan() {
         throw new UnsupportedOperationException("this implementation of Registers does not support scans");
+    }
+
+    /** Returns the replica nodes of a register, like {@link Bucket#holders}. This method sends no request. */
+    default List<Holder> holders(K key) {
+        throw new UnsupportedOperationException("this implementation of Registers does not support holders");
     }
 
     /**

@@ -6,20 +6,25 @@ import io.whorl.cli.backup.ImportCommand;
 import io.whorl.cli.backup.PruneCommand;
 import io.whorl.cli.backup.RestoreCommand;
 import io.whorl.cli.backup.VerifyCommand;
+import io.whorl.cli.cert.CertCommand;
 import io.whorl.cli.cluster.AcceptLossCommand;
 import io.whorl.cli.cluster.LeaveCommand;
+import io.whorl.cli.cluster.MetricsCommand;
 import io.whorl.cli.cluster.PlanCommand;
 import io.whorl.cli.cluster.RecoverCommand;
 import io.whorl.cli.cluster.RemoveCommand;
 import io.whorl.cli.cluster.ReplaceCommand;
 import io.whorl.cli.cluster.ReweighCommand;
 import io.whorl.cli.cluster.StatusCommand;
+import io.whorl.cli.cluster.WaitCommand;
 import io.whorl.cli.command.Terminal;
 import io.whorl.cli.command.TerminalProvider;
 import io.whorl.cli.data.BucketCommand;
 import io.whorl.cli.data.DeleteCommand;
 import io.whorl.cli.data.GetCommand;
+import io.whorl.cli.data.KeysCommand;
 import io.whorl.cli.data.PutCommand;
+import io.whorl.cli.data.ScanCommand;
 import io.whorl.cli.data.WhereCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -31,10 +36,14 @@ import picocli.CommandLine.Command;
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             StatusCommand.class,
+            MetricsCommand.class,
+            WaitCommand.class,
             GetCommand.class,
             PutCommand.class,
             DeleteCommand.class,
             WhereCommand.class,
+            KeysCommand.class,
+            ScanCommand.class,
             BucketCommand.class,
             PlanCommand.class,
             LeaveCommand.class,
@@ -49,7 +58,9 @@ import picocli.CommandLine.Command;
             PruneCommand.class,
             ExportCommand.class,
             ImportCommand.class,
-            CommandLine.HelpCommand.class
+            CertCommand.class,
+            CompletionCommand.class,
+            HelpCommand.class
         },
         mixinStandardHelpOptions = true,
         versionProvider = RootCommand.JarVersionProvider.class,
@@ -61,7 +72,8 @@ import picocli.CommandLine.Command;
             "  cluster=shop",
             "",
             "Exit codes: 0 success, 1 internal error, 2 usage error, 3 no such key, 4 rejected, 5 unavailable, 6"
-                    + " outcome unknown. With codes 2 to 5, nothing was changed."
+                    + " outcome unknown, 7 the cluster needs attention, 8 the node failed. With codes 2 to 5, nothing"
+                    + " was changed."
         })
 final class RootCommand implements TerminalProvider {
     private final Terminal terminal;

@@ -4,19 +4,22 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** The subset of ASN.1 DER that is needed to wrap a legacy private key in the PKCS #8 structure that the JDK reads. */
-final class Der {
-    static final int INTEGER = 0x02;
-    static final int OCTETS = 0x04;
-    static final int OID = 0x06;
-    static final int SEQUENCE = 0x30;
+/**
+ * The subset of ASN.1 DER that is needed to wrap a legacy private key in the PKCS #8 structure that the JDK reads, and
+ * for the command line to write a certificate.
+ */
+public final class Der {
+    public static final int INTEGER = 0x02;
+    public static final int OCTETS = 0x04;
+    public static final int OID = 0x06;
+    public static final int SEQUENCE = 0x30;
     /** The tag of the first optional field of a sequence. */
-    static final int FIELD_0 = 0xA0;
+    public static final int FIELD_0 = 0xA0;
 
     private Der() {}
 
     /** Encodes an element with the given tag and content. */
-    static byte[] element(int tag, byte[]... content) {
+    public static byte[] element(int tag, byte[]... content) {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         for (byte[] part : content) {
             body.writeBytes(part);

@@ -7,6 +7,7 @@ import io.whorl.api.ClusterPlan;
 import io.whorl.api.Metrics;
 import io.whorl.api.NodeStatus;
 import io.whorl.core.ring.ClusterLevel;
+import java.time.Duration;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -62,6 +63,22 @@ public sealed interface NodeCall<R> extends ClientCall<R> {
         @Override
         public Map<String, BucketSize> run(Whorl node) {
             return node.bucketSizes();
+        }
+    }
+
+    /**
+     * See {@link Whorl#awaitNextMayStop}. The call occupies a thread of the member even after its client has gone, so
+     * the member limits the wait, and the client repeats the call.
+     */
+    @WireName("AwaitNextMayStop")
+    record AwaitNextMayStopCall(long timeoutMillis) implements MonitoringCall<Void> {
+        /** The longest time for which a member waits in one call. */
+        public static final long MAX_MILLIS = 5_000;
+
+        @Override
+        public Void run(Whorl node) {
+            node.awaitNextMayStop(Duration.ofMillis(Math.min(timeoutMillis, MAX_MILLIS)));
+            return null;
         }
     }
 

@@ -17,6 +17,7 @@ import io.whorl.core.ring.NodeId;
 import io.whorl.core.state.ClusterState;
 import io.whorl.internal.call.NodeCall;
 import io.whorl.internal.call.NodeCall.AcceptLossCall;
+import io.whorl.internal.call.NodeCall.AwaitNextMayStopCall;
 import io.whorl.internal.call.NodeCall.BucketSizesCall;
 import io.whorl.internal.call.NodeCall.ChangeBucketCall;
 import io.whorl.internal.call.NodeCall.DropBucketCall;
@@ -54,6 +55,7 @@ final class RemoteNode implements NodeOperations {
     private static final Duration LANE_STATUS_TIMEOUT = Duration.ofSeconds(2);
 
     private static final long POLL_NANOS = 50_000_000L;
+    private static final Duration MIN_WAIT_PER_CALL = Duration.ofMillis(50);
 
     private final RequestDispatcher requests;
     private final MemberConnections connections;
@@ -68,9 +70,12 @@ final class RemoteNode implements NodeOperations {
     }
 
     private <R> R call(NodeCall<R> call) {
+        return call(call, timeoutNanos);
+    }
+
+    private <R> R call(NodeCall<R> call, long nanos) {
         String description = call.wireName() + " of node " + node;
-        return requests.await(
-                description, timeoutNanos, (gateway, callback) -> connections.call(call, node, timeoutNanos, callback));
+        return requests.await(description, nanos, (gateway, callback) -> connections.call(call, node, nanos, callback));
     }
 
     private static <T> T required(T argument, String name) {
@@ -98,6 +103,31 @@ final class RemoteNode implements NodeOperations {
     }
 
     @Override
+    public void awaitNextMayStop(Duration timeout) {
+        requirePositive(timeout);
+        long start = System.nanoTime();
+        while (true) {
+            Duration left = timeout.minusNanos(System.nanoTime() - start);
+            long millis = Math.max(1, Math.min(TimeUnit.MILLISECONDS.convert(left), AwaitNextMayStopCall.MAX_MILLIS));
+            try {
+                call(new AwaitNextMayStopCall(millis), timeoutNanos + TimeUnit.MILLISECONDS.toNanos(millis));
+                return;
+            } catch (RequestTimedOutException e) {
+                // A last call of a few milliseconds would end before the member has found out what to report.
+                if (timeout.minusNanos(System.nanoTime() - start).compareTo(MIN_WAIT_PER_CALL) < 0) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private static void requirePositive(Duration timeout) {
+        if (timeout.isNegative() || timeout.isZero()) {
+            throw new IllegalArgumentException("timeout must be positive, but was " + DurationText.of(timeout));
+        }
+    }
+
+    @Override
     public int acceptLoss(String bucket, OptionalInt partition) {
         return call(new AcceptLossCall(required(bucket, "bucket"), required(partition, "partition")));
     }
@@ -109,9 +139,7 @@ final class RemoteNode implements NodeOperations {
 
     @Override
     public void leave(Duration timeout) {
-        if (timeout.isNegative() || timeout.isZero()) {
-            throw new IllegalArgumentException("timeout must be positive, but was " + DurationText.of(timeout));
-        }
+        requirePositive(timeout);
         leave(Optional.of(timeout));
     }
 

@@ -2,6 +2,7 @@ package io.whorl.internal.handle;
 
 import io.whorl.api.AsyncCounters;
 import io.whorl.api.Counters;
+import io.whorl.api.KeyReport;
 import java.util.concurrent.CompletableFuture;
 
 /** The asynchronous handle of a bucket of counters. Each method starts an operation of {@link CounterOps}. */
@@ -32,6 +33,11 @@ final class AsyncCountersHandle<K> implements AsyncCounters<K> {
     @Override
     public CompletableFuture<Void> delete(K key) {
         return ops.delete(key).start();
+    }
+
+    @Override
+    public CompletableFuture<KeyReport> explain(K key) {
+        return ops.explain(key).start();
     }
 
     @Override

@@ -10,21 +10,18 @@ import io.whorl.api.WriteOptions;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.message.Mutation;
-import io.whorl.core.request.Gateway;
 import io.whorl.core.request.KeyRequest;
 import io.whorl.core.ring.BucketDefinition;
-import io.whorl.core.ring.KeyHash;
-import io.whorl.core.state.ClusterState;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.DotSet.DotSetBuilder;
 import io.whorl.core.version.Sibling;
 import io.whorl.internal.request.Encoding;
 import io.whorl.internal.request.PreparedOp;
+import io.whorl.internal.request.ReplicaLocator;
 import io.whorl.internal.request.RequestDispatcher;
 import io.whorl.internal.request.RequestSender;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -254,17 +251,6 @@ public record BucketView<K, V>(
     }
 
     List<Holder> replicaNodes(byte[] key) {
-        if (requests.isClosed()) {
-            throw requests.closedException();
-        }
-        Gateway node = requests.node();
-        ClusterState state = node.state().orElseThrow();
-        int partition = KeyHash.partition(definition.hash(key), state.ring().partitions());
-        List<Holder> nodes = new ArrayList<>();
-        for (var id : state.ring().primaries(partition, options().replicas())) {
-            String address = state.member(id).orElseThrow().address().toString();
-            nodes.add(new Holder(id.toString(), address, id.equals(node.id()), node.isReachable(id)));
-        }
-        return List.copyOf(nodes);
+        return ReplicaLocator.replicaNodes(requests, definition, key);
     }
 }

@@ -1,5 +1,6 @@
 package io.whorl.internal.handle;
 
+import io.whorl.api.KeyReport;
 import io.whorl.api.RequestKind;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Mutation;
@@ -39,6 +40,10 @@ final class CounterOps<K> {
 
     Op<Void> delete(K key) {
         return Op.counted(view.requests(), RequestKind.DELETE, () -> write("delete", key, view.delete()));
+    }
+
+    Op<KeyReport> explain(K key) {
+        return new BucketOps<>(view).explain(key);
     }
 
     private PreparedOp<Void> write(String name, K key, Mutation write) {

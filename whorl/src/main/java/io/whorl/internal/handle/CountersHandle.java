@@ -3,6 +3,7 @@ package io.whorl.internal.handle;
 import io.whorl.api.AsyncCounters;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Counters;
+import io.whorl.api.KeyReport;
 import io.whorl.api.ReadOptions;
 import io.whorl.api.Scan;
 import io.whorl.api.WriteOptions;
@@ -48,6 +49,11 @@ public final class CountersHandle<K> implements Counters<K> {
     @Override
     public void delete(K key) {
         ops.delete(key).await();
+    }
+
+    @Override
+    public KeyReport explain(K key) {
+        return ops.explain(key).await();
     }
 
     @Override

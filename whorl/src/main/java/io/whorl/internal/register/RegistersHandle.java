@@ -4,10 +4,13 @@ import io.whorl.api.AsyncRegisters;
 import io.whorl.api.Change;
 import io.whorl.api.DurationText;
 import io.whorl.api.Held;
+import io.whorl.api.Holder;
 import io.whorl.api.Operation;
 import io.whorl.api.Registers;
 import io.whorl.api.Scan;
+import io.whorl.internal.request.ReplicaLocator;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentMap;
@@ -62,6 +65,12 @@ public final class RegistersHandle<K, V> implements Registers<K, V> {
     @Override
     public Scan<K, Held<V>> scan() {
         return RegisterScanHandle.of(ops);
+    }
+
+    @Override
+    public List<Holder> holders(K key) {
+        return ReplicaLocator.replicaNodes(
+                ops.requests(), ops.bucket(), ops.encoding().key(key));
     }
 
     @Override

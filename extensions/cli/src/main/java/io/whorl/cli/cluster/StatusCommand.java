@@ -2,24 +2,27 @@ package io.whorl.cli.cluster;
 
 import io.whorl.ClusterMember;
 import io.whorl.WhorlClient;
-import io.whorl.api.DataLoss;
+import io.whorl.api.MemberStatus;
 import io.whorl.api.NodeStatus;
-import io.whorl.api.WhorlException;
 import io.whorl.cli.command.ClusterCommand;
 import io.whorl.cli.command.ExitCodeHandler;
+import io.whorl.cli.command.TextTable;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Shows the health of the members. */
-public @Command(
+@Command(
         name = "status",
-        description = "Shows the health of each member, or the detailed status of one member.",
-        footer = {"", "Examples:", "  whorl status", "  whorl status shop-1:7701", "  whorl status --json"}) final
-class StatusCommand extends ClusterCommand {
+        description = "Shows a table of the members, or the detailed status of one member. Exits with 5 if a member"
+                + " does not respond, and with 7 if data is lost, a replica is quarantined, a disk is full, or a"
+                + " certificate expires within 14 days.",
+        footer = {"", "Examples:", "  whorl status", "  whorl status shop-1:7701", "  whorl status --json"})
+public final class StatusCommand extends ClusterCommand {
+    private static final String UNKNOWN = "-";
+
     @Parameters(arity = "0..1", paramLabel = "NODE", description = "A member's id, id prefix or address.")
     private String node;
 
@@ -34,32 +37,71 @@ class StatusCommand extends ClusterCommand {
     @Override
     protected int run(WhorlClient client) {
         if (node != null) {
-            NodeStatus status = client.node(findMember(client, node).nodeId()).status();
-            print(status, status);
-            return 0;
+            MemberHealth health =
+                    MemberHealth.of(client.node(findMember(client, node).nodeId()));
+            print(health.status(), health.status());
+            health.problems().forEach(this::remark);
+            return health.problems().isEmpty() ? 0 : ExitCodeHandler.NEEDS_ATTENTION;
         }
-        boolean allResponded = true;
-        Map<String, DataLoss> losses = new TreeMap<>();
-        List<ClusterMember> members = client.members().stream()
-                .sorted(Comparator.comparing(ClusterMember::address))
+        List<MemberReport<MemberHealth>> reports = MemberReport.ofAll(client, MemberHealth::of);
+        List<String> problems = reports.stream()
+                .flatMap(report -> report.response().stream())
+                .flatMap(health -> health.problems().stream())
+                .distinct()
                 .toList();
-        for (ClusterMember member : members) {
-            try {
-                NodeStatus status = client.node(member.nodeId()).status();
-                print(status.lines().get(0), status);
-                status.lost().forEach(loss -> losses.putIfAbsent(loss.bucket(), loss));
-            } catch (WhorlException e) {
-                allResponded = false;
-                String line =
-                        "node " + member.nodeId() + " at " + member.address() + ": no response, " + e.getMessage();
-                print(line, new UnresponsiveMember(member.nodeId(), member.address(), e.getMessage()));
-            }
+        if (isJson()) {
+            reports.forEach(report -> print(
+                    null,
+                    report.isMissing()
+                            ? report.unresponsive()
+                            : report.response().get().status()));
+            problems.forEach(this::remark);
+        } else {
+            printTable(reports);
+            problems.forEach(problem -> print(problem, null));
         }
-        if (!isJson() && !losses.isEmpty()) {
-            losses.values().forEach(loss -> out().println("lost: " + loss));
-            out().println("Restore the keys from a backup, then run 'whorl accept-loss NODE BUCKET'.");
-            out().flush();
+        if (reports.stream().anyMatch(MemberReport::isMissing)) {
+            return ExitCodeHandler.UNAVAILABLE;
         }
-        return allResponded ? 0 : ExitCodeHandler.UNAVAILABLE;
+        return problems.isEmpty() ? 0 : ExitCodeHandler.NEEDS_ATTENTION;
+    }
+
+    private void printTable(List<MemberReport<MemberHealth>> reports) {
+        Optional<NodeStatus> newest = reports.stream()
+                .flatMap(report -> report.response().stream())
+                .map(MemberHealth::status)
+                .max(Comparator.comparingLong(NodeStatus::epoch));
+        TextTable table = new TextTable(
+                List.of("ADDRESS", "NODE", "ZONE", "WEIGHT", "REPLICAS", "HINTS", "CERTIFICATE", "HEALTH"));
+        reports.forEach(report -> table.add(row(report, newest)));
+        print(table, null);
+        newest.filter(status -> !status.isAtRest())
+                .ifPresent(status -> print(
+                        status.moves().size() + " moves in progress, " + status.slotsLeft() + " slots to move, "
+                                + status.retiring() + " former replicas to drop",
+                        null));
+        reports.stream().filter(MemberReport::isMissing).forEach(report -> print(report.describeFailure(), null));
+    }
+
+    /** The other members know the zone and the weight of a member that does not respond. */
+    private static List<?> row(MemberReport<MemberHealth> report, Optional<NodeStatus> newest) {
+        ClusterMember member = report.member();
+        Optional<MemberStatus> listed = newest.flatMap(status -> status.member(member.nodeId()));
+        Optional<MemberHealth> health = report.response();
+        return List.of(
+                member.address(),
+                member.nodeId(),
+                cell(listed.map(MemberStatus::zone).filter(zone -> !zone.isEmpty())),
+                cell(listed.map(MemberStatus::weight)),
+                cell(health.map(known -> known.status().replicas())),
+                cell(health.map(known -> known.status().hints().count())),
+                cell(health.map(MemberHealth::certificateDays)
+                        .filter(days -> days.isPresent())
+                        .map(days -> days.getAsLong() + " days")),
+                health.map(MemberHealth::summary).orElse("no response"));
+    }
+
+    private static String cell(Optional<?> value) {
+        return value.map(String::valueOf).orElse(UNKNOWN);
     }
 }

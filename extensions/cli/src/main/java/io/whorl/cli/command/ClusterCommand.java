@@ -3,15 +3,17 @@ package io.whorl.cli.command;
 import io.whorl.ClusterMember;
 import io.whorl.NodeOperations;
 import io.whorl.WhorlClient;
-import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
-import io.whorl.api.Codec;
 import io.whorl.cli.command.ExitCodeHandler.CommandRejectedException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Mixin;
 
 /** The base class of the commands that connect to a cluster. */
 public abstract class ClusterCommand extends PrintingCommand {
+    protected static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
+
     @Mixin
     private ConnectionOptions connection;
 
@@ -20,20 +22,22 @@ public abstract class ClusterCommand extends PrintingCommand {
 
     @Override
     public Integer call() throws Exception {
-        try (WhorlClient client = connection.connect()) {
+        try (WhorlClient client = connect(givenTimeout().orElse(DEFAULT_TIMEOUT))) {
             return run(client);
         }
     }
 
-    /**
-     * Opens an existing bucket with text keys and values. Checks first that it exists, so that a typo does not create a
-     * bucket.
-     */
-    public static Bucket<String, String> bucket(WhorlClient client, String name) {
-        requireBucket(client, name);
-        return client.bucket(name, Codec.utf8(), Codec.utf8());
+    /** Connects to the cluster. The timeout applies to connecting, and to each request. */
+    protected WhorlClient connect(Duration timeout) {
+        return connection.connect(timeout);
     }
 
+    /** Returns the value of {@code --timeout}, if it was given. */
+    protected Optional<Duration> givenTimeout() {
+        return connection.timeout();
+    }
+
+    /** Returns the options of a bucket. Commands call this first, so that a typo does not create a bucket. */
     public static BucketOptions requireBucket(WhorlClient client, String name) {
         BucketOptions options = client.buckets().get(name);
         if (options == null) {

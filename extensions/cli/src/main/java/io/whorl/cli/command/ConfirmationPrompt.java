@@ -16,7 +16,7 @@ public final class ConfirmationPrompt {
         if (!command.terminal().isAttached()) {
             throw new IllegalArgumentException(consequence + " Add --yes to confirm.");
         }
-        String answer = command.terminal().prompt().get().apply(consequence + " Continue? [y/N] ");
+        String answer = command.terminal().prompt().get().apply(PrintableText.lines(consequence) + " Continue? [y/N] ");
         boolean agreed =
                 answer != null && answer.strip().toLowerCase(Locale.ROOT).matches("y|yes");
         if (!agreed) {

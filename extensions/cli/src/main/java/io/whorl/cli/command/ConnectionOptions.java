@@ -4,23 +4,36 @@ import io.whorl.Tls;
 import io.whorl.Whorl;
 import io.whorl.WhorlBuilder;
 import io.whorl.WhorlClient;
+import io.whorl.api.StartFailedException;
+import io.whorl.cli.command.ExitCodeHandler.CommandRejectedException;
+import io.whorl.transport.tls.TlsException;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.Properties;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
 
 /**
- * The options that specify how to connect to the cluster. Options that are not given are read from a configuration
- * file.
+ * The options that specify how to connect to the cluster. Options that are not given are read from the environment, or
+ * else from a configuration file.
  */
 final class ConnectionOptions {
     private static final String CONFIG_FILE = ".whorl.properties";
     /** The largest value size that any application can configure, so that every backup can be restored. */
     private static final int MAX_VALUE_BYTES = 8 << 20;
+
+    private static final int MAX_TIMEOUT_SECONDS = 3_600;
+
+    /** The client reports why a member rejected it only as text, after the list of contact points. */
+    private static final Pattern TLS_REJECTION =
+            Pattern.compile("(?s)could not connect to .*?]: (.*\\b(?:TLS|certificate)\\b.*)");
 
     @Option(names = "--at", paramLabel = "HOST:PORT", description = "The members to contact, separated by commas.")
     private String at;
@@ -40,12 +53,8 @@ final class ConnectionOptions {
             description = "With TLS: the names in the members' certificates, separated by commas.")
     private String members;
 
-    @Option(
-            names = "--timeout",
-            paramLabel = "SECONDS",
-            defaultValue = "10",
-            description = "How long to wait for a response. Default: 10.")
-    private int timeout;
+    @Option(names = "--timeout", paramLabel = "SECONDS", description = "How long to wait for a response. Default: 10.")
+    private Integer timeout;
 
     @Option(
             names = "--config",
@@ -54,36 +63,68 @@ final class ConnectionOptions {
                     + CONFIG_FILE + ".")
     private Path config;
 
-    /** Connects to the cluster. */
-    WhorlClient connect() {
+    /** Returns the value of {@code --timeout}, if it was given. */
+    Optional<Duration> timeout() {
+        if (timeout != null && (timeout < 1 || timeout > MAX_TIMEOUT_SECONDS)) {
+            throw new IllegalArgumentException(
+                    "--timeout must be from 1 to " + MAX_TIMEOUT_SECONDS + " seconds, but was " + timeout);
+        }
+        return Optional.ofNullable(timeout).map(Duration::ofSeconds);
+    }
+
+    /** Connects to the cluster. The timeout applies to connecting, and to each request. */
+    WhorlClient connect(Duration responseTimeout) {
         Properties file = loadConfig();
-        String contacts = optionOrConfig(at, file, "at");
+        String contacts = setting(at, file, "at");
         if (contacts == null) {
             throw new IllegalArgumentException(
                     "no cluster address given; pass --at HOST:PORT, or add a line at=HOST:PORT to ~/" + CONFIG_FILE);
         }
-        Duration requestTimeout = Duration.ofSeconds(timeout);
         WhorlBuilder builder = Whorl.builder()
-                .contactPoints(contacts.split("\\s*,\\s*"))
                 .maxValueSize(MAX_VALUE_BYTES)
-                .requestTimeout(requestTimeout)
-                .startTimeout(requestTimeout);
-        String name = optionOrConfig(cluster, file, "cluster");
+                .requestTimeout(responseTimeout)
+                .startTimeout(responseTimeout);
+        try {
+            builder.contactPoints(contacts.strip().split("\\s*,\\s*"));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(e.getMessage().replaceFirst("^contactPoints", "--at"), e);
+        }
+        String name = setting(cluster, file, "cluster");
         if (name != null) {
             builder.clusterName(name);
         }
-        String certificates = optionOrConfig(tls, file, "tls");
+        String certificates = setting(tls, file, "tls");
         if (certificates != null) {
             Tls encryption = Tls.pem(Path.of(certificates));
-            String names = optionOrConfig(members, file, "members");
+            String names = setting(members, file, "members");
             builder.tls(names == null ? encryption : encryption.members(names.split("\\s*,\\s*")));
         }
-        return builder.connect();
+        try {
+            return builder.connect();
+        } catch (StartFailedException e) {
+            throw classify(e);
+        }
     }
 
-    private static String optionOrConfig(String option, Properties file, String name) {
-        String configured = file.getProperty(name);
-        return option != null || configured == null ? option : configured.strip();
+    /** Separates the failures that a retry cannot fix from a cluster that does not respond. */
+    private static RuntimeException classify(StartFailedException failure) {
+        if (failure.getCause() instanceof TlsException unusable) {
+            return new CommandRejectedException("--tls: " + unusable.getMessage());
+        }
+        Matcher rejection = TLS_REJECTION.matcher(failure.getMessage());
+        return rejection.matches()
+                ? new CommandRejectedException("certificate refused: " + rejection.group(1))
+                : failure;
+    }
+
+    /** A file that the user has named says which cluster is meant, so the environment must not override it. */
+    private String setting(String option, Properties file, String name) {
+        if (option != null) {
+            return option;
+        }
+        String variable = config == null ? System.getenv("WHORL_" + name.toUpperCase(Locale.ROOT)) : null;
+        String value = variable != null && !variable.isBlank() ? variable : file.getProperty(name);
+        return value == null ? null : value.strip();
     }
 
     private Properties loadConfig() {

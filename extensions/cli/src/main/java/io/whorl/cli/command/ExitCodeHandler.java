@@ -23,6 +23,11 @@ public final class ExitCodeHandler implements IExecutionExceptionHandler {
     public static final int REJECTED = 4;
     public static final int UNAVAILABLE = 5;
     static final int UNKNOWN = 6;
+    public static final int NEEDS_ATTENTION = 7;
+    public static final int NODE_FAILED = 8;
+
+    public static final String OUTPUT_FAILED =
+            "cannot write to standard output; the disk may be full, or the reader may have closed the pipe";
 
     @Override
     public int handleExecutionException(Exception thrown, CommandLine line, ParseResult parsed) {
@@ -30,8 +35,8 @@ public final class ExitCodeHandler implements IExecutionExceptionHandler {
         boolean partlyApplied =
                 line.getCommand() instanceof PrintingCommand command && command.mayBePartlyApplied(thrown);
         int code = partlyApplied ? UNKNOWN : exitCode(thrown, mutating);
-        String message = code == INTERNAL_ERROR ? thrown.toString() : thrown.getMessage();
-        line.getErr().println("whorl: " + PrivateKeyRedactor.redact(message, parsed.originalArgs()));
+        String message = PrivateKeyRedactor.redact(describe(thrown, code), parsed.originalArgs());
+        line.getErr().println("whorl: " + PrintableText.lines(message));
         if (code == UNKNOWN) {
             line.getErr()
                     .println(
@@ -43,13 +48,23 @@ public final class ExitCodeHandler implements IExecutionExceptionHandler {
         return code;
     }
 
+    private static String describe(Exception thrown, int code) {
+        if (code == INTERNAL_ERROR) {
+            return "internal error: " + thrown;
+        }
+        String message = ShellWording.of(String.valueOf(thrown.getMessage()));
+        return thrown instanceof AccessDeniedException ? "access denied: " + message : message;
+    }
+
     /**
      * Returns the exit code for an exception.
      *
      * @param mutating true if the command can modify anything
      */
     public static int exitCode(Exception thrown, boolean mutating) {
-        if (thrown instanceof CommandRejectedException
+        if (thrown instanceof CommandFailedException failure) {
+            return failure.exitCode();
+        } else if (thrown instanceof CommandRejectedException
                 || thrown instanceof BackupException
                 || thrown instanceof UncheckedIOException
                 || thrown instanceof AccessDeniedException

@@ -69,7 +69,7 @@ final class JsonOutput {
             char character = text.charAt(i);
             if (character == '"' || character == '\\') {
                 out.append('\\').append(character);
-            } else if (character < ' ' || character == '\u2028' || character == '\u2029') {
+            } else if (PrintableText.isControl(character)) {
                 out.append(String.format(Locale.ROOT, "\\u%04x", (int) character));
             } else {
                 out.append(character);

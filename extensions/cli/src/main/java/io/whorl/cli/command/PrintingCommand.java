@@ -44,8 +44,42 @@ public abstract class PrintingCommand implements Callable<Integer> {
 
     /** Prints {@code text}, or {@code object} as JSON if {@code --json} is given. */
     public void print(Object text, Object object) {
-        out().println(json ? JsonOutput.of(object) : text);
-        out().flush();
+        printBuffered(text, object);
+        flush();
+    }
+
+    /** Like {@link #print}, for one of many lines. The caller must {@link #flush} after the last one. */
+    public void printBuffered(Object text, Object object) {
+        String line = json ? JsonOutput.of(object) : String.valueOf(text);
+        out().print(terminal().showsOutput() ? PrintableText.lines(line) : line);
+        out().print(System.lineSeparator());
+    }
+
+    /** Flushes standard output, and fails the command if anything could not be written. */
+    public void flush() {
+        if (out().checkError()) {
+            throw outputFailure();
+        }
+    }
+
+    /** Writes bytes to standard output, unchanged. */
+    public void printBytes(byte[] bytes) {
+        System.out.write(bytes, 0, bytes.length);
+        if (System.out.checkError()) {
+            throw outputFailure();
+        }
+    }
+
+    /** A command prints after it has made its change, and the code for a rejection promises that it made none. */
+    private CommandFailedException outputFailure() {
+        return new CommandFailedException(
+                isMutating() ? ExitCodeHandler.UNKNOWN : ExitCodeHandler.REJECTED, ExitCodeHandler.OUTPUT_FAILED);
+    }
+
+    /** Prints a remark to standard error. */
+    public void remark(String text) {
+        err().println("whorl: " + PrintableText.lines(ShellWording.of(text)));
+        err().flush();
     }
 
     public boolean isJson() {

@@ -1,7 +1,10 @@
 package io.whorl.cli.command;
 
 import java.io.Console;
+import java.io.IOException;
 import java.lang.reflect.Method;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -9,16 +12,32 @@ import java.util.function.UnaryOperator;
  * The interactive terminal of the process, if there is one.
  *
  * @param prompt shows a prompt and returns the user's input; empty if no terminal is attached
+ * @param showsOutput whether standard output goes to a terminal. That is possible without a prompt, if standard input
+ *     is redirected
  */
-public record Terminal(Optional<UnaryOperator<String>> prompt) {
+public record Terminal(Optional<UnaryOperator<String>> prompt, boolean showsOutput) {
+
+    /** Creates a terminal that shows the output if it has a prompt. */
+    public Terminal(Optional<UnaryOperator<String>> prompt) {
+        this(prompt, prompt.isPresent());
+    }
 
     /** Returns the terminal of the current process. */
     public static Terminal ofProcess() {
         Console console = System.console();
-        return new Terminal(
-                console != null && isTerminal(console)
-                        ? Optional.of(text -> console.readLine("%s", text))
-                        : Optional.empty());
+        return console != null && isTerminal(console)
+                ? new Terminal(Optional.of(text -> console.readLine("%s", text)))
+                : new Terminal(Optional.empty(), isOutputDevice());
+    }
+
+    /** Java reports a console only if both standard streams are a terminal. Linux reveals where the output goes. */
+    private static boolean isOutputDevice() {
+        try {
+            String target = Files.readSymbolicLink(Path.of("/proc/self/fd/1")).toString();
+            return target.matches("/dev/(pts/.*|tty.*|console)");
+        } catch (IOException | UnsupportedOperationException e) {
+            return false;
+        }
     }
 
     /** Since JDK 22, a console can exist without a terminal, which {@code Console.isTerminal} reveals. */

@@ -1,6 +1,7 @@
 package io.whorl.cli.data;
 
 import io.whorl.WhorlClient;
+import io.whorl.api.BucketMismatchException;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Conflicts;
 import io.whorl.api.Durability;
@@ -23,6 +24,7 @@ import picocli.CommandLine.Parameters;
         name = "bucket",
         description = "Lists, creates, changes and drops buckets.",
         synopsisSubcommandLabel = "COMMAND",
+        mixinStandardHelpOptions = true,
         subcommands = {
             BucketCommand.ListBucketsCommand.class,
             BucketCommand.CreateBucketCommand.class,
@@ -160,6 +162,11 @@ public final class BucketCommand {
         @Option(names = "--registers", description = "Store linearizable registers instead of values.")
         private boolean registers;
 
+        @Option(
+                names = {"--composite-keys", "--sets"},
+                description = "Keys have two parts. A bucket of sets has such keys: the set and its element.")
+        private boolean compositeKeys;
+
         @Option(names = "--expire-hours", paramLabel = "HOURS", description = "The time to live of values, in hours.")
         private Long expireHours;
 
@@ -179,10 +186,19 @@ public final class BucketCommand {
             if (registers) {
                 options.linearizable();
             }
+            if (compositeKeys) {
+                options.partitionKeys();
+            }
             if (expireHours != null) {
                 options.expireAfter(Duration.ofHours(expireHours));
             }
-            client.createBucket(name, options.build());
+            try {
+                client.createBucket(name, options.build());
+            } catch (BucketMismatchException e) {
+                throw new CommandRejectedException("the bucket exists with other options ("
+                        + new BucketDescription(name, requireBucket(client, name))
+                        + "); use 'whorl bucket change', or another name");
+            }
             describe(this, client, name);
             return 0;
         }

@@ -1,25 +1,62 @@
 package io.whorl.cli.data;
 
 import io.whorl.WhorlClient;
-import io.whorl.cli.command.ClusterCommand;
+import io.whorl.api.BucketOptions;
+import io.whorl.cli.command.DestructiveCommand;
+import io.whorl.cli.command.ExitCodeHandler;
+import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Deletes a key. */
+/** Deletes a key, or all composite keys with the same partition part. */
 @Command(
         name = "delete",
-        description = "Deletes a key. Does nothing if the key does not exist.",
-        footer = {"", "Example:", "  whorl delete carts alice"})
-public final class DeleteCommand extends ClusterCommand {
-    @Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket name.")
-    private String bucket;
+        description = "Deletes a value, a counter, a register, a set or its element, or takes a lock from its owner."
+                + " Does nothing if the key does not exist.",
+        footer = {"", "Examples:", "  whorl delete carts alice", "  whorl delete tags alice blue"})
+public final class DeleteCommand extends DestructiveCommand {
+    @Mixin
+    private KeyArguments arguments;
 
-    @Parameters(index = "1", paramLabel = "KEY", description = "The key, as text.")
-    private String key;
+    @Parameters(
+            index = "2",
+            arity = "0..1",
+            paramLabel = "SORT",
+            description = KeyArguments.SORT_DESCRIPTION + " Default: all, after a confirmation.")
+    private String sort;
+
+    @Option(names = "--if-version", paramLabel = "N", description = "Delete a register only if it has this version.")
+    private Long ifVersion;
+
+    private boolean deletedSome;
+
+    @Override
+    protected boolean mayBePartlyApplied(Exception failure) {
+        return deletedSome;
+    }
 
     @Override
     protected int run(WhorlClient client) {
-        bucket(client, bucket).delete(key);
+        BucketOptions options = requireBucket(client, arguments.bucket());
+        BucketAdapter bucket = BucketAdapter.open(client, arguments.bucket(), options);
+        if (ifVersion != null) {
+            if (!(bucket instanceof RegistersAdapter registers)) {
+                throw new IllegalArgumentException(
+                        "--if-version is for registers, but bucket '" + arguments.bucket() + "' holds none");
+            }
+            registers.deleteIf(arguments.parseWhole(options, sort), ifVersion);
+        } else if (sort != null || !options.partitionKeys()) {
+            bucket.delete(arguments.parse(options, sort));
+        } else if (confirm("All keys with this first part, or all elements of this set, will be deleted.")) {
+            bucket.keys(Optional.of(arguments.parse(options, null))).forEach(key -> {
+                bucket.delete(key);
+                deletedSome = true;
+            });
+        } else {
+            return ExitCodeHandler.REJECTED;
+        }
         return 0;
     }
 }

@@ -1,28 +1,56 @@
 package io.whorl.cli.data;
 
 import io.whorl.WhorlClient;
-import io.whorl.api.Codec;
-import io.whorl.api.Versioned;
+import io.whorl.api.BucketOptions;
 import io.whorl.cli.command.ClusterCommand;
+import io.whorl.cli.command.CommandFailedException;
 import io.whorl.cli.command.ExitCodeHandler;
-import java.util.List;
+import io.whorl.cli.command.ExitCodeHandler.CommandRejectedException;
+import io.whorl.cli.data.RawValue.CounterTotal;
+import io.whorl.cli.data.RawValue.SiblingValues;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Prints the value of a key. */
+/** Prints what a key holds. */
 @Command(
         name = "get",
-        description = "Prints a key's value. If the key has siblings, prints the latest; --json prints all.",
-        footer = {"", "Examples:", "  whorl get carts alice", "  whorl get --json carts alice"})
+        description = "Prints a value, a counter, a register, the state of a lock, or the elements of a set. If the key"
+                + " has siblings, prints the latest; --json prints all.",
+        footer = {
+            "",
+            "Examples:",
+            "  whorl get carts alice",
+            "  whorl get --json carts alice",
+            "  whorl get orders alice 2026-03-01",
+            "  whorl get photos alice --file alice.jpg"
+        })
 public final class GetCommand extends ClusterCommand {
-    @Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket name.")
-    private String bucket;
+    @Mixin
+    private KeyArguments arguments;
 
-    @Parameters(index = "1", paramLabel = "KEY", description = "The key, as text.")
-    private String key;
+    @Parameters(
+            index = "2",
+            arity = "0..1",
+            paramLabel = "SORT",
+            description = KeyArguments.SORT_DESCRIPTION + " Default: list all.")
+    private String sort;
 
-    /** The JSON output. Public because it is serialized by reflection. */
-    public record GetOutput(String bucket, String key, List<?> values) {}
+    @Option(names = "--base64", description = "Print the value in Base64, for values that are not text.")
+    private boolean base64;
+
+    @Option(
+            names = "--file",
+            paramLabel = "FILE",
+            description = "Write exactly the value's bytes to this file; - for standard output.")
+    private Path file;
 
     @Override
     protected boolean isMutating() {
@@ -31,20 +59,64 @@ public final class GetCommand extends ClusterCommand {
 
     @Override
     protected int run(WhorlClient client) {
-        if (requireBucket(client, bucket).counters()) {
-            long count = client.counters(bucket, Codec.utf8()).get(key);
-            print(count, new GetOutput(bucket, key, List.of(count)));
+        if (file != null && (base64 || isJson())) {
+            throw new IllegalArgumentException("--file writes the bytes as they are; leave out --base64 and --json");
+        }
+        BucketOptions options = requireBucket(client, arguments.bucket());
+        RawKey key = file == null ? arguments.parse(options, sort) : arguments.parseWhole(options, sort);
+        BucketAdapter bucket = BucketAdapter.open(client, arguments.bucket(), options);
+        EntryPrinter printer = new EntryPrinter(this, arguments.bucket(), arguments.format(), ValueFormat.of(base64));
+        if (options.partitionKeys() && sort == null) {
+            if (printer.printEntries(bucket.entries(Optional.of(key)), false) == 0) {
+                throw noSuchKey();
+            }
             return 0;
         }
-        Versioned<String> versioned = bucket(client, bucket).fetch(key);
-        if (versioned.isAbsent()) {
-            err().println("whorl: bucket '" + bucket + "' has no such key");
-            return ExitCodeHandler.NO_SUCH_KEY;
+        RawValue value = bucket.get(key).orElseThrow(this::noSuchKey);
+        if (file != null) {
+            write(latestBytes(value));
+        } else if (isJson()) {
+            print(null, printer.json(key, value));
+        } else {
+            print(printer.isLock(value) ? EntryPrinter.LOCKED : text(value), null);
         }
-        print(versioned.values().get(0), new GetOutput(bucket, key, versioned.values()));
-        if (versioned.hasSiblings() && !isJson()) {
-            err().println("whorl: the key has " + versioned.values().size() + " concurrent values; --json shows all");
+        if (value instanceof SiblingValues siblings && siblings.values().size() > 1 && !isJson()) {
+            remark("the key has " + siblings.values().size() + " concurrent values; --json shows all");
         }
         return 0;
+    }
+
+    private CommandFailedException noSuchKey() {
+        return new CommandFailedException(
+                ExitCodeHandler.NO_SUCH_KEY, "bucket '" + arguments.bucket() + "' has no such key");
+    }
+
+    private String text(RawValue value) {
+        ValueFormat format = ValueFormat.of(base64 && !(value instanceof CounterTotal));
+        return format.format(latestBytes(value))
+                .orElseThrow(() -> new CommandRejectedException(
+                        "the value is not UTF-8 text; add --base64, or --file FILE to save its bytes"));
+    }
+
+    /** A counter is written in decimal digits, which {@code put} reads again. */
+    private static byte[] latestBytes(RawValue value) {
+        return value instanceof CounterTotal counter
+                ? Long.toString(counter.total()).getBytes(StandardCharsets.UTF_8)
+                : EntryPrinter.bytesOf(value).get(0);
+    }
+
+    private void write(byte[] bytes) {
+        if (!file.toString().equals("-")) {
+            try {
+                Files.write(file, bytes);
+            } catch (IOException e) {
+                throw new UncheckedIOException("cannot write " + file + ": " + e, e);
+            }
+        } else if (terminal().showsOutput()) {
+            throw new IllegalArgumentException(
+                    "--file - would write raw bytes to the terminal; redirect the output, or use --base64");
+        } else {
+            printBytes(bytes);
+        }
     }
 }

@@ -1,44 +1,158 @@
 package io.whorl.cli.data;
 
 import io.whorl.WhorlClient;
-import io.whorl.api.Codec;
+import io.whorl.api.BucketOptions;
 import io.whorl.cli.command.ClusterCommand;
-import io.whorl.cli.command.ExitCodeHandler;
+import io.whorl.cli.command.ExitCodeHandler.CommandRejectedException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Stores a value. */
-public @Command(
+@Command(
         name = "put",
-        description = "Stores a value, replacing the key's current values.",
-        footer = {"", "Examples:", "  whorl put carts alice book", "  whorl put carts alice < cart.json"}) final
-class PutCommand extends ClusterCommand {
-    @Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket name.")
-    private String bucket;
+        description = "Stores a value, replacing the key's current values; adds an element to a set; or changes a"
+                + " counter or a register.",
+        customSynopsis = "whorl put [OPTIONS] BUCKET KEY [SORT] [VALUE]",
+        footer = {
+            "",
+            "Examples:",
+            "  whorl put carts alice book",
+            "  whorl put carts alice < cart.json",
+            "  whorl put photos alice --file alice.jpg",
+            "  whorl put tags alice blue",
+            "  whorl put visits home --add 1",
+            "  whorl put seats 12A alice --if-absent"
+        })
+public final class PutCommand extends ClusterCommand {
+    @Mixin
+    private KeyArguments arguments;
 
-    @Parameters(index = "1", paramLabel = "KEY", description = "The key, as text.")
-    private String key;
-
+    // Only the bucket's options tell whether the third argument is a part of the key or the value.
     @Parameters(
             index = "2",
             arity = "0..1",
+            paramLabel = "SORT",
+            description = KeyArguments.SORT_DESCRIPTION + " Only for such buckets.")
+    private String third;
+
+    @Parameters(
+            index = "3",
+            arity = "0..1",
             paramLabel = "VALUE",
-            description = "The value, as text. Default: read from standard input.")
-    private String value;
+            description = "The value. Default: read from standard input; after SORT, an empty value.")
+    private String fourth;
+
+    @Option(names = "--base64", description = "The value is in Base64, for values that are not text.")
+    private boolean base64;
+
+    @Option(
+            names = "--file",
+            paramLabel = "FILE",
+            description = "Store exactly the bytes of this file; - for standard input.")
+    private Path file;
+
+    @Option(names = "--add", paramLabel = "N", description = "Add to a counter. N may be negative.")
+    private Long addend;
+
+    @Option(names = "--if-absent", description = "Change a register only if it has no value.")
+    private boolean ifAbsent;
+
+    @Option(names = "--if-version", paramLabel = "N", description = "Change a register only if it has this version.")
+    private Long ifVersion;
 
     @Override
-    protected int run(WhorlClient client) throws Exception {
-        String text = value != null ? value : text(System.in.readAllBytes());
-        bucket(client, bucket).put(key, text);
+    protected int run(WhorlClient client) {
+        BucketOptions options = requireBucket(client, arguments.bucket());
+        RawKey key = arguments.parseWhole(options, options.partitionKeys() ? third : fourth);
+        String value = options.partitionKeys() ? fourth : third;
+        validate(options, value);
+        BucketAdapter bucket = BucketAdapter.open(client, arguments.bucket(), options);
+        if (addend != null) {
+            ((CountersAdapter) bucket).counters().add(key, addend);
+            return 0;
+        }
+        byte[] bytes = bytes(value, options, client.maxValueSize());
+        if (ifAbsent || ifVersion != null) {
+            ((RegistersAdapter) bucket).putIf(key, ifAbsent ? OptionalLong.empty() : OptionalLong.of(ifVersion), bytes);
+        } else {
+            bucket.put(key, bytes);
+        }
         return 0;
     }
 
-    private static String text(byte[] input) {
-        try {
-            return Codec.utf8().decode(input);
-        } catch (IllegalArgumentException e) {
-            throw new ExitCodeHandler.CommandRejectedException(
-                    "the input is not UTF-8 text; convert it, or import it as Base64 in columns key64 and value64");
+    private void validate(BucketOptions options, String value) {
+        if (Stream.of(value, file, addend).filter(Objects::nonNull).count() > 1) {
+            throw new IllegalArgumentException("give only one of VALUE, --file and --add");
+        } else if (file != null && base64) {
+            throw new IllegalArgumentException("--file stores the bytes as they are; leave out --base64");
+        } else if (ifAbsent && ifVersion != null) {
+            throw new IllegalArgumentException("give only one of --if-absent and --if-version");
+        } else if (addend != null && !options.counters()) {
+            throw new IllegalArgumentException(
+                    "--add is for counters, but bucket '" + arguments.bucket() + "' holds none");
+        } else if ((ifAbsent || ifVersion != null) && !options.linearizable()) {
+            throw new IllegalArgumentException("--if-absent and --if-version are for registers, but bucket '"
+                    + arguments.bucket() + "' holds none");
         }
+    }
+
+    private byte[] bytes(String value, BucketOptions options, int maxBytes) {
+        if (value != null) {
+            return ValueFormat.of(base64).parse(value, "value");
+        }
+        try {
+            if (file == null) {
+                return options.partitionKeys() ? emptyValue() : textFromInput(maxBytes);
+            } else if (file.toString().equals("-")) {
+                return read(System.in, maxBytes);
+            }
+            try (InputStream input = Files.newInputStream(file)) {
+                return read(input, maxBytes);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read " + (file == null ? "standard input" : file) + ": " + e, e);
+        }
+    }
+
+    /** A script that adds elements in a loop still needs its standard input, so it is never read without --file. */
+    private byte[] emptyValue() throws IOException {
+        if (System.in.available() > 0) {
+            remark("storing an empty value, as for the element of a set; to store standard input, add --file -");
+        }
+        return new byte[0];
+    }
+
+    private byte[] textFromInput(int maxBytes) throws IOException {
+        if (base64) {
+            // Base64 with line breaks is less than twice as long as its bytes. The client checks the decoded size.
+            return ValueFormat.BASE64.parse(
+                    new String(read(System.in, 2 * maxBytes), StandardCharsets.US_ASCII), "input");
+        }
+        byte[] input = read(System.in, maxBytes);
+        if (ValueFormat.TEXT.format(input).isEmpty()) {
+            throw new CommandRejectedException(
+                    "the input is not UTF-8 text; convert it, or add --file - to store its bytes as they are");
+        }
+        return input;
+    }
+
+    private static byte[] read(InputStream input, int maxBytes) throws IOException {
+        byte[] bytes = input.readNBytes(maxBytes + 1);
+        if (bytes.length > maxBytes) {
+            throw new CommandRejectedException(
+                    "the input has more than " + maxBytes + " bytes, which is too large for a value");
+        }
+        return bytes;
     }
 }

@@ -1,0 +1,85 @@
+package io.whorl.cli.cluster;
+
+import io.whorl.NodeOperations;
+import io.whorl.api.DataLoss;
+import io.whorl.api.MemberStatus;
+import io.whorl.api.NodeStatus;
+import io.whorl.api.Standing;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.OptionalLong;
+
+/**
+ * What {@code whorl status} knows about a member that responded.
+ *
+ * @param certificateDays the days until the member's certificate expires; empty without TLS
+ */
+record MemberHealth(NodeStatus status, OptionalLong certificateDays) {
+    /** With fewer days left, the node logs a warning too. */
+    private static final int MIN_CERTIFICATE_DAYS = 14;
+
+    static MemberHealth of(NodeOperations node) {
+        return new MemberHealth(node.status(), node.metrics().value("gauge.certificate_days_left"));
+    }
+
+    /** Returns a few words for the table. */
+    String summary() {
+        List<String> words = new ArrayList<>();
+        words.add(status.stopped().isPresent() ? "stopped" : status.isHealthy() ? "healthy" : "running");
+        status.member(status.nodeId())
+                .map(MemberStatus::standing)
+                .filter(standing -> standing != Standing.ACTIVE)
+                .ifPresent(standing -> words.add(standing.name().toLowerCase(Locale.ROOT)));
+        long unreachable = status.members().stream()
+                .filter(member -> !member.local() && !(member.connected() && member.direct()))
+                .count();
+        if (unreachable > 0) {
+            words.add("cannot reach " + unreachable + " of the members");
+        }
+        if (status.catchingUp() > 0) {
+            words.add(status.catchingUp() + " catching up");
+        }
+        if (!status.inDoubt().isEmpty()) {
+            words.add(status.inDoubt().size() + " quarantined");
+        }
+        if (status.storageFull()) {
+            words.add("disk full");
+        }
+        if (!status.silentLanes().isEmpty()) {
+            words.add("unresponsive lanes: " + status.silentLanes());
+        }
+        if (!status.lost().isEmpty()) {
+            words.add("DATA IS LOST in "
+                    + status.lost().stream().map(DataLoss::bucket).toList());
+        }
+        return String.join(", ", words);
+    }
+
+    /**
+     * Returns the problems that need an operator, each with its remedy. All members describe the same loss in the same
+     * words, so the caller can remove duplicates.
+     */
+    List<String> problems() {
+        List<String> problems = new ArrayList<>();
+        String address = status.address();
+        status.lost()
+                .forEach(loss -> problems.add("lost: " + loss + ". Restore the keys from a backup, then run"
+                        + " 'whorl accept-loss NODE " + loss.bucket() + "'."));
+        if (!status.inDoubt().isEmpty()) {
+            problems.add("quarantined: " + status.inDoubt().size() + " replicas on " + address + " have unreadable"
+                    + " data. Check its disk; 'whorl status " + address + "' lists them.");
+        }
+        if (status.storageFull()) {
+            problems.add("disk full: " + address + " rejects writes. Free some space, or add a node.");
+        }
+        status.stopped().ifPresent(reason -> problems.add("stopped: " + address + ": " + reason));
+        if (certificateDays.isPresent() && certificateDays.getAsLong() < MIN_CERTIFICATE_DAYS) {
+            long days = certificateDays.getAsLong();
+            problems.add("certificate: the certificate of " + address
+                    + (days < 0 ? " has expired" : " expires in " + days + " days")
+                    + ". Replace its file; no restart is needed.");
+        }
+        return problems;
+    }
+}

@@ -1,0 +1,121 @@
+package io.whorl.cli.cluster;
+
+import io.whorl.ClusterMember;
+import io.whorl.WhorlClient;
+import io.whorl.api.AccessDeniedException;
+import io.whorl.api.ChangeRefusedException;
+import io.whorl.api.DurationText;
+import io.whorl.api.StartFailedException;
+import io.whorl.api.WhorlException;
+import io.whorl.cli.command.ClusterCommand;
+import io.whorl.cli.command.CommandFailedException;
+import io.whorl.cli.command.ExitCodeHandler;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Waits until any one node may be stopped. Members may stop and start meanwhile, including the contact points. */
+@Command(
+        name = "wait",
+        description = "Waits until any one node may be stopped: every member responds, no data is moving, and every"
+                + " replica is up to date. Here --timeout limits the whole wait, and its default is 600.",
+        footer = {"", "Examples:", "  whorl wait", "  whorl wait --nodes 4 --timeout 3600"})
+public final class WaitCommand extends ClusterCommand {
+    private static final Duration DEFAULT_WAIT = Duration.ofMinutes(10);
+    /** After each attempt, the command reports what it is waiting for. */
+    private static final Duration MAX_ATTEMPT = Duration.ofSeconds(5);
+
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    @Option(names = "--nodes", paramLabel = "N", description = "Also wait until the cluster has at least N members.")
+    private int nodes = 1;
+
+    private Duration limit;
+    private long deadline;
+    private String reported = "";
+
+    /** The JSON output. Public because it is serialized by reflection. */
+    public record WaitOutput(boolean nextMayStop) {}
+
+    @Override
+    protected boolean isMutating() {
+        return false;
+    }
+
+    @Override
+    public Integer call() {
+        limit = givenTimeout().orElse(DEFAULT_WAIT);
+        deadline = System.nanoTime() + limit.toNanos();
+        while (true) {
+            try (WhorlClient client = connect(limit.compareTo(DEFAULT_TIMEOUT) < 0 ? limit : DEFAULT_TIMEOUT)) {
+                return run(client);
+            } catch (StartFailedException e) {
+                keepWaiting(e.getMessage());
+            }
+        }
+    }
+
+    @Override
+    protected int run(WhorlClient client) {
+        for (Optional<String> obstacle = obstacle(client); obstacle.isPresent(); obstacle = obstacle(client)) {
+            keepWaiting(obstacle.get());
+        }
+        print("any one node may be stopped", new WaitOutput(true));
+        return 0;
+    }
+
+    private Optional<String> obstacle(WhorlClient client) {
+        try {
+            List<ClusterMember> members = client.members();
+            if (members.size() < nodes) {
+                return Optional.of("the cluster has " + members.size() + " of " + nodes + " members");
+            }
+            return awaitThroughAny(client, members);
+        } catch (AccessDeniedException | ChangeRefusedException e) {
+            throw e;
+        } catch (WhorlException e) {
+            // The time in a member's message is that of one attempt.
+            return Optional.of(e.getMessage().replaceFirst("(?s)^.*? after waiting for [^,]*, since ", ""));
+        }
+    }
+
+    /** During an upgrade, only some members may know the call. One is enough, because it queries all the others. */
+    private Optional<String> awaitThroughAny(WhorlClient client, List<ClusterMember> members) {
+        ChangeRefusedException unsupported = null;
+        Optional<String> obstacle = Optional.empty();
+        for (ClusterMember member : members) {
+            if (!member.reachable()) {
+                obstacle = Optional.of("member " + member.address() + " does not respond");
+                continue;
+            }
+            try {
+                long nanos = Math.min(MAX_ATTEMPT.toNanos(), deadline - System.nanoTime());
+                client.node(member.nodeId()).awaitNextMayStop(Duration.ofNanos(Math.max(RETRY_NANOS, nanos)));
+                return Optional.empty();
+            } catch (ChangeRefusedException e) {
+                unsupported = e;
+            }
+        }
+        if (obstacle.isEmpty() && unsupported != null) {
+            throw unsupported;
+        }
+        return obstacle;
+    }
+
+    private void keepWaiting(String obstacle) {
+        if (System.nanoTime() - deadline >= 0) {
+            throw new CommandFailedException(
+                    ExitCodeHandler.UNAVAILABLE,
+                    "no node should be stopped yet, after waiting for " + DurationText.of(limit) + ": " + obstacle);
+        }
+        if (!obstacle.equals(reported)) {
+            reported = obstacle;
+            remark("waiting: " + obstacle);
+        }
+        LockSupport.parkNanos(RETRY_NANOS);
+    }
+}

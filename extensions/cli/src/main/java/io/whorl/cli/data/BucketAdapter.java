@@ -1,0 +1,44 @@
+package io.whorl.cli.data;
+
+import io.whorl.WhorlClient;
+import io.whorl.api.BucketOptions;
+import io.whorl.api.Codec;
+import io.whorl.api.Holder;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** A bucket of any kind, with its keys and values as bytes. */
+sealed interface BucketAdapter permits ValuesAdapter, CountersAdapter, RegistersAdapter {
+
+    /** Opens an existing bucket as the kind that its options say. */
+    static BucketAdapter open(WhorlClient client, String name, BucketOptions options) {
+        Codec<RawKey> keys = RawKey.codec(options);
+        if (options.counters()) {
+            return new CountersAdapter(client.counters(name, keys));
+        } else if (options.linearizable()) {
+            return new RegistersAdapter(client, client.registers(name, keys, Codec.bytes()));
+        }
+        return new ValuesAdapter(client.bucket(name, keys, Codec.bytes()));
+    }
+
+    Optional<RawValue> get(RawKey key);
+
+    /** Replaces what the key holds. */
+    void put(RawKey key, byte[] value);
+
+    void delete(RawKey key);
+
+    /** Returns a description of the key's replicas, whose {@code toString} is the text to print. */
+    Record where(RawKey key);
+
+    /** Returns the key's replica nodes. */
+    List<Holder> holders(RawKey key);
+
+    /** Returns the keys that start with the prefix, fetched on demand. */
+    Stream<RawKey> keys(Optional<RawKey> prefix);
+
+    /** Like {@link #keys}, with the values. */
+    Stream<Map.Entry<RawKey, RawValue>> entries(Optional<RawKey> prefix);
+}

@@ -1,0 +1,68 @@
+package io.whorl.cli.data;
+
+import io.whorl.api.CopyRole;
+import io.whorl.api.Counters;
+import io.whorl.api.Holder;
+import io.whorl.api.Scan;
+import io.whorl.cli.data.RawValue.CounterTotal;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** A bucket of counters. */
+record CountersAdapter(Counters<RawKey> counters) implements BucketAdapter {
+
+    /** A counter that does not exist is 0. */
+    @Override
+    public Optional<RawValue> get(RawKey key) {
+        return Optional.of(new CounterTotal(counters.get(key)));
+    }
+
+    /** A counter can only be added to, so this adds the difference. Concurrent additions count on top of the value. */
+    @Override
+    public void put(RawKey key, byte[] value) {
+        long total;
+        try {
+            total = Long.parseLong(new String(value, StandardCharsets.UTF_8).strip());
+        } catch (NumberFormatException e) {
+            throw new IllegalArgumentException(
+                    "bucket '" + counters.name() + "' holds counters, so the value must be a whole number", e);
+        }
+        counters.add(key, total - counters.get(key));
+    }
+
+    @Override
+    public void delete(RawKey key) {
+        counters.delete(key);
+    }
+
+    @Override
+    public Record where(RawKey key) {
+        return counters.explain(key);
+    }
+
+    @Override
+    public List<Holder> holders(RawKey key) {
+        return counters.explain(key).copies().stream()
+                .filter(copy -> copy.role() == CopyRole.HOLDER)
+                .map(copy -> new Holder(
+                        copy.nodeId(), copy.address(), false, copy.silence().isEmpty()))
+                .toList();
+    }
+
+    @Override
+    public Stream<RawKey> keys(Optional<RawKey> prefix) {
+        return scan(prefix).keys();
+    }
+
+    @Override
+    public Stream<Map.Entry<RawKey, RawValue>> entries(Optional<RawKey> prefix) {
+        return scan(prefix).stream().map(entry -> Map.entry(entry.getKey(), new CounterTotal(entry.getValue())));
+    }
+
+    private Scan<RawKey, Long> scan(Optional<RawKey> prefix) {
+        return prefix.map(counters.scan()::prefix).orElseGet(counters::scan);
+    }
+}

@@ -1,0 +1,135 @@
+package io.whorl.cli.data;
+
+import io.whorl.cli.command.PrintingCommand;
+import io.whorl.cli.data.RawValue.CounterTotal;
+import io.whorl.cli.data.RawValue.RegisterContent;
+import io.whorl.cli.data.RawValue.SiblingValues;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+
+/**
+ * Prints keys and values one per line: as tab-separated fields, or as JSON. In JSON, bytes that are not text go into a
+ * field whose name ends in 64, as in an export.
+ */
+record EntryPrinter(PrintingCommand command, String bucket, ValueFormat keys, ValueFormat values) {
+    static final String LOCKED = "locked";
+
+    /** Flushing reveals a closed pipe, which must end a long scan. */
+    private static final int LINES_PER_FLUSH = 256;
+
+    /** Prints keys without values. */
+    void printKeys(Stream<RawKey> stream) {
+        printAll(stream, (key, fields) -> {
+            addKeyFields(key, true, fields);
+            print(fields, command.isJson() ? json(key) : null);
+        });
+    }
+
+    /**
+     * Prints keys with their values, and returns their number.
+     *
+     * @param withFirstPart false to leave out the partition part, which the user has given
+     */
+    long printEntries(Stream<Map.Entry<RawKey, RawValue>> stream, boolean withFirstPart) {
+        return printAll(stream, (entry, fields) -> {
+            if (command.isJson()) {
+                print(fields, json(entry.getKey(), entry.getValue()));
+                return;
+            }
+            addKeyFields(entry.getKey(), withFirstPart, fields);
+            String value = valueField(entry.getValue());
+            // The element of a set has an empty value.
+            if (!value.isEmpty() || entry.getKey().sort().isEmpty()) {
+                fields.add(value);
+            }
+            print(fields, null);
+        });
+    }
+
+    private <T> long printAll(Stream<T> stream, BiConsumer<T, List<String>> printer) {
+        long[] lines = {0};
+        try {
+            stream.forEach(item -> {
+                printer.accept(item, new ArrayList<>());
+                if (++lines[0] % LINES_PER_FLUSH == 0) {
+                    command.flush();
+                }
+            });
+        } finally {
+            command.out().flush();
+        }
+        command.flush();
+        return lines[0];
+    }
+
+    private void print(List<String> fields, Map<String, Object> json) {
+        command.printBuffered(String.join("\t", fields), json);
+    }
+
+    private void addKeyFields(RawKey key, boolean withFirstPart, List<String> fields) {
+        if (withFirstPart) {
+            fields.add(keys.field(key.first()));
+        }
+        key.sort().ifPresent(sort -> fields.add(keys.field(sort)));
+    }
+
+    private String valueField(RawValue value) {
+        if (value instanceof CounterTotal counter) {
+            return Long.toString(counter.total());
+        }
+        return isLock(value) ? LOCKED : values.field(bytesOf(value).get(0));
+    }
+
+    /** Returns true if the value is shown as a lock. Base64 shows the bytes of any register. */
+    boolean isLock(RawValue value) {
+        return values == ValueFormat.TEXT
+                && value instanceof RegisterContent register
+                && RegistersAdapter.isLock(register.value());
+    }
+
+    /** Returns the values of an ordinary key or of a register, latest first. */
+    static List<byte[]> bytesOf(RawValue value) {
+        return value instanceof RegisterContent register ? List.of(register.value()) : ((SiblingValues) value).values();
+    }
+
+    /** Returns the JSON object for a key and what it holds. */
+    Map<String, Object> json(RawKey key, RawValue value) {
+        Map<String, Object> json = json(key);
+        if (value instanceof CounterTotal counter) {
+            json.put("values", List.of(counter.total()));
+        } else if (isLock(value)) {
+            json.put(LOCKED, true);
+        } else {
+            List<byte[]> bytes = bytesOf(value);
+            List<String> texts =
+                    bytes.stream().map(values::format).flatMap(Optional::stream).toList();
+            if (texts.size() == bytes.size()) {
+                json.put("values", texts);
+            } else {
+                json.put("values64", bytes.stream().map(ValueFormat::base64).toList());
+            }
+            if (value instanceof RegisterContent register) {
+                json.put("version", register.version());
+            }
+        }
+        return json;
+    }
+
+    private Map<String, Object> json(RawKey key) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("bucket", bucket);
+        putKeyPart(json, "key", key.first());
+        key.sort().ifPresent(sort -> putKeyPart(json, "sort", sort));
+        return json;
+    }
+
+    private void putKeyPart(Map<String, Object> json, String name, byte[] bytes) {
+        keys.format(bytes)
+                .ifPresentOrElse(text -> json.put(name, text), () -> json.put(name + "64", ValueFormat.base64(bytes)));
+    }
+}

@@ -1,0 +1,26 @@
+package io.whorl.cli.data;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Lists the keys of a bucket. */
+@Command(
+        name = "keys",
+        description = "Lists the keys of a bucket, one per line. They are not sorted.",
+        footer = {"", "Examples:", "  whorl keys carts --prefix guest-", "  whorl keys orders alice --prefix 2026-03"})
+public final class KeysCommand extends ListingCommand {
+    @Option(
+            names = {"--key-base64", "--base64"},
+            description = "Keys are in Base64, for keys that are not text.")
+    private boolean base64;
+
+    @Override
+    ValueFormat keyFormat() {
+        return ValueFormat.of(base64);
+    }
+
+    @Override
+    void list(String name, BucketAdapter bucket) {
+        new EntryPrinter(this, name, keyFormat(), ValueFormat.TEXT).printKeys(select(bucket::keys, key -> key));
+    }
+}

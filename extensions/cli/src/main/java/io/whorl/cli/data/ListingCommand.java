@@ -1,0 +1,85 @@
+package io.whorl.cli.data;
+
+import io.whorl.WhorlClient;
+import io.whorl.api.BucketOptions;
+import io.whorl.cli.command.ClusterCommand;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The base class of the commands that list a bucket. It selects the keys. */
+abstract class ListingCommand extends ClusterCommand {
+    @Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket name.")
+    private String bucketName;
+
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "KEY",
+            description = "Only the composite keys with this first part, in the order of their second parts.")
+    private String firstPart;
+
+    @Option(
+            names = "--prefix",
+            paramLabel = "TEXT",
+            description = "Only the keys that start with this text. After KEY, it applies to the second part.")
+    private String prefix = "";
+
+    @Option(names = "--limit", paramLabel = "N", description = "Stop after N keys.")
+    private long limit = Long.MAX_VALUE;
+
+    private boolean composite;
+
+    /** Returns the format of the keys, in the arguments and in the output. */
+    abstract ValueFormat keyFormat();
+
+    abstract void list(String name, BucketAdapter bucket);
+
+    @Override
+    protected boolean isMutating() {
+        return false;
+    }
+
+    @Override
+    protected int run(WhorlClient client) {
+        if (limit < 0) {
+            throw new IllegalArgumentException("--limit must not be negative, but was " + limit);
+        }
+        BucketOptions options = requireBucket(client, bucketName);
+        composite = options.partitionKeys();
+        if (firstPart != null && !composite) {
+            throw new IllegalArgumentException(
+                    "the keys of bucket '" + bucketName + "' have one part; select them with --prefix TEXT");
+        }
+        list(bucketName, BucketAdapter.open(client, bucketName, options));
+        return 0;
+    }
+
+    /**
+     * Returns the items that the arguments select.
+     *
+     * @param scan lists the items whose keys have a prefix
+     */
+    <T> Stream<T> select(Function<Optional<RawKey>, Stream<T>> scan, Function<T, RawKey> keyOf) {
+        byte[] start = keyFormat().parse(prefix, "prefix");
+        Optional<byte[]> given = Optional.of(start).filter(bytes -> bytes.length > 0);
+        Stream<T> items;
+        if (firstPart != null) {
+            items = scan.apply(Optional.of(new RawKey(keyFormat().parse(firstPart, "key"), given)));
+        } else if (composite) {
+            // A composite key starts with the length of its first part, so the nodes cannot match a part of that.
+            items = scan.apply(Optional.empty())
+                    .filter(item -> startsWith(keyOf.apply(item).first(), start));
+        } else {
+            items = scan.apply(given.map(RawKey::of));
+        }
+        return items.limit(limit);
+    }
+
+    private static boolean startsWith(byte[] bytes, byte[] start) {
+        return bytes.length >= start.length && Arrays.equals(bytes, 0, start.length, start, 0, start.length);
+    }
+}

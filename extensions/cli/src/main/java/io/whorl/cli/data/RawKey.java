@@ -1,0 +1,44 @@
+package io.whorl.cli.data;
+
+import io.whorl.api.BucketOptions;
+import io.whorl.api.Codec;
+import io.whorl.api.CompositeKey;
+import java.util.Optional;
+
+/**
+ * A key of any bucket, as bytes.
+ *
+ * @param first the key, or the partition part of a composite key
+ * @param sort the sort part of a composite key, which is the element in a bucket of sets
+ */
+record RawKey(byte[] first, Optional<byte[]> sort) {
+
+    static RawKey of(byte[] first) {
+        return new RawKey(first, Optional.empty());
+    }
+
+    /** Returns the codec for the keys of a bucket with these options. */
+    static Codec<RawKey> codec(BucketOptions options) {
+        if (!options.partitionKeys()) {
+            return Codec.of(RawKey::first, RawKey::of);
+        }
+        Codec<CompositeKey<byte[], byte[]>> composite = Codec.composite(Codec.bytes(), Codec.bytes());
+        return new Codec<>() {
+            @Override
+            public byte[] encode(RawKey key) {
+                return composite.encode(new CompositeKey<>(key.first(), key.sort()));
+            }
+
+            @Override
+            public RawKey decode(byte[] bytes) {
+                CompositeKey<byte[], byte[]> key = composite.decode(bytes);
+                return new RawKey(key.partition(), key.sort());
+            }
+
+            @Override
+            public boolean isComposite() {
+                return true;
+            }
+        };
+    }
+}

@@ -1,0 +1,140 @@
+package io.whorl.cli.data;
+
+import io.whorl.WhorlClient;
+import io.whorl.api.Change;
+import io.whorl.api.Held;
+import io.whorl.api.Holder;
+import io.whorl.api.Registers;
+import io.whorl.api.Scan;
+import io.whorl.cli.command.ExitCodeHandler.CommandRejectedException;
+import io.whorl.cli.data.RawValue.RegisterContent;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * A bucket of registers or of locks. The two have the same options, so a lock is recognized by its value. A lock whose
+ * lease has expired counts as absent, like one that was released.
+ */
+record RegistersAdapter(WhorlClient client, Registers<RawKey, byte[]> registers) implements BucketAdapter {
+    /** The last eight bytes of a lock's value; see {@code LockOwnership} in the module whorl. */
+    private static final long LOCK_MARKER = 0xff77686c6f636bfeL;
+
+    private static final int MAX_DELETE_ATTEMPTS = 100;
+    private static final int RANDOM_UUID_VERSION = 4;
+    private static final int RANDOM_UUID_VARIANT = 2;
+
+    /** A lock's value starts with its lease and a random UUID. Only the values of older releases lack the marker. */
+    static boolean isLock(byte[] value) {
+        ByteBuffer bytes = ByteBuffer.wrap(value);
+        if (value.length == 5 * Long.BYTES) {
+            return bytes.getLong(4 * Long.BYTES) == LOCK_MARKER;
+        } else if (value.length != 3 * Long.BYTES && value.length != 4 * Long.BYTES) {
+            return false;
+        }
+        long leaseNanos = bytes.getLong();
+        UUID owner = new UUID(bytes.getLong(), bytes.getLong());
+        return leaseNanos >= Duration.ofMillis(100).toNanos()
+                && leaseNanos <= Duration.ofDays(1).toNanos()
+                && owner.version() == RANDOM_UUID_VERSION
+                && owner.variant() == RANDOM_UUID_VARIANT;
+    }
+
+    @Override
+    public Optional<RawValue> get(RawKey key) {
+        return registers.get(key).filter(held -> isPresent(key, held)).map(RegistersAdapter::content);
+    }
+
+    private boolean isPresent(RawKey key, Held<byte[]> held) {
+        return !isLock(held.value()) || client.locks(registers.name()).isLocked(lockName(key));
+    }
+
+    private static RawValue content(Held<byte[]> held) {
+        return new RegisterContent(held.value(), held.version());
+    }
+
+    private static String lockName(RawKey key) {
+        return new String(key.first(), StandardCharsets.UTF_8);
+    }
+
+    @Override
+    public void put(RawKey key, byte[] value) {
+        registers.update(key, current -> {
+            current.ifPresent(this::requireNoLock);
+            return value;
+        });
+    }
+
+    /** @param version the version that the register must have; empty if it must have no value */
+    void putIf(RawKey key, OptionalLong version, byte[] value) {
+        registers.get(key).map(Held::value).ifPresent(this::requireNoLock);
+        requireApplied(
+                version.isEmpty()
+                        ? registers.putIfAbsent(key, value)
+                        : registers.replace(key, version.getAsLong(), value));
+    }
+
+    @Override
+    public void delete(RawKey key) {
+        Optional<Held<byte[]>> current = registers.get(key);
+        for (int attempt = 0; current.isPresent(); attempt++) {
+            if (isLock(current.get().value())) {
+                client.locks(registers.name()).forceRelease(lockName(key));
+                return;
+            } else if (attempt == MAX_DELETE_ATTEMPTS) {
+                throw new CommandRejectedException("other callers changed the register first, " + attempt
+                        + " times in a row; run the command again");
+            }
+            Change<byte[]> removal = registers.remove(key, current.get().version());
+            current = removal.applied() ? Optional.empty() : removal.current();
+        }
+    }
+
+    void deleteIf(RawKey key, long version) {
+        registers.get(key).map(Held::value).ifPresent(this::requireNoLock);
+        requireApplied(registers.remove(key, version));
+    }
+
+    private void requireNoLock(byte[] value) {
+        if (isLock(value)) {
+            throw new CommandRejectedException("this key of bucket '" + registers.name() + "' is a lock, which only"
+                    + " its owner changes; 'whorl delete BUCKET KEY' takes it from the owner");
+        }
+    }
+
+    private static void requireApplied(Change<byte[]> change) {
+        if (!change.applied()) {
+            throw new CommandRejectedException("the condition does not hold: the register has "
+                    + change.current().map(held -> "version " + held.version()).orElse("no value"));
+        }
+    }
+
+    @Override
+    public Record where(RawKey key) {
+        return new ReplicaNodes(registers.name(), holders(key));
+    }
+
+    @Override
+    public List<Holder> holders(RawKey key) {
+        return registers.holders(key);
+    }
+
+    @Override
+    public Stream<RawKey> keys(Optional<RawKey> prefix) {
+        return entries(prefix).map(Map.Entry::getKey);
+    }
+
+    @Override
+    public Stream<Map.Entry<RawKey, RawValue>> entries(Optional<RawKey> prefix) {
+        Scan<RawKey, Held<byte[]>> scan = prefix.map(registers.scan()::prefix).orElseGet(registers::scan);
+        return scan.stream()
+                .filter(entry -> isPresent(entry.getKey(), entry.getValue()))
+                .map(entry -> Map.entry(entry.getKey(), content(entry.getValue())));
+    }
+}

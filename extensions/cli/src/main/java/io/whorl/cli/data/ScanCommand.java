@@ -1,0 +1,30 @@
+package io.whorl.cli.data;
+
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Lists the keys and values of a bucket. */
+@Command(
+        name = "scan",
+        description = "Lists the keys and values of a bucket, separated by tabs. They are not sorted. If a key has"
+                + " siblings, prints the latest; --json prints all.",
+        footer = {"", "Examples:", "  whorl scan carts --limit 20", "  whorl scan orders alice --json"})
+public final class ScanCommand extends ListingCommand {
+    @Option(names = "--key-base64", description = "Keys are in Base64, for keys that are not text.")
+    private boolean keyBase64;
+
+    @Option(names = "--base64", description = "Print the values in Base64, for values that are not text.")
+    private boolean base64;
+
+    @Override
+    ValueFormat keyFormat() {
+        return ValueFormat.of(keyBase64);
+    }
+
+    @Override
+    void list(String name, BucketAdapter bucket) {
+        new EntryPrinter(this, name, keyFormat(), ValueFormat.of(base64))
+                .printEntries(select(bucket::entries, Map.Entry::getKey), true);
+    }
+}

@@ -1,0 +1,57 @@
+package io.whorl.cli.data;
+
+import io.whorl.api.Bucket;
+import io.whorl.api.Holder;
+import io.whorl.api.Scan;
+import io.whorl.api.Versioned;
+import io.whorl.cli.data.RawValue.SiblingValues;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** An ordinary bucket. A bucket of sets is one too: each element is a composite key with an empty value. */
+record ValuesAdapter(Bucket<RawKey, byte[]> bucket) implements BucketAdapter {
+
+    @Override
+    public Optional<RawValue> get(RawKey key) {
+        Versioned<byte[]> versioned = bucket.fetch(key);
+        return versioned.isAbsent() ? Optional.empty() : Optional.of(new SiblingValues(versioned.values()));
+    }
+
+    @Override
+    public void put(RawKey key, byte[] value) {
+        bucket.put(key, value);
+    }
+
+    @Override
+    public void delete(RawKey key) {
+        bucket.delete(key);
+    }
+
+    @Override
+    public Record where(RawKey key) {
+        return bucket.explain(key);
+    }
+
+    @Override
+    public List<Holder> holders(RawKey key) {
+        return bucket.holders(key);
+    }
+
+    @Override
+    public Stream<RawKey> keys(Optional<RawKey> prefix) {
+        return scan(prefix).keys();
+    }
+
+    @Override
+    public Stream<Map.Entry<RawKey, RawValue>> entries(Optional<RawKey> prefix) {
+        return scan(prefix).stream()
+                .map(entry -> Map.entry(
+                        entry.getKey(), new SiblingValues(entry.getValue().values())));
+    }
+
+    private Scan<RawKey, Versioned<byte[]>> scan(Optional<RawKey> prefix) {
+        return prefix.map(bucket.scanVersions()::prefix).orElseGet(bucket::scanVersions);
+    }
+}

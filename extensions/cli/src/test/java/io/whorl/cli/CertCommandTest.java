@@ -1,0 +1,129 @@
+package io.whorl.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.whorl.Tls;
+import io.whorl.Whorl;
+import io.whorl.WhorlBuilder;
+import io.whorl.api.StartFailedException;
+import io.whorl.cli.CommandRunner.Printed;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Issues certificates, and uses them with a node. */
+class CertCommandTest {
+    private final CommandRunner whorl = CommandRunner.with();
+
+    @TempDir
+    private Path directory;
+
+    private String certs() {
+        return directory.resolve("certs").toString();
+    }
+
+    private WhorlBuilder node(String name) {
+        return Whorl.builder()
+                .partitions(4)
+                .listen("127.0.0.1", 0)
+                .tls(Tls.pem(Path.of(certs(), name + ".pem")).members("*.nodes.shop"));
+    }
+
+    private Printed status(Whorl node, String... options) throws Exception {
+        Path config = Files.writeString(directory.resolve("whorl.properties"), "at=" + node.address());
+        return CommandRunner.with(options).run("status", "--config", config.toString());
+    }
+
+    @Test
+    @Tag("slow")
+    void no_right_a_refused_certificate_and_no_answer_are_told_apart() throws Exception {
+        whorl.out("cert", certs(), "n1.nodes.shop");
+        whorl.out("cert", certs(), "ops.shop", "report.shop", "unlisted.shop", "--client");
+        whorl.out("cert", directory.resolve("other").toString(), "ops.shop", "--client");
+        Path access = Files.writeString(directory.resolve("access"), "ops.shop watch\nreport.shop read carts\n");
+        Whorl node = node("n1.nodes.shop").access(access).start();
+        try (node) {
+            assertThat(status(node, "--tls", certs() + "/ops.shop.pem").out()).contains("364 days", "healthy");
+            assertThat(status(node, "--tls", certs() + "/report.shop.pem"))
+                    .matches(printed -> printed.code() == 4
+                            && printed.err().startsWith("whorl: access denied: report.shop lacks the right watch"));
+            for (String file : new String[] {certs() + "/unlisted.shop.pem", directory + "/other/ops.shop.pem"}) {
+                assertThat(status(node, "--tls", file, "--timeout", "2"))
+                        .matches(printed ->
+                                printed.code() == 4 && printed.err().startsWith("whorl: certificate refused: "));
+            }
+            assertThat(status(node, "--timeout", "2"))
+                    .matches(printed -> printed.code() == 4 && printed.err().contains("with --tls"));
+            assertThat(status(node, "--tls", certs() + "/none.pem"))
+                    .matches(printed -> printed.code() == 4 && printed.err().startsWith("whorl: --tls: "));
+        }
+        assertThat(status(node, "--tls", certs() + "/ops.shop.pem", "--timeout", "1"))
+                .matches(printed -> printed.code() == 5 && printed.err().startsWith("whorl: no member of cluster"));
+    }
+
+    @Test
+    void a_certificate_near_its_end_is_in_the_status_and_its_exit_code() throws Exception {
+        whorl.out("cert", certs(), "n1.nodes.shop", "--days", "3");
+        try (Whorl node = node("n1.nodes.shop").start()) {
+            // A renewed certificate has the same authority, so the node accepts it.
+            whorl.out("cert", certs(), "n2.nodes.shop");
+            whorl.out("cert", certs(), "n2.nodes.shop", "--renew");
+
+            Printed text = status(node, "--tls", certs() + "/n2.nodes.shop.pem");
+            Printed json = status(node, "--tls", certs() + "/n2.nodes.shop.pem", "--json");
+
+            assertThat(text.out()).contains("the certificate of " + node.address() + " expires in 2 days");
+            assertThat(json.out()).startsWith("{\"nodeId\"").hasLineCount(1);
+            assertThat(json.err()).contains("expires in 2 days");
+            assertThat(new int[] {text.code(), json.code()}).containsOnly(7);
+        }
+    }
+
+    @Test
+    void a_node_cannot_use_a_clients_certificate() {
+        whorl.out("cert", certs(), "n1.nodes.shop", "--client");
+
+        assertThatThrownBy(() -> node("n1.nodes.shop").start()).isInstanceOf(StartFailedException.class);
+    }
+
+    @Test
+    @EnabledOnOs({OS.LINUX, OS.MAC})
+    void only_the_owner_can_read_a_key() throws Exception {
+        whorl.out("cert", certs(), "n1");
+
+        for (String file : new String[] {"authority.key", "n1.pem"}) {
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(Path.of(certs(), file))))
+                    .isEqualTo("rw-------");
+        }
+    }
+
+    @Test
+    void bad_input_changes_no_file() throws Exception {
+        assertThat(whorl.run("cert", certs(), "n1", "../n2").code()).isEqualTo(2);
+        assertThat(whorl.run("cert", certs(), "n1", "--days", "0").code()).isEqualTo(2);
+        assertThat(whorl.run("cert", certs(), "n1", "--renew").err()).contains("needs the authority");
+        assertThat(Path.of(certs())).doesNotExist();
+
+        whorl.out("cert", certs(), "n1");
+        String issued = Files.readString(Path.of(certs(), "n1.pem"));
+        assertThat(whorl.run("cert", certs(), "n2", "n1").err()).contains("add --renew");
+        whorl.out("cert", directory.resolve("other").toString(), "n1");
+        Files.copy(
+                directory.resolve("other/authority.key"),
+                Path.of(certs(), "authority.key"),
+                StandardCopyOption.REPLACE_EXISTING);
+        assertThat(whorl.run("cert", certs(), "n1", "--renew").err()).contains("are damaged");
+        Files.delete(Path.of(certs(), "authority.key"));
+        assertThat(whorl.run("cert", certs(), "n2").err()).contains("no such file");
+
+        assertThat(Path.of(certs(), "n1.pem")).hasContent(issued);
+        assertThat(Path.of(certs()).toFile().list()).containsExactlyInAnyOrder("authority.crt", "n1.pem");
+    }
+}

@@ -1,0 +1,52 @@
+package io.whorl.cli;
+
+import io.whorl.cli.command.Terminal;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.Writer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Runs commands in the test's process.
+ *
+ * @param options added to every command
+ */
+record CommandRunner(Terminal terminal, List<String> options) {
+
+    record Printed(int code, String out, String err) {}
+
+    /** Returns a runner whose output goes to a pipe. */
+    static CommandRunner with(String... options) {
+        return new CommandRunner(new Terminal(Optional.empty()), List.of(options));
+    }
+
+    CommandRunner onTerminal() {
+        return new CommandRunner(new Terminal(Optional.empty(), true), options);
+    }
+
+    Printed run(String... arguments) {
+        return runInto(new StringWriter(), arguments);
+    }
+
+    Printed runInto(Writer out, String... arguments) {
+        List<String> all = new ArrayList<>(List.of(arguments));
+        all.addAll(options);
+        StringWriter err = new StringWriter();
+        int code = Main.commandLine(terminal)
+                .setOut(new PrintWriter(out))
+                .setErr(new PrintWriter(err))
+                .execute(all.toArray(String[]::new));
+        return new Printed(code, out.toString(), err.toString());
+    }
+
+    /** Runs a command that must succeed, and returns its output. */
+    String out(String... arguments) {
+        Printed printed = run(arguments);
+        if (printed.code() != 0) {
+            throw new AssertionError(List.of(arguments) + " failed: " + printed);
+        }
+        return printed.out();
+    }
+}

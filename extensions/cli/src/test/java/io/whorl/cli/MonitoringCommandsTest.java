@@ -1,0 +1,69 @@
+package io.whorl.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.api.Codec;
+import io.whorl.cli.CommandRunner.Printed;
+import io.whorl.testkit.TestCluster;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests {@code status}, {@code metrics} and {@code wait}. */
+class MonitoringCommandsTest {
+    private TestCluster cluster;
+    private CommandRunner whorl;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws Exception {
+        cluster = TestCluster.builder(3).overTcp().start();
+        Path config = Files.writeString(
+                directory.resolve("whorl.properties"), "at=" + cluster.node(0).address() + "\ncluster=test\n");
+        whorl = CommandRunner.with("--config", config.toString());
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    @Test
+    void metrics_are_shown_side_by_side_or_for_one_member() {
+        cluster.node(1).bucket("carts", Codec.utf8(), Codec.utf8()).put("alice", "book");
+        String address = cluster.node(1).address();
+
+        assertThat(whorl.out("metrics", "--prefix", "requests.put.ok"))
+                .matches("METRIC( +\\S+){3}\nrequests.put.ok( +[01]){3}\n");
+        assertThat(whorl.out("metrics", address, "--prefix", "requests.put.ok", "--json"))
+                .endsWith("\"address\":\"" + address + "\",\"metrics\":{\"requests.put.ok\":1}}\n");
+    }
+
+    @Test
+    @Tag("slow")
+    void a_member_that_is_down_is_in_the_status_and_blocks_the_wait_until_it_has_caught_up() throws Exception {
+        var carts = cluster.node(0).bucket("carts", Codec.utf8(), Codec.utf8());
+        String down = cluster.node(2).address();
+        cluster.stop(2);
+        carts.put("alice", "book");
+
+        Printed status = whorl.run("status");
+        assertThat(status.code()).isEqualTo(5);
+        assertThat(status.out()).containsPattern(down + " .* no response\n").contains("cannot reach 1 of the members");
+        Printed impatient = whorl.run("wait", "--timeout", "2");
+        assertThat(impatient.code()).isEqualTo(5);
+        assertThat(impatient.err()).contains("no node should be stopped yet, after waiting for 2 s: member", down);
+
+        CompletableFuture<Printed> waiting = CompletableFuture.supplyAsync(() -> whorl.run("wait", "--timeout", "60"));
+        cluster.restart(2);
+
+        assertThat(waiting.get(2, TimeUnit.MINUTES).out()).isEqualTo("any one node may be stopped\n");
+        assertThat(carts.explain("alice").isAgreed()).isTrue();
+        assertThat(whorl.run("wait", "--nodes", "4", "--timeout", "1").err()).contains("has 3 of 4 members");
+    }
+}

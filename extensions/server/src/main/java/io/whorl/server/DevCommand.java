@@ -1,0 +1,99 @@
+package io.whorl.server;
+
+import io.whorl.Whorl;
+import io.whorl.api.StartFailedException;
+import io.whorl.cli.command.CommandFailedException;
+import io.whorl.cli.command.ExitCodeHandler;
+import io.whorl.cli.command.PrintingCommand;
+import io.whorl.core.ring.Address;
+import java.util.List;
+import java.util.OptionalInt;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Runs three nodes with sample data, for trying Whorl. */
+@Command(
+        name = "dev",
+        description = "Runs three nodes on this machine, with sample data and a little traffic, until you press Ctrl+C."
+                + " The data is kept in memory.",
+        footer = {"", "Examples:", "  whorl dev", "  whorl dev --empty --port 0"})
+public final class DevCommand extends PrintingCommand {
+    private static final String INTRODUCTION = """
+            Three nodes hold the data of a small tea shop. Try this in another terminal:
+
+              export WHORL_AT=%s
+              whorl status                      # the members and their health
+              whorl bucket list                 # one bucket of each kind
+              whorl scan products --prefix s    # keys and values
+              whorl put carts dave oolong       # a write
+              whorl where carts dave            # its three replicas
+              whorl get carts bob --json        # two concurrent values
+              whorl get views sencha            # a counter
+              whorl get shelves green           # a set
+              whorl get tasting-seats seat-1    # a linearizable register
+            """;
+
+    @Option(
+            names = "--port",
+            paramLabel = "PORT",
+            description = "The port of the first node; 0 for any. Default: 7701 if it is free, or else any.")
+    private Integer port;
+
+    @Option(names = "--empty", description = "Start without sample data and traffic.")
+    private boolean empty;
+
+    /** The JSON output. Public because it is serialized by reflection. */
+    public record DevOutput(boolean ready, List<String> addresses) {}
+
+    @Override
+    protected boolean isMutating() {
+        return false;
+    }
+
+    @Override
+    public Integer call() {
+        if (port != null && (port < 0 || port > Address.MAX_PORT)) {
+            throw new IllegalArgumentException("--port must be from 0 to " + Address.MAX_PORT + ", but was " + port);
+        }
+        try (StopSignal signal = StopSignal.install()) {
+            signal.interrupting(this::start).ifPresent(cluster -> serve(cluster, signal));
+            return 0;
+        }
+    }
+
+    private DevCluster start() {
+        try {
+            return DevCluster.start(port == null ? OptionalInt.empty() : OptionalInt.of(port));
+        } catch (StartFailedException e) {
+            throw new CommandFailedException(ExitCodeHandler.NODE_FAILED, e.getMessage());
+        }
+    }
+
+    private void serve(DevCluster cluster, StopSignal signal) {
+        try (cluster) {
+            if (empty) {
+                announceAndWait(cluster, signal);
+                return;
+            }
+            SampleShop.stock(cluster.nodes().get(0));
+            SampleTraffic traffic = SampleTraffic.start(cluster.nodes());
+            try (traffic) {
+                announceAndWait(cluster, signal);
+            }
+        }
+    }
+
+    private void announceAndWait(DevCluster cluster, StopSignal signal) {
+        List<String> addresses = cluster.nodes().stream().map(Whorl::address).toList();
+        if (!empty && !isJson()) {
+            print(INTRODUCTION.replace("%s", cluster.address()), null);
+        }
+        print(
+                "ready: three nodes at " + String.join(",", addresses) + "; Ctrl+C stops them",
+                new DevOutput(true, addresses));
+        signal.awaitOr(cluster.allStopped());
+        if (!signal.isReceived()) {
+            throw new CommandFailedException(ExitCodeHandler.NODE_FAILED, "all three nodes have stopped");
+        }
+    }
+}

@@ -1,0 +1,113 @@
+package io.whorl.server;
+
+import io.whorl.StopReason;
+import io.whorl.Whorl;
+import io.whorl.WhorlBuilder;
+import io.whorl.api.StartFailedException;
+import io.whorl.cli.command.CommandFailedException;
+import io.whorl.cli.command.ExitCodeHandler;
+import io.whorl.cli.command.PrintingCommand;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Runs one node until a signal arrives or the node stops. */
+@Command(
+        name = "serve",
+        description = "Runs a node until it receives SIGTERM. Prints a line that starts with 'ready' when it serves."
+                + " Each option can also be an environment variable, such as WHORL_CONTACT_POINTS, or a line in the"
+                + " file of --config.",
+        abbreviateSynopsis = true,
+        sortOptions = false,
+        footer = {
+            "",
+            "Examples:",
+            "  whorl serve --data /var/lib/whorl",
+            "  whorl serve --data /var/lib/whorl --listen shop-1:7701 --tls shop-1.pem \\",
+            "      --contact-points shop-1:7701,shop-2:7701,shop-3:7701",
+            "  whorl serve --config /etc/whorl/whorl.properties"
+        })
+public final class ServeCommand extends PrintingCommand {
+    private static final Duration DEFAULT_RESTART_PATIENCE = Duration.ofMinutes(2);
+
+    @Option(names = "--config", paramLabel = "FILE", description = "A file with lines such as listen=shop-1:7701.")
+    private Path config;
+
+    @Spec
+    private CommandSpec command;
+
+    /** The JSON output. Public because it is serialized by reflection. */
+    public record ReadyOutput(boolean ready, String nodeId, String address) {}
+
+    private ServeCommand() {}
+
+    /** Returns the command with a flag for each {@link ServerOption}. */
+    static CommandSpec withFlags() {
+        CommandSpec spec = CommandSpec.forAnnotatedObject(new ServeCommand());
+        for (ServerOption option : ServerOption.values()) {
+            spec.addOption(option.toSpec());
+        }
+        return spec;
+    }
+
+    @Override
+    protected boolean isMutating() {
+        return false;
+    }
+
+    @Override
+    public Integer call() {
+        ServerSettings settings = ServerSettings.read(
+                command.commandLine().getParseResult(), System.getenv(), Optional.ofNullable(config));
+        ServerLog.configure(settings.find(ServerOption.LOG_LEVEL));
+        NodeConfiguration configuration = new NodeConfiguration(settings);
+        WhorlBuilder builder = configuration.builder();
+        Duration patience = settings.find(ServerOption.RESTART_PATIENCE)
+                .map(OptionValue::asDuration)
+                .orElse(DEFAULT_RESTART_PATIENCE);
+        Optional<ReadyFile> readyFile =
+                settings.find(ServerOption.READY_FILE).map(file -> ReadyFile.prepare(file.asPath(), patience));
+        configuration.warnings().forEach(warning -> remark("warning: " + warning));
+        try (StopSignal signal = StopSignal.install()) {
+            return signal.interrupting(() -> start(builder))
+                    .map(node -> serve(node, readyFile, signal))
+                    .orElse(0);
+        }
+    }
+
+    private static Whorl start(WhorlBuilder builder) {
+        try {
+            return builder.start();
+        } catch (StartFailedException e) {
+            throw new CommandFailedException(ExitCodeHandler.NODE_FAILED, e.getMessage());
+        }
+    }
+
+    private int serve(Whorl node, Optional<ReadyFile> readyFile, StopSignal signal) {
+        try (node) {
+            try {
+                readyFile.ifPresent(file -> file.createWhenNextMayStop(node));
+                print(
+                        "ready: node " + node.nodeId() + " at " + node.address(),
+                        new ReadyOutput(true, node.nodeId(), node.address()));
+                signal.awaitOr(node.stopped());
+            } finally {
+                readyFile.ifPresent(ReadyFile::close);
+            }
+        }
+        return exitCode(node.stopped().toCompletableFuture().join());
+    }
+
+    private int exitCode(StopReason reason) {
+        if (reason.kind() == StopReason.Kind.LEFT) {
+            remark("the node has left the cluster; its data directory cannot be used again");
+        } else if (reason.kind() != StopReason.Kind.CLOSED) {
+            throw new CommandFailedException(ExitCodeHandler.NODE_FAILED, "the node has stopped: " + reason.message());
+        }
+        return 0;
+    }
+}

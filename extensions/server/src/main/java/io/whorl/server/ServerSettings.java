@@ -1,0 +1,128 @@
+package io.whorl.server;
+
+import java.io.IOException;
+import java.io.StringReader;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParseResult;
+
+/** The options of one server. A flag overrides an environment variable, which overrides the configuration file. */
+final class ServerSettings {
+    private static final String CONFIG_VARIABLE = "WHORL_CONFIG";
+
+    /** The variables for the client's commands, and those that Kubernetes defines for a service named whorl. */
+    private static final Pattern FOREIGN_VARIABLE =
+            Pattern.compile("WHORL_(AT|CONFIG|(\\w+_)?(SERVICE_HOST|SERVICE_PORT\\w*|PORT(_\\d+_\\w+)?))");
+
+    private static final Pattern PROPERTY_NAME = Pattern.compile("[a-zA-Z._-]{1,40}");
+
+    private final Map<ServerOption, OptionValue> values = new EnumMap<>(ServerOption.class);
+    private final List<String> unknownVariables = new ArrayList<>();
+
+    private ServerSettings() {}
+
+    /** @param config the value of {@code --config} */
+    static ServerSettings read(ParseResult flags, Map<String, String> environment, Optional<Path> config) {
+        ServerSettings settings = new ServerSettings();
+        config.or(() -> Optional.ofNullable(environment.get(CONFIG_VARIABLE))
+                        .filter(text -> !text.isBlank())
+                        .map(text -> new OptionValue(CONFIG_VARIABLE, text).asPath()))
+                .ifPresent(settings::readFile);
+        settings.readEnvironment(environment);
+        settings.readFlags(flags);
+        return settings;
+    }
+
+    Optional<OptionValue> find(ServerOption option) {
+        return Optional.ofNullable(values.get(option));
+    }
+
+    boolean has(ServerOption option) {
+        return values.containsKey(option);
+    }
+
+    boolean isOn(ServerOption option) {
+        return find(option).map(OptionValue::asBoolean).orElse(false);
+    }
+
+    /** Returns the variables that start with {@code WHORL_} and mean nothing, probably because of a typo. */
+    List<String> unknownVariables() {
+        return List.copyOf(unknownVariables);
+    }
+
+    private void readFile(Path file) {
+        Properties properties = new Properties();
+        try {
+            // A backslash in a Windows path must not start an escape sequence.
+            properties.load(new StringReader(
+                    Files.readString(file).replaceFirst("^\ufeff", "").replace("\\", "\\\\")));
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read " + file + ": " + e, e);
+        }
+        Map<ServerOption, OptionValue> found = new EnumMap<>(ServerOption.class);
+        for (String name : new TreeSet<>(properties.stringPropertyNames())) {
+            // If the file is a private key by mistake, its lines are parsed as names, and must not be repeated.
+            ServerOption option = ServerOption.named(name)
+                    .orElseThrow(() -> new IllegalArgumentException(file + " has an unknown option"
+                            + (PROPERTY_NAME.matcher(name).matches() ? " '" + name + "'" : "")
+                            + "; expected lines such as listen=10.0.0.1:7701, with the names that 'whorl help serve'"
+                            + " lists"));
+            add(
+                    found,
+                    option,
+                    new OptionValue(
+                            name + " in " + file, properties.getProperty(name).strip()));
+        }
+        values.putAll(found);
+    }
+
+    private void readEnvironment(Map<String, String> environment) {
+        Map<ServerOption, OptionValue> found = new EnumMap<>(ServerOption.class);
+        new TreeMap<>(environment).forEach((name, text) -> {
+            if (name.startsWith("WHORL_") && !FOREIGN_VARIABLE.matcher(name).matches()) {
+                ServerOption.named(name)
+                        .ifPresentOrElse(
+                                option -> add(found, option, new OptionValue(name, text.strip())),
+                                () -> unknownVariables.add(name));
+            }
+        });
+        values.putAll(found);
+    }
+
+    private void readFlags(ParseResult flags) {
+        for (ServerOption option : ServerOption.values()) {
+            OptionSpec flag = flags.matchedOption(option.flag());
+            if (flag != null) {
+                Object value = flag.getValue();
+                values.put(option, requireText(new OptionValue(option.flag(), value.toString())));
+            }
+        }
+    }
+
+    private static void add(Map<ServerOption, OptionValue> source, ServerOption option, OptionValue value) {
+        OptionValue other = source.put(option, requireText(value));
+        if (other != null && !other.text().equals(value.text())) {
+            throw new IllegalArgumentException(
+                    other.origin() + " and " + value.origin() + " are the same option, but differ; remove one");
+        }
+    }
+
+    /** An empty value usually comes from an undefined variable. Ignoring it could turn off TLS or the data directory. */
+    private static OptionValue requireText(OptionValue value) {
+        if (value.text().isBlank()) {
+            throw new IllegalArgumentException(value.origin() + " is empty; give it a value, or leave it out");
+        }
+        return value;
+    }
+}

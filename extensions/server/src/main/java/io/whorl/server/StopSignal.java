@@ -1,0 +1,122 @@
+package io.whorl.server;
+
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandleProxies;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * Turns SIGTERM and SIGINT into a request that the command's own thread carries out. With a shutdown hook instead, a
+ * process that has closed its node in order would exit with 143, which supervisors report as a failure.
+ *
+ * <p>The JDK's only API for signals is {@code sun.misc.Signal}, in the module {@code jdk.unsupported}. It is called by
+ * reflection, because javac's warning about it cannot be suppressed.
+ */
+final class StopSignal implements AutoCloseable {
+    private static final List<String> SIGNALS = List.of("TERM", "INT");
+
+    private final CompletableFuture<Void> received = new CompletableFuture<>();
+    private final List<Object> previousHandlers = new ArrayList<>();
+    private Thread starting;
+
+    private StopSignal() {}
+
+    /** Handles the signals until the first one arrives. A second signal ends the process at once. */
+    static StopSignal install() {
+        StopSignal signal = new StopSignal();
+        signal.replaceHandlers();
+        return signal;
+    }
+
+    private synchronized void replaceHandlers() {
+        try {
+            MethodHandle callback = MethodHandles.lookup().bind(this, "onSignal", MethodType.methodType(void.class));
+            Object handler = MethodHandleProxies.asInterfaceInstance(
+                    Class.forName("sun.misc.SignalHandler"), MethodHandles.dropArguments(callback, 0, Object.class));
+            for (String name : SIGNALS) {
+                previousHandlers.add(handle(name, handler));
+            }
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalArgumentException(
+                    "this Java runtime does not allow handling SIGTERM, so a node could not close in order; use one"
+                            + " with the module jdk.unsupported, and without the option -Xrs",
+                    e);
+        }
+    }
+
+    /** Installs a handler, and returns the previous one. */
+    private static Object handle(String name, Object handler) throws ReflectiveOperationException {
+        Class<?> signal = Class.forName("sun.misc.Signal");
+        return signal.getMethod("handle", signal, Class.forName("sun.misc.SignalHandler"))
+                .invoke(null, signal.getConstructor(String.class).newInstance(name), handler);
+    }
+
+    private synchronized void onSignal() {
+        close();
+        received.complete(null);
+        if (starting != null) {
+            starting.interrupt();
+        }
+    }
+
+    /**
+     * Runs a step that may block for long, and that releases its resources if it is interrupted.
+     *
+     * @return the step's result, or empty if a signal has cut it short
+     */
+    <T> Optional<T> interrupting(Supplier<T> step) {
+        synchronized (this) {
+            if (isReceived()) {
+                return Optional.empty();
+            }
+            starting = Thread.currentThread();
+        }
+        try {
+            return Optional.of(step.get());
+        } catch (RuntimeException e) {
+            if (isReceived()) {
+                return Optional.empty();
+            }
+            throw e;
+        } finally {
+            synchronized (this) {
+                starting = null;
+                // An interrupt that came too late for the step must not disturb the orderly close.
+                Thread.interrupted();
+            }
+        }
+    }
+
+    boolean isReceived() {
+        return received.isDone();
+    }
+
+    /** Blocks until a signal arrives. */
+    void await() {
+        received.join();
+    }
+
+    /** Blocks until a signal arrives or the stage completes. */
+    void awaitOr(CompletionStage<?> other) {
+        CompletableFuture.anyOf(received, other.toCompletableFuture()).join();
+    }
+
+    /** Restores the previous handlers. */
+    @Override
+    public synchronized void close() {
+        try {
+            for (int i = 0; i < previousHandlers.size(); i++) {
+                handle(SIGNALS.get(i), previousHandlers.get(i));
+            }
+            previousHandlers.clear();
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot restore the signal handlers", e);
+        }
+    }
+}

@@ -1,0 +1,153 @@
+package io.whorl.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.server.OperatorShell.CommandOutcome;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * An operator's first day, as docs/operating/server.md describes it, with the command line alone. The servers and the
+ * main steps are processes. The commands that prepare or check a step run in the test's process, which is faster.
+ */
+@Tag("slow")
+class OperatorsWalkTest {
+    private static final int ROWS = 200;
+
+    private final Map<Integer, WhorlProcess> servers = new TreeMap<>();
+    private final Map<Integer, String> addresses = new TreeMap<>();
+    private OperatorShell shell;
+
+    @BeforeEach
+    void open(@TempDir Path home) {
+        shell = new OperatorShell(home);
+    }
+
+    @AfterEach
+    void close() {
+        shell.close();
+    }
+
+    @Test
+    void an_operator_runs_a_cluster_without_writing_java() throws Exception {
+        startThreeServersWithTls();
+        importATable();
+        restartOneByOneWithoutAFailedRequest();
+        addAFourthServer();
+        restoreABackup();
+        for (WhorlProcess server : servers.values()) {
+            assertThat(server.terminate()).as(server.errors()).isZero();
+        }
+    }
+
+    private void startThreeServersWithTls() throws Exception {
+        shell.start("cert", "certs", "n1.nodes.shop", "n2.nodes.shop", "n3.nodes.shop", "n4.nodes.shop")
+                .awaitSuccess();
+        shell.start("cert", "certs", "ops.shop", "--client").awaitSuccess();
+        shell.write("access", "ops.shop read,write *\nops.shop watch,operate\n");
+        Path settings = shell.write(
+                "server.properties", "cluster=shop\nmembers=*.nodes.shop\naccess=access\npartitions=16\nlanes=1\n");
+        // The ports are not known in advance, so the first node bootstraps the cluster alone.
+        startServer(1);
+        awaitServer(1);
+        startServer(2);
+        startServer(3);
+        awaitServer(2);
+        awaitServer(3);
+        shell.write(
+                ".whorl.properties",
+                "at=" + String.join(",", addresses.values()) + "\ncluster=shop\ntls="
+                        + settings.resolveSibling("certs/ops.shop.pem"));
+        shell.run("wait", "--nodes", "3");
+        assertThat(shell.succeedHere("status").lines().skip(1)).hasSize(3).allMatch(row -> row.contains("364 days"));
+    }
+
+    /** Starts a server. One that has run before listens on the port that it was given then. */
+    private void startServer(int number) throws Exception {
+        List<String> arguments = new ArrayList<>(List.of("serve", "--config", "server.properties"));
+        arguments.addAll(List.of("--data", "data-" + number, "--tls", "certs/n" + number + ".nodes.shop.pem"));
+        if (!addresses.isEmpty()) {
+            arguments.addAll(List.of("--contact-points", String.join(",", addresses.values())));
+        }
+        Map<String, String> environment = Map.of("WHORL_LISTEN", addresses.getOrDefault(number, "127.0.0.1:0"));
+        servers.put(number, shell.start(environment, arguments.toArray(String[]::new)));
+    }
+
+    private void awaitServer(int number) throws Exception {
+        addresses.put(number, servers.get(number).awaitReady());
+    }
+
+    private void importATable() throws Exception {
+        shell.write(
+                "products.csv",
+                IntStream.range(0, ROWS)
+                        .mapToObj(row -> "p" + row + ",tea " + row + "\n")
+                        .collect(Collectors.joining("", "key,value\n", "")));
+        shell.succeedHere("bucket", "create", "products");
+
+        assertThat(shell.run("import", "products", "products.csv")).contains(ROWS + " keys imported");
+        assertThat(shell.succeedHere("get", "products", "p7")).contains("tea 7");
+    }
+
+    private void restartOneByOneWithoutAFailedRequest() throws Exception {
+        shell.succeedHere("bucket", "create", "orders");
+        AtomicBoolean restarting = new AtomicBoolean(true);
+        CompletableFuture<Integer> orders = CompletableFuture.supplyAsync(() -> placeOrdersWhile(restarting));
+        try {
+            for (int number : List.copyOf(servers.keySet())) {
+                assertThat(servers.get(number).terminate()).isZero();
+                startServer(number);
+                shell.run("wait");
+                awaitServer(number);
+            }
+        } finally {
+            restarting.set(false);
+        }
+
+        int placed = orders.get(2, TimeUnit.MINUTES);
+        assertThat(placed).isPositive();
+        assertThat(shell.succeedHere("keys", "orders").lines()).hasSize(placed);
+        assertThat(shell.succeedHere("status", "--json").lines())
+                .hasSize(3)
+                .allMatch(status -> status.contains("\"lastEnd\":\"closed\""));
+    }
+
+    /** Writes and reads back one key after another. Every command must succeed at its first attempt. */
+    private int placeOrdersWhile(AtomicBoolean condition) {
+        int placed = 0;
+        for (; condition.get(); placed++) {
+            assertThat(shell.runHere("put", "orders", "o" + placed, "tea")).isEqualTo(new CommandOutcome(0, ""));
+            assertThat(shell.runHere("get", "orders", "o" + placed)).isEqualTo(new CommandOutcome(0, "tea\n"));
+        }
+        return placed;
+    }
+
+    private void addAFourthServer() throws Exception {
+        startServer(4);
+        shell.run("wait", "--nodes", "4");
+        awaitServer(4);
+
+        assertThat(shell.succeedHere("status")).contains(addresses.values());
+    }
+
+    private void restoreABackup() throws Exception {
+        shell.run("backup", "monday");
+        shell.succeedHere("bucket", "drop", "products", "--yes");
+
+        assertThat(shell.run("restore", "monday", "--bucket", "products")).contains(ROWS + " keys restored");
+        assertThat(shell.succeedHere("scan", "products").lines()).hasSize(ROWS).anyMatch(row -> row.contains("tea 7"));
+    }
+}

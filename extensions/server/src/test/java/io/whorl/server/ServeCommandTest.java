@@ -1,0 +1,80 @@
+package io.whorl.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.server.OperatorShell.CommandOutcome;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks how a server's process starts and ends. */
+@Tag("slow")
+class ServeCommandTest {
+    @TempDir
+    private Path home;
+
+    private OperatorShell shell;
+
+    @BeforeEach
+    void open() {
+        shell = new OperatorShell(home);
+    }
+
+    @AfterEach
+    void close() {
+        shell.close();
+    }
+
+    @Test
+    void exits_with_a_failure_if_its_directory_is_in_use_or_the_node_stops_itself() throws Exception {
+        WhorlProcess server = shell.start("serve", "--listen", "0", "--data", "data", "--ready-file", "ready");
+        assertThat(server.awaitReady()).startsWith("127.0.0.1:");
+        OperatorShell.await("the ready file exists", () -> Files.exists(home.resolve("ready")));
+
+        WhorlProcess second = shell.start("serve", "--listen", "0", "--data", "data");
+        assertThat(second.awaitExit()).as(second.errors()).isEqualTo(8);
+        Files.move(home.resolve("data"), home.resolve("moved"));
+
+        assertThat(server.awaitExit()).as(server.errors()).isEqualTo(8);
+        assertThat(server.errors()).contains("whorl: the node has stopped: ");
+        assertThat(home.resolve("ready")).doesNotExist();
+    }
+
+    @Test
+    void a_signal_ends_the_wait_for_the_other_nodes() throws Exception {
+        WhorlProcess server = shell.start("serve", "--listen", "0", "--founding-nodes", "3", "--start-timeout", "1h");
+        OperatorShell.await("the node has started", () -> server.errors().contains(" INFO "));
+
+        assertThat(server.terminate()).as(server.errors()).isZero();
+        assertThat(server.errors()).contains("without --data, this node keeps its data in memory");
+    }
+
+    @Test
+    void dev_serves_the_commands_that_it_suggests() throws Exception {
+        WhorlProcess dev = shell.start("dev", "--port", "0");
+        shell.write(".whorl.properties", "at=" + dev.awaitLine("export WHORL_AT=(\\S+)"));
+        String suggestionOrEnd = "^(?:  whorl (?=\\w)|(?=ready))([^#]*)";
+
+        int tried = 0;
+        for (String line = dev.awaitLine(suggestionOrEnd);
+                !line.startsWith("ready");
+                line = dev.awaitLine(suggestionOrEnd)) {
+            CommandOutcome outcome = shell.runHere(line.strip().split(" "));
+            assertThat(outcome.code()).as(line + outcome.output()).isZero();
+            tried++;
+        }
+
+        assertThat(tried).isGreaterThan(5);
+        assertThat(shell.runHere("get", "carts", "bob", "--json").output()).contains("assam", "matcha");
+        assertThat(shell.runHere("get", "jobs", "restock").output()).isEqualTo("locked\n");
+        OperatorShell.await(
+                "a visitor has a session",
+                () -> shell.runHere("keys", "sessions").output().contains("guest-"));
+        assertThat(dev.terminate()).as(dev.errors()).isZero();
+        assertThat(dev.errors()).isEmpty();
+    }
+}

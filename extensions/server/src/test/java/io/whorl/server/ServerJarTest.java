@@ -1,0 +1,30 @@
+package io.whorl.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks that the runnable jar works without any other class path entries. */
+@Tag("slow")
+class ServerJarTest {
+    private static final List<String> JAR = List.of(
+            "-jar", Path.of("target", "whorl-server.jar").toAbsolutePath().toString());
+
+    @Test
+    void serves_from_a_data_directory_and_is_a_client_too(@TempDir Path home) throws Exception {
+        try (WhorlProcess server =
+                WhorlProcess.start(JAR, home, Map.of(), "serve", "--listen", "127.0.0.1:0", "--data", "data")) {
+            Map<String, String> environment = Map.of("WHORL_AT", server.awaitReady());
+            try (WhorlProcess status = WhorlProcess.start(JAR, home, environment, "status")) {
+                assertThat(status.awaitSuccess()).contains("healthy");
+            }
+            assertThat(server.terminate()).as(server.errors()).isZero();
+            assertThat(server.errors()).contains(" INFO ");
+        }
+    }
+}

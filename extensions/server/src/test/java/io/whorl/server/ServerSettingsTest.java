@@ -1,0 +1,120 @@
+package io.whorl.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+
+/** Reads and checks a server's options, without starting a node. */
+class ServerSettingsTest {
+    @TempDir
+    private Path directory;
+
+    private ServerSettings read(String file, Map<String, String> environment, String... flags) throws IOException {
+        Path config = Files.writeString(directory.resolve("server.properties"), file);
+        return ServerSettings.read(
+                new CommandLine(ServeCommand.withFlags()).parseArgs(flags), environment, Optional.of(config));
+    }
+
+    private static String text(ServerSettings settings, ServerOption option) {
+        return settings.find(option).orElseThrow().text();
+    }
+
+    @Test
+    void a_flag_overrides_the_environment_which_overrides_the_file() throws IOException {
+        ServerSettings settings = read(
+                "\ufeffzone = file \r\nwhorl.cluster-name=file\ndata=C:\\whorl\\temp\nweight=1\n",
+                Map.of("WHORL_CLUSTERNAME", "variable", "WHORL_WEIGHT", "2", "WHORL_CONTACT_POINTS", "a:1"),
+                "--weight",
+                "3",
+                "--tls-accepting-plain");
+
+        assertThat(text(settings, ServerOption.ZONE)).isEqualTo("file");
+        assertThat(text(settings, ServerOption.DATA)).isEqualTo("C:\\whorl\\temp");
+        assertThat(text(settings, ServerOption.CLUSTER)).isEqualTo("variable");
+        assertThat(text(settings, ServerOption.CONTACT_POINTS)).isEqualTo("a:1");
+        assertThat(text(settings, ServerOption.WEIGHT)).isEqualTo("3");
+        assertThat(settings.isOn(ServerOption.ACCEPTING_PLAIN)).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+                    WHORL_LISTEN         | shop-1     | WHORL_LISTEN was 'shop-1'; expected HOST:PORT
+                    WHORL_CONTACT_POINTS | a:1,b      | WHORL_CONTACT_POINTS: "b" is not host:port
+                    WHORL_PARTITIONS     | 100        | WHORL_PARTITIONS was '100'; expected a power of two
+                    WHORL_WEIGHT         | heavy      | WHORL_WEIGHT was 'heavy'; expected a whole number
+                    WHORL_MEMORY         | 99999999TB | WHORL_MEMORY was '99999999TB'; expected a size
+                    WHORL_MAX_VALUE_SIZE | 4GB        | WHORL_MAX_VALUE_SIZE was '4GB'; expected
+                    WHORL_START_TIMEOUT  | 30         | WHORL_START_TIMEOUT was '30'; expected a time with its unit
+                    WHORL_TLS            | " "        | WHORL_TLS is empty
+                    WHORL_ACCESS         | access     | WHORL_ACCESS requires --members
+                    WHORL_MEMBERS        | *.nodes    | WHORL_MEMBERS requires --tls
+                    """)
+    void an_invalid_value_is_reported_with_its_origin(String variable, String value, String message) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new NodeConfiguration(read("", Map.of(variable, value))).builder())
+                .withMessageStartingWith(message);
+    }
+
+    @Test
+    void a_typo_is_an_error_in_the_file_and_a_warning_in_the_environment() throws IOException {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> read("tsl=node.pem", Map.of()))
+                .withMessageContaining("unknown option 'tsl'");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> read("data=a\ndata-directory=b", Map.of()))
+                .withMessageContaining("are the same option");
+        Map<String, String> environment =
+                Map.of("WHORL_TSL", "x", "WHORL_SERVICE_HOST", "x", "WHORL_PORT_7701_TCP_ADDR", "x", "WHORL_AT", "x");
+
+        assertThat(new NodeConfiguration(read("data=here", environment)).warnings())
+                .containsExactly("WHORL_TSL is not an option of 'whorl serve', and is ignored");
+    }
+
+    @Test
+    void warns_of_a_port_that_other_machines_reach_without_tls() throws IOException {
+        assertThat(new NodeConfiguration(read("data=here\nlisten=0.0.0.0:7701", Map.of())).warnings())
+                .containsExactly("without --tls, any process that can reach 0.0.0.0:7701 has all rights");
+    }
+
+    @Test
+    void a_private_key_in_the_wrong_place_is_not_repeated() {
+        String secret = "MIGHAgEAMBMGByqGSM49AgEGCCqGSM49AwEHBG0wawIBAQQgNotARealKey0123";
+        String key = "-----BEGIN PRIVATE KEY-----\n" + secret + "\n-----END PRIVATE KEY-----";
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new NodeConfiguration(read("", Map.of("WHORL_TLS", key))).builder())
+                .withMessageContaining("not its content")
+                .withMessageNotContaining(secret);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> read(secret, Map.of()))
+                .withMessageNotContaining(secret);
+    }
+
+    @Test
+    void parses_sizes_times_and_ports() {
+        assertThat(new OptionValue("x", "256MB").asBytes()).isEqualTo(256L << 20);
+        assertThat(new OptionValue("x", "2m").asDuration()).isEqualTo(Duration.ofMinutes(2));
+        assertThat(new OptionValue("x", "PT1.5S").asDuration()).isEqualTo(Duration.ofMillis(1_500));
+        assertThat(new OptionValue("x", "7702").asAddress()).hasToString("127.0.0.1:7702");
+    }
+
+    @Test
+    void the_ready_file_never_replaces_a_file_with_content() throws IOException {
+        Path file = Files.writeString(directory.resolve("notes"), "keep");
+
+        assertThatThrownBy(() -> ReadyFile.prepare(file, Duration.ZERO)).hasMessageContaining("not an empty file");
+        assertThat(file).hasContent("keep");
+    }
+}
