@@ -199,6 +199,16 @@ public final class WhorlBuilder {
     }
 
     /**
+     * Sets how much of the heap the data of a node without a data directory may occupy, including hints and the overhead
+     * of each entry. Near this limit, puts throw {@link io.whorl.api.StorageFullException}, while reads and deletes go
+     * on. At least 1 MiB. By default, all such nodes in the JVM share half of the maximum heap size. The option has no
+     * effect on a node with a {@linkplain #dataDirectory data directory}.
+     */
+    public WhorlBuilder maxInMemoryBytes(long bytes) {
+        return set(HostOptions.MAX_IN_MEMORY_BYTES, bytes);
+    }
+
+    /**
      * Sets how many bytes of hints this node stores for one unreachable member. The node rejects further hints for that
      * member, which then catches up through anti-entropy. At least 1; default 256 MiB.
      */

@@ -1,6 +1,7 @@
 package io.whorl.testkit;
 
 import io.whorl.core.spi.Space;
+import io.whorl.core.spi.SpaceReserve;
 import io.whorl.core.spi.StorageCache;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
@@ -14,7 +15,7 @@ import java.util.function.Consumer;
  * syncs are discarded while the node keeps running, as a process may for an instant before it dies. Closing this engine
  * leaves an in-memory disk open.
  */
-final class CrashableStorageEngine implements StorageEngine {
+final class CrashableStorageEngine implements StorageEngine, SpaceReserve {
     private final StorageEngine disk;
     private final boolean outlivesNode;
     private volatile boolean cut;
@@ -42,6 +43,23 @@ final class CrashableStorageEngine implements StorageEngine {
     @Override
     public StorageCache cache() {
         return disk.cache();
+    }
+
+    @Override
+    public boolean hasSpace() {
+        return disk.hasSpace();
+    }
+
+    @Override
+    public void requireSpace(long valueBytes) {
+        if (disk instanceof SpaceReserve reserve) {
+            reserve.requireSpace(valueBytes);
+        }
+    }
+
+    @Override
+    public boolean hasReserve() {
+        return disk instanceof SpaceReserve reserve && reserve.hasReserve();
     }
 
     @Override

@@ -148,7 +148,7 @@ final class TestClusterNode {
     private StorageEngine disk(Config config) {
         return config.find(HostOptions.DATA_DIRECTORY)
                 .map(directory -> config.get(HostOptions.MEMORY).storage(directory))
-                .orElse(memory);
+                .orElseGet(() -> memory.limitTo(HostOptions.heapLimit(config)));
     }
 
     /** The transport, storage and lanes of one incarnation of the node. */

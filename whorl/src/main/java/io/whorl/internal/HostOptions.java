@@ -12,6 +12,7 @@ import io.whorl.core.config.NodeOptions;
 import io.whorl.core.handoff.HintOptions;
 import io.whorl.core.ring.Address;
 import io.whorl.internal.call.AccessFile;
+import io.whorl.storage.HeapLimit;
 import io.whorl.transport.tls.TlsSettings;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,6 +29,10 @@ public final class HostOptions {
     public static final int VALUE_SIZE_LIMIT = 8 << 20;
 
     private static final int MAX_LANES = 16;
+    private static final long MIN_IN_MEMORY_BYTES = 1 << 20;
+
+    /** Hints for other nodes may take this fraction of a node's data in memory, so that they do not displace its own. */
+    private static final int IN_MEMORY_HINTS_DIVISOR = 4;
 
     /** The address to listen on. If not set, the node has no socket. */
     public static final ConfigOption<Address> LISTEN = optional("listen");
@@ -71,6 +76,10 @@ public final class HostOptions {
     /** The memory that the node may use, possibly shared with other nodes. Must be set before a node is opened. */
     public static final ConfigOption<NodeMemory> MEMORY = optional("memory");
 
+    /** The limit of the data of a node without a data directory. If not set, the JVM's nodes share half of the heap. */
+    public static final ConfigOption<Long> MAX_IN_MEMORY_BYTES = ConfigOption.<Long>optional("maxInMemoryBytes")
+            .require(bytes -> bytes >= MIN_IN_MEMORY_BYTES, "at least " + MIN_IN_MEMORY_BYTES + " bytes");
+
     /** How many bytes of hints the node keeps for one member. */
     public static final ConfigOption<Long> HINT_BYTES_PER_TARGET = of(
                     "hintBytesPerTarget", HintOptions.DEFAULT.bytesPerTarget())
@@ -103,7 +112,18 @@ public final class HostOptions {
                 .with(NodeOptions.ADMISSION, AdmissionLimits.DEFAULT.withBytes(memory.callerBytes()))
                 .with(
                         NodeOptions.HINTS,
-                        HintOptions.DEFAULT.withBounds(config.get(HINT_BYTES_PER_TARGET), config.get(HINT_BYTES)));
+                        HintOptions.DEFAULT.withBounds(config.get(HINT_BYTES_PER_TARGET), hintBytes(config)));
+    }
+
+    /** Returns a limit for the storage engine of a node without a data directory. */
+    public static HeapLimit heapLimit(Config config) {
+        return config.find(MAX_IN_MEMORY_BYTES).map(HeapLimit::new).orElseGet(HeapLimit::shared);
+    }
+
+    private static long hintBytes(Config config) {
+        return config.find(DATA_DIRECTORY).isPresent()
+                ? config.get(HINT_BYTES)
+                : Math.min(config.get(HINT_BYTES), heapLimit(config).maxBytes() / IN_MEMORY_HINTS_DIVISOR);
     }
 
     private static ConfigOption<Duration> timeout(String name, Duration defaultValue, Duration max) {

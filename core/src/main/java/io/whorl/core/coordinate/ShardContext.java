@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /**
  * The environment in which the requests of one shard run: the time, timers, messaging, the cluster state and the
@@ -43,6 +44,7 @@ public final class ShardContext implements ReplicaContext {
             TimestampSource timestamps,
             Meters meters,
             BooleanSupplier hasSpace,
+            LongConsumer requireSpace,
             Consumer<NodeEvent> events,
             PlantedBugs bugs,
             int maxRecordBytes) {}
@@ -212,6 +214,11 @@ public final class ShardContext implements ReplicaContext {
     @Override
     public boolean hasSpace() {
         return node.hasSpace.getAsBoolean();
+    }
+
+    /** See {@link io.whorl.core.spi.SpaceReserve#requireSpace}. */
+    public void requireSpace(long valueBytes) {
+        node.requireSpace.accept(valueBytes);
     }
 
     // ---- what the shard's writes have in common

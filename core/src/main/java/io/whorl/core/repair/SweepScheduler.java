@@ -6,6 +6,7 @@ import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaContext;
 import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.spi.StorageFailure;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Map;
@@ -109,7 +110,7 @@ final class SweepScheduler {
 
     private void sweep(LocalReplica local, int waits) {
 
-        if (!local.isRepairable() || !shard.hasSpace() || !isTimeKnown()) {
+        if (!local.isRepairable() || !isTimeKnown()) {
             return;
         }
         Replica replica = local.replica();
@@ -129,7 +130,10 @@ final class SweepScheduler {
             return;
         }
         long startedAt = shard.now();
-        boolean more = replica.maintenance().sweep(now, MAX_KEYS_PER_STEP, complete);
+        long asOf = now;
+        // A sweep is tried even if the storage is full, because it may be the only thing that frees space.
+        boolean more = StorageFailure.getUnlessFull(
+                () -> replica.maintenance().sweep(asOf, MAX_KEYS_PER_STEP, complete), failure -> false);
         throttle.recordStep(startedAt);
         if (more) {
             throttle.afterPause(() -> sweep(local, waits));

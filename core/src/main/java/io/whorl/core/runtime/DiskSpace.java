@@ -2,6 +2,8 @@ package io.whorl.core.runtime;
 
 import io.whorl.api.NodeEvent;
 import io.whorl.core.meter.Counter;
+import io.whorl.core.spi.SpaceReserve;
+import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -18,8 +20,30 @@ public final class DiskSpace {
     private final NodeContext context;
     private final AtomicBoolean full = new AtomicBoolean();
 
-    DiskSpace(NodeContext context) {
+    /** Null if the engine keeps no reserve. */
+    private final SpaceReserve reserve;
+
+    DiskSpace(NodeContext context, StorageEngine engine) {
         this.context = context;
+        this.reserve = engine instanceof SpaceReserve reserving ? reserving : null;
+    }
+
+    /** Returns true if there is space for data from other nodes. */
+    public boolean hasSpaceForPeers() {
+        return !isFull() || (reserve != null && reserve.hasReserve());
+    }
+
+    /** See {@link SpaceReserve#requireSpace}. */
+    public void requireSpace(long valueBytes) {
+        try {
+            if (reserve != null) {
+                reserve.requireSpace(valueBytes);
+            }
+        } catch (StorageException e) {
+            context.meters().add(Counter.STORAGE_FULL_REFUSALS);
+            onDiskFull(e);
+            throw e;
+        }
     }
 
     public boolean isFull() {

@@ -26,7 +26,7 @@ public final class NodeContext {
     private final ClusterClock clock;
     private final Ports ports;
     private final NodeLifecycle lifecycle = new NodeLifecycle(this);
-    private final DiskSpace diskSpace = new DiskSpace(this);
+    private final DiskSpace diskSpace;
     private NodeId id;
     private long incarnation;
     private long startPosition;
@@ -44,6 +44,7 @@ public final class NodeContext {
         // peers.
         long maxBufferedBytes =
                 2 * options.get(NodeOptions.ADMISSION).bytes() * ports.lanes().size();
+        this.diskSpace = new DiskSpace(this, ports.storage());
         this.ports = new Ports(
                 ports.cluster(),
                 ports.lanes(),

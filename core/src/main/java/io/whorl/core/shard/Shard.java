@@ -192,7 +192,8 @@ public final class Shard {
                 nodeContext.clock(),
                 services.timestamps(),
                 nodeContext.meters(),
-                () -> !nodeContext.diskSpace().isFull(),
+                nodeContext.diskSpace()::hasSpaceForPeers,
+                nodeContext.diskSpace()::requireSpace,
                 nodeContext::emit,
                 nodeContext.bugs(),
                 nodeContext.options().get(NodeOptions.MAX_RECORD_BYTES));

@@ -35,7 +35,7 @@ public final class StoredSize {
                 }
                 last = cursor.key();
                 records++;
-                keys += isValue(cursor.value()) ? 1 : 0;
+                keys += hasValue(cursor.value()) ? 1 : 0;
             }
         }
         double countedBytes = storage.approximateBytes(Space.RECORDS, first, ReplicaKeys.after(last));
@@ -43,8 +43,8 @@ public final class StoredSize {
         return countedBytes <= 0 ? keys : Math.max(keys, Math.round(keys * (totalBytes / countedBytes)));
     }
 
-    /** Returns true if the record has a value, or is unreadable and so may have had one. */
-    private static boolean isValue(byte[] stored) {
+    /** Returns true if a stored record has a value, or is unreadable and so may have had one. */
+    public static boolean hasValue(byte[] stored) {
         try {
             return !StoredValueCodec.openRecord(stored, false).siblings().isEmpty();
         } catch (MalformedBytesException e) {

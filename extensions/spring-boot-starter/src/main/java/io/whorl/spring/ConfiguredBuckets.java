@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,6 +28,7 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
 import org.springframework.core.env.Environment;
+import org.springframework.util.unit.DataSize;
 
 /**
  * The bucket configuration from {@code whorl.buckets.*} and {@code whorl.cache.*}. Immutable.
@@ -51,16 +53,18 @@ public final class ConfiguredBuckets {
 
     /**
      * @param hasCaches whether Whorl provides the application's caches
-     * @throws IllegalArgumentException if an expiry is out of bounds
+     * @throws IllegalArgumentException if an expiry or a size is out of bounds
      */
     ConfiguredBuckets(WhorlProperties properties, Environment environment, boolean hasCaches) {
         this.cache = properties.cache();
         this.hasCaches = hasCaches;
         checkExpiry("whorl.cache.expire-after", hasCaches ? cache.expireAfter() : null);
+        checkSize("whorl.cache.max-bytes", hasCaches ? cache.maxBytes() : null);
         Map<String, WhorlProperties.Bucket> named = bindNamesWithDots(environment);
         named.putAll(properties.buckets());
         named.forEach((name, bucket) -> {
             checkExpiry("whorl.buckets." + name + ".expire-after", bucket.expireAfter());
+            checkSize("whorl.buckets." + name + ".max-bytes", bucket.maxBytes());
             if (hasCachePrefix(name)) {
                 String cacheName = name.substring(cachePrefix().length());
                 cacheNames.put(bucketOfCache(cacheName), cacheName);
@@ -113,6 +117,13 @@ public final class ConfiguredBuckets {
         }
     }
 
+    private static void checkSize(String property, @Nullable DataSize size) {
+        if (size != null && size.toBytes() < 1 && !size.equals(WhorlProperties.UNBOUNDED)) {
+            throw new IllegalArgumentException(
+                    property + " must be a positive size, such as 64MB, or -1 for no bound, but was " + size);
+        }
+    }
+
     /** Creates or updates every bucket that the properties name. */
     void defineAll(Whorl node) {
         if (!buckets.isEmpty()) {
@@ -121,7 +132,10 @@ public final class ConfiguredBuckets {
         }
     }
 
-    /** Creates the bucket of a cache unless it exists. Blocks until the cluster has responded. */
+    /**
+     * Creates the bucket of a cache unless it exists, without the default bound, which the cache sets itself. Blocks
+     * until the cluster has responded.
+     */
     public void defineCache(Whorl node, String bucket) {
         BucketOptions existing = node.buckets().get(bucket);
         // A write cannot override the bucket's expiry with "never". So an expiry from an earlier configuration has to
@@ -145,7 +159,7 @@ public final class ConfiguredBuckets {
             throw new IllegalArgumentException("whorl.buckets." + name + ": " + e.getMessage(), e);
         }
         try {
-            node.defineBucket(name, options);
+            defineEvenWithoutBound(node, name, options, isCache && existing == null);
         } catch (ChangeRefusedException | QuorumUnavailableException | RequestTimedOutException e) {
             if (existing == null) {
                 throw e;
@@ -155,6 +169,21 @@ public final class ConfiguredBuckets {
                             + " It may keep its current options until the next instance starts: {}",
                     name,
                     e.getMessage());
+        }
+    }
+
+    /**
+     * A bound needs every member to be connected and upgraded. A new cache must work before that, and gets its bound
+     * later.
+     */
+    private static void defineEvenWithoutBound(Whorl node, String name, BucketOptions options, boolean isNewCache) {
+        try {
+            node.defineBucket(name, options);
+        } catch (ChangeRefusedException e) {
+            if (!isNewCache || options.maxBytes().isEmpty()) {
+                throw e;
+            }
+            node.defineBucket(name, options.toBuilder().unbounded().build());
         }
     }
 
@@ -170,6 +199,9 @@ public final class ConfiguredBuckets {
             return isCache && plainValues ? builder.conflicts(Conflicts.LAST_WRITE_WINS) : builder;
         }
         builder.conflicts(existing.conflicts()).durability(existing.durability());
+        if (isCache) {
+            existing.maxBytes().ifPresent(builder::maxBytes);
+        }
         if (existing.partitionKeys()) {
             builder.partitionKeys();
         }
@@ -185,6 +217,14 @@ public final class ConfiguredBuckets {
                 .map(WhorlProperties.Bucket::expireAfter)
                 .or(() -> Optional.of(cache.expireAfter()))
                 .filter(expiry -> !expiry.equals(DurationBinding.NEVER));
+    }
+
+    /** Returns the bound that a cache's bucket is to have; empty for none. */
+    public OptionalLong cacheMaxBytes(String bucket) {
+        DataSize size = Optional.ofNullable(buckets.get(bucket))
+                .map(WhorlProperties.Bucket::maxBytes)
+                .orElse(cache.maxBytes());
+        return size.equals(WhorlProperties.UNBOUNDED) ? OptionalLong.empty() : OptionalLong.of(size.toBytes());
     }
 
     /** Returns the name of the cache in this bucket, if the properties name that cache. */

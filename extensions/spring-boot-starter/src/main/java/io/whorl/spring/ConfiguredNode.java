@@ -114,6 +114,7 @@ final class ConfiguredNode {
         applyIfSet(properties.memory(), size -> builder.memory(MemoryBudget.of(size.toBytes())));
         applyIfSet(properties.hintBytesPerTarget(), size -> builder.hintBytesPerTarget(size.toBytes()));
         applyIfSet(properties.hintBytes(), size -> builder.hintBytes(size.toBytes()));
+        applyIfSet(properties.maxInMemoryBytes(), size -> builder.maxInMemoryBytes(size.toBytes()));
         applyIfSet(properties.zone(), builder::zone);
         applyIfSet(properties.weight(), builder::weight);
         applyIfSet(properties.movesAtOnce(), builder::movesAtOnce);

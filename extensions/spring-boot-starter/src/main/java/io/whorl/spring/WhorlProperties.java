@@ -54,6 +54,8 @@ import org.springframework.util.unit.DataSize;
  * @param session HTTP sessions.
  * @param cache Spring's caches.
  * @param serialization Restrictions on the objects in sessions and caches.
+ * @param maxInMemoryBytes Maximum heap that the data of a node without a data directory may occupy. Default: half of
+ *     the heap.
  */
 @ConfigurationProperties("whorl")
 public record WhorlProperties(
@@ -84,9 +86,76 @@ public record WhorlProperties(
         @DefaultValue Map<String, Bucket> buckets,
         @DefaultValue Session session,
         @DefaultValue Cache cache,
-        @DefaultValue Serialization serialization) {
+        @DefaultValue Serialization serialization,
+        @Nullable DataSize maxInMemoryBytes) {
     /** The value of a size property that means no bound. */
     static final DataSize UNBOUNDED = DataSize.ofBytes(-1);
+
+    /** Marks the canonical constructor as the one that Spring binds. */
+    @ConstructorBinding
+    public WhorlProperties {}
+
+    /** Creates the properties without {@code maxInMemoryBytes}. */
+    public WhorlProperties(
+            @Nullable String clusterName,
+            @Nullable String listen,
+            @Nullable String advertise,
+            List<String> contactPoints,
+            @Nullable Integer foundingNodes,
+            @Nullable Integer partitions,
+            @Nullable Path dataDirectory,
+            @Nullable Duration requestTimeout,
+            @Nullable Duration startTimeout,
+            @Nullable DataSize maxValueSize,
+            @Nullable Integer lanes,
+            @Nullable DataSize memory,
+            @Nullable DataSize hintBytesPerTarget,
+            @Nullable DataSize hintBytes,
+            @Nullable String zone,
+            @Nullable Integer weight,
+            @Nullable Integer movesAtOnce,
+            @Nullable Duration excludeAfter,
+            @Nullable String copyOf,
+            @Nullable String replaces,
+            @Nullable Duration removeAfter,
+            @Nullable Duration restartPatience,
+            @Nullable Path access,
+            Tls tls,
+            Map<String, Bucket> buckets,
+            Session session,
+            Cache cache,
+            Serialization serialization) {
+        this(
+                clusterName,
+                listen,
+                advertise,
+                contactPoints,
+                foundingNodes,
+                partitions,
+                dataDirectory,
+                requestTimeout,
+                startTimeout,
+                maxValueSize,
+                lanes,
+                memory,
+                hintBytesPerTarget,
+                hintBytes,
+                zone,
+                weight,
+                movesAtOnce,
+                excludeAfter,
+                copyOf,
+                replaces,
+                removeAfter,
+                restartPatience,
+                access,
+                tls,
+                buckets,
+                session,
+                cache,
+                serialization,
+                null);
+    }
 
     /**
      * Encryption between nodes.
@@ -117,7 +186,7 @@ public record WhorlProperties(
      * @param counters Whether the bucket holds counters.
      * @param linearizable Whether the bucket holds registers or locks.
      * @param maxBytes Size near which each node keeps its replicas of the bucket, by evicting the oldest values, or -1
-     *     for no bound. Default: no bound.
+     *     for no bound. Default: no bound; for a cache, whorl.cache.max-bytes.
      * @param keepChanges Time for which replicas remember changes for subscribers that are away. Default: not set.
      */
     public record Bucket(
@@ -214,11 +283,24 @@ public record WhorlProperties(
      * @param expireAfter Time after which an entry expires, or "never". The options of a cache's bucket can override
      *     it.
      * @param bucketPrefix Prefix of the names of cache buckets. The name of the cache follows it.
+     * @param maxBytes Size near which each node keeps each cache, by evicting the oldest entries, or -1 for no bound.
+     *     The options of a cache's bucket can override it.
      */
     public record Cache(
             @DefaultValue("true") boolean enabled,
             @DefaultValue("1h") Duration expireAfter,
-            @DefaultValue("cache-") String bucketPrefix) {}
+            @DefaultValue("cache-") String bucketPrefix,
+            @DefaultValue("64MB") DataSize maxBytes) {
+
+        /** Marks the canonical constructor as the one that Spring binds. */
+        @ConstructorBinding
+        public Cache {}
+
+        /** Creates the properties of caches that have the default bound. */
+        public Cache(boolean enabled, Duration expireAfter, String bucketPrefix) {
+            this(enabled, expireAfter, bucketPrefix, DataSize.ofMegabytes(64));
+        }
+    }
 
     /**
      * Restrictions on the objects in sessions and caches. They do not apply if the application defines its own codec.

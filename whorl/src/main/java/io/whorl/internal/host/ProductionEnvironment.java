@@ -133,6 +133,6 @@ final class ProductionEnvironment implements NodeEnvironment {
     private static StorageEngine storage(Config config) {
         return config.find(HostOptions.DATA_DIRECTORY)
                 .map(directory -> config.get(HostOptions.MEMORY).storage(directory))
-                .orElseGet(HeapStorageEngine::new);
+                .orElseGet(() -> new HeapStorageEngine().limitTo(HostOptions.heapLimit(config)));
     }
 }

@@ -143,6 +143,17 @@ public final class BatchPut extends WriteStep {
     }
 
     @Override
+    long addedBytes() {
+        long bytes = -1;
+        for (KeyedMutation keyed : writes) {
+            bytes = keyed.write().isDelete()
+                    ? bytes
+                    : Math.max(0, bytes) + keyed.write().value().length;
+        }
+        return bytes;
+    }
+
+    @Override
     String subject() {
         return "the batch";
     }

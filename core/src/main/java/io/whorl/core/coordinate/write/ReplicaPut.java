@@ -248,6 +248,11 @@ public final class ReplicaPut extends WriteStep {
     }
 
     @Override
+    long addedBytes() {
+        return write.isDelete() || write.isTouch() ? -1 : write.value().length;
+    }
+
+    @Override
     String subject() {
         return "the write";
     }

@@ -10,6 +10,7 @@ import io.whorl.core.replica.IncomingRecord;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.QuarantinedException;
+import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageFailure;
 import java.util.List;
 import java.util.Optional;
@@ -49,6 +50,11 @@ abstract sealed class WriteStep implements LocalWrite, GroupCommit.Step
      */
     abstract boolean isFollowUp();
 
+    /** Returns the bytes of the values that the step adds, or -1 if it adds none and so needs no free space. */
+    long addedBytes() {
+        return -1;
+    }
+
     /**
      * Submits the step to the group commit.
      *
@@ -57,6 +63,9 @@ abstract sealed class WriteStep implements LocalWrite, GroupCommit.Step
      */
     final void start() {
         replication.start();
+        if (!hasSpace()) {
+            return;
+        }
         try {
             shard.commits().execute(this);
         } catch (QuarantinedException e) {
@@ -66,6 +75,20 @@ abstract sealed class WriteStep implements LocalWrite, GroupCommit.Step
                 replication.cancel();
                 throw e;
             }
+        }
+    }
+
+    /** Rejects the step and returns false if the storage engine has no space for it. */
+    private boolean hasSpace() {
+        long bytes = isFollowUp() ? -1 : addedBytes();
+        try {
+            if (bytes >= 0) {
+                shard.requireSpace(bytes);
+            }
+            return true;
+        } catch (StorageException e) {
+            rejected(e);
+            return false;
         }
     }
 

@@ -11,6 +11,7 @@ import io.whorl.api.ReadOptions;
 import io.whorl.api.ReplicasFailedException;
 import io.whorl.api.Resolver;
 import io.whorl.api.Scan;
+import io.whorl.api.StorageFullException;
 import io.whorl.api.WhorlException;
 import io.whorl.spring.cache.CacheKeyCodec.StoredCacheKey;
 import java.util.HashMap;
@@ -20,9 +21,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The bucket of one cache, addressed by stored keys. Opening a bucket may wait for the cluster, so it runs on an
@@ -32,15 +36,27 @@ import org.jspecify.annotations.Nullable;
  * while gets and puts continue. An eviction then overwrites the entry with an <i>eviction marker</i> instead: an empty
  * value, which is a miss for every reader. Fallback nodes accept that put, and when the partition heals, it also wins
  * over the older entry on the other side.
+ *
+ * <p>If the node has no space for an entry, the put becomes an eviction: a cache need not keep an entry, but must not
+ * keep the one that the put was to replace.
  */
 final class CacheBucket {
+    private static final Logger LOG = LoggerFactory.getLogger(CacheBucket.class);
     private static final byte[] EVICTION_MARKER = {};
 
     private final Supplier<Bucket<Object, byte[]>> opener;
     private final Executor executor;
+    private final Runnable onPut;
+    private final AtomicBoolean warnedOfFullStorage = new AtomicBoolean();
     private volatile @Nullable CompletableFuture<Bucket<Object, byte[]>> opened;
 
     CacheBucket(Supplier<Bucket<Object, byte[]>> opener, Executor executor) {
+        this(opener, executor, () -> {});
+    }
+
+    /** @param onPut called before each put; must not block */
+    CacheBucket(Supplier<Bucket<Object, byte[]>> opener, Executor executor, Runnable onPut) {
+        this.onPut = onPut;
         this.opener = opener;
         this.executor = executor;
     }
@@ -74,7 +90,34 @@ final class CacheBucket {
     /** Stores an entry, or deletes the key if the entry is empty. */
     void write(String location, Optional<byte[]> entry) {
         StoredCacheKey key = new StoredCacheKey(location);
-        entry.ifPresentOrElse(bytes -> handle().put(key, bytes), () -> evict(handle(), key));
+        entry.ifPresentOrElse(bytes -> put(key, bytes), () -> evict(handle(), key));
+    }
+
+    private void put(Object key, byte[] entry) {
+        onPut.run();
+        try {
+            handle().put(key, entry);
+        } catch (StorageFullException e) {
+            warnOnce(e);
+            evict(handle(), key);
+        }
+    }
+
+    private CompletableFuture<CausalContext> putAsync(AsyncBucket<Object, byte[]> bucket, Object key, byte[] entry) {
+        onPut.run();
+        return bucket.put(key, entry).exceptionallyCompose(failure -> {
+            if (cause(failure) instanceof StorageFullException full) {
+                warnOnce(full);
+                return evictAsync(bucket, key);
+            }
+            return CompletableFuture.failedFuture(failure);
+        });
+    }
+
+    private void warnOnce(StorageFullException failure) {
+        if (warnedOfFullStorage.compareAndSet(false, true)) {
+            LOG.warn("A cache stores no entries while the node is full. This is logged once: {}", failure.getMessage());
+        }
     }
 
     private static void evict(Bucket<Object, byte[]> bucket, Object key) {
@@ -109,22 +152,27 @@ final class CacheBucket {
     }
 
     private static boolean isQuorumFailure(Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        Throwable cause = cause(failure);
         return cause instanceof QuorumUnavailableException || cause instanceof ReplicasFailedException;
+    }
+
+    private static Throwable cause(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
     CompletableFuture<?> writeAsync(String location, Optional<byte[]> entry) {
         StoredCacheKey key = new StoredCacheKey(location);
         return open().thenCompose(bucket ->
-                entry.isPresent() ? bucket.async().put(key, entry.get()) : evictAsync(bucket.async(), key));
+                entry.isPresent() ? putAsync(bucket.async(), key, entry.get()) : evictAsync(bucket.async(), key));
     }
 
     /**
      * Atomically stores an entry unless the bucket has a usable one.
      *
-     * @return the usable entry, or empty if the new one was stored
+     * @return the usable entry, or empty if there was none
      */
     Optional<byte[]> writeIfAbsent(String location, byte[] entry, Predicate<byte[]> usable) {
+        onPut.run();
         try {
             handle().resolvedBy(Resolver.latest()).update(new StoredCacheKey(location), current -> {
                 if (current.filter(usable).isPresent()) {
@@ -135,6 +183,9 @@ final class CacheBucket {
             return Optional.empty();
         } catch (EntryExistsException e) {
             return Optional.of(e.entry);
+        } catch (StorageFullException e) {
+            warnOnce(e);
+            return Optional.empty();
         }
     }
 
@@ -191,7 +242,7 @@ final class CacheBucket {
         return after.map(bucket.scan()::after).orElse(bucket.scan());
     }
 
-    private static boolean isEntry(String location) {
+    static boolean isEntry(String location) {
         return location.startsWith(CacheKey.PREFIX) || Format1KeyEncoder.matches(location);
     }
 }

@@ -35,7 +35,8 @@ import org.springframework.cache.CacheManager;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
- * A cache manager that stores each cache in its own bucket. By default, the last write wins and entries expire. A
+ * A cache manager that stores each cache in its own bucket. By default, the last write wins, entries expire, and the
+ * oldest entries are evicted from a full cache. A
  * bucket is created when its cache is first used, or at startup if the properties name it. Thread-safe.
  */
 public final class WhorlCaches implements CacheManager, DisposableBean {
@@ -44,7 +45,7 @@ public final class WhorlCaches implements CacheManager, DisposableBean {
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(10);
 
     /** The key under which a bucket stores its cache's name, if the bucket's name contains a hash. */
-    private static final StoredCacheKey NAME_KEY = new StoredCacheKey("name");
+    static final StoredCacheKey NAME_KEY = new StoredCacheKey("name");
 
     private final Whorl node;
     private final ConfiguredBuckets buckets;
@@ -114,7 +115,11 @@ public final class WhorlCaches implements CacheManager, DisposableBean {
         if (existing != null) {
             return existing;
         }
-        CacheStore store = new CacheStore(name, new CacheBucket(() -> open(name), background), background);
+        String bucketName = buckets.bucketOfCache(name);
+        CacheBound bound = new CacheBound(
+                node, bucketName, buckets.cacheMaxBytes(bucketName), background, CacheBound.RETRY_INTERVAL);
+        CacheBucket bucket = new CacheBucket(() -> open(name, bound), background, bound::onWrite);
+        CacheStore store = new CacheStore(name, bucket, background);
         WhorlCache cache = new WhorlCache(name, store, valueCodec, evictOnly, WhorlCache.SHARED_LOAD_TIMEOUT);
         caches.put(name, cache);
         observers.forEach(observer -> observer.accept(cache));
@@ -127,10 +132,11 @@ public final class WhorlCaches implements CacheManager, DisposableBean {
         caches.values().forEach(observer);
     }
 
-    private Bucket<Object, byte[]> open(String name) {
+    private Bucket<Object, byte[]> open(String name, CacheBound bound) {
         String bucketName = buckets.bucketOfCache(name);
         buckets.defineCache(node, bucketName);
         Bucket<Object, byte[]> bucket = node.bucket(bucketName, new CacheKeyCodec(), Codec.bytes());
+        bound.apply();
         if (!bucketName.equals(buckets.cachePrefix() + name)) {
             // Only the listing of names reads this key, and it has a fallback, so a failure is harmless.
             bucket.with(WriteOptions.defaults().expireAfter(ConfiguredBuckets.MAX_EXPIRY))

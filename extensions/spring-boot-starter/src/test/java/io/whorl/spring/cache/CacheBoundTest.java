@@ -1,0 +1,116 @@
+package io.whorl.spring.cache;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.whorl.Whorl;
+import io.whorl.api.BucketOptions;
+import io.whorl.api.ChangeRefusedException;
+import io.whorl.api.Codec;
+import io.whorl.api.Conflicts;
+import io.whorl.spring.WhorlAutoConfiguration;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.context.annotation.Configuration;
+
+class CacheBoundTest {
+    private static final BucketOptions UNBOUNDED_CACHE =
+            BucketOptions.builder().conflicts(Conflicts.LAST_WRITE_WINS).build();
+
+    private final ApplicationContextRunner application = new ApplicationContextRunner()
+            .withConfiguration(AutoConfigurations.of(
+                    SslAutoConfiguration.class, WhorlAutoConfiguration.class, WhorlCacheAutoConfiguration.class))
+            .withUserConfiguration(CachingConfiguration.class);
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableCaching
+    static class CachingConfiguration {}
+
+    @Test
+    void caches_are_bounded_by_default_and_by_their_own_properties() {
+        application
+                .withPropertyValues("whorl.buckets.cache-small.max-bytes=50KB", "whorl.buckets.cache-all.max-bytes=-1")
+                .run(context -> {
+                    Whorl node = context.getBean(Whorl.class);
+                    CacheManager caches = context.getBean(CacheManager.class);
+                    node.createBucket("cache-old", UNBOUNDED_CACHE);
+                    caches.getCache("old");
+                    caches.getCache("all");
+                    Cache small = caches.getCache("small");
+                    assertThat(node.buckets().get("cache-old").maxBytes()).hasValue(64 << 20);
+                    assertThat(node.buckets().get("cache-all").maxBytes()).isEmpty();
+                    for (int key = 0; key < 20; key++) {
+                        small.put(key, new byte[10_000]);
+                    }
+                    await().atMost(Duration.ofMinutes(1)).until(() -> small.get(0) == null);
+                    assertThat(small.get(19)).isNotNull();
+                });
+    }
+
+    @Test
+    void a_bucket_with_the_data_of_the_application_is_not_bounded() {
+        application.run(context -> {
+            Whorl node = context.getBean(Whorl.class);
+            node.createBucket("cache-orders", UNBOUNDED_CACHE);
+            node.bucket("cache-orders", Codec.utf8(), Codec.utf8()).put("alice", "book");
+            context.getBean(CacheManager.class).getCache("orders");
+            assertThat(node.buckets().get("cache-orders").maxBytes()).isEmpty();
+        });
+    }
+
+    @Test
+    void a_put_on_a_full_node_removes_the_old_entry_and_does_not_fail() {
+        application.withPropertyValues("whorl.max-in-memory-bytes=1MB").run(context -> {
+            Cache pages = context.getBean(CacheManager.class).getCache("pages");
+            for (int key = 0; key < 20; key++) {
+                pages.put(key, new byte[100_000]);
+            }
+            assertThat(pages.get(19)).isNull();
+            assertThat(pages.get(0)).isNotNull();
+            pages.put(0, new byte[200_000]);
+            assertThat(pages.get(0)).isNull();
+        });
+    }
+
+    @Test
+    void a_size_of_zero_fails_the_start() {
+        application
+                .withPropertyValues("whorl.cache.max-bytes=0")
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .rootCause()
+                        .hasMessageContaining("whorl.cache.max-bytes must be a positive size"));
+    }
+
+    @Test
+    void a_bound_that_a_rolling_upgrade_prevents_is_set_by_a_later_write() {
+        try (Whorl node = Whorl.builder().start()) {
+            node.createBucket("cache-pages", UNBOUNDED_CACHE);
+            AtomicBoolean upgrading = new AtomicBoolean(true);
+            Whorl member = (Whorl) Proxy.newProxyInstance(
+                    Whorl.class.getClassLoader(), new Class<?>[] {Whorl.class}, (proxy, method, arguments) -> {
+                        if (upgrading.get() && method.getName().equals("defineBucket")) {
+                            throw new ChangeRefusedException("a member runs an older version");
+                        }
+                        return method.invoke(node, arguments);
+                    });
+            CacheBound bound =
+                    new CacheBound(member, "cache-pages", OptionalLong.of(1_000), Runnable::run, Duration.ZERO);
+            bound.apply();
+            bound.onWrite();
+            assertThat(node.buckets().get("cache-pages").maxBytes()).isEmpty();
+            upgrading.set(false);
+            bound.onWrite();
+            assertThat(node.buckets().get("cache-pages").maxBytes()).hasValue(1_000);
+        }
+    }
+}

@@ -1,0 +1,61 @@
+package io.whorl.product;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.whorl.Whorl;
+import io.whorl.api.Bucket;
+import io.whorl.api.Codec;
+import io.whorl.api.StorageFullException;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests a node without a data directory at the limit of its data. */
+class FullMemoryTest {
+    private static final int LIMIT = 2 << 20;
+
+    /** Writes until a put is rejected, and returns the number of keys written. */
+    private static long fill(Bucket<Long, byte[]> bucket, int valueSize) {
+        for (long key = 0; key < LIMIT; key++) {
+            try {
+                bucket.put(key, new byte[valueSize]);
+            } catch (StorageFullException e) {
+                assertThat(e).hasMessageContaining("maxInMemoryBytes");
+                return key;
+            }
+        }
+        throw new AssertionError("no put was rejected");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 10_000})
+    @Tag("slow")
+    void a_full_node_rejects_puts_serves_reads_and_deletes_and_resumes(int valueSize) {
+        try (Whorl node = Whorl.builder().partitions(8).maxInMemoryBytes(LIMIT).start()) {
+            Bucket<Long, byte[]> bucket = node.bucket("pages", Codec.int64(), Codec.bytes());
+            long keys = fill(bucket, valueSize);
+            assertThat(keys * (valueSize + 100)).isBetween(LIMIT / 4L, (long) LIMIT);
+            assertThat(bucket.get(keys)).isEmpty();
+            assertThat(bucket.get(0L)).isPresent();
+
+            for (long key = 0; key < keys / 2; key++) {
+                bucket.delete(key);
+            }
+            await().atMost(Duration.ofMinutes(1))
+                    .ignoreException(StorageFullException.class)
+                    .until(() -> bucket.put(keys, new byte[valueSize]) != null);
+            assertThat(bucket.get(keys)).isPresent();
+        }
+    }
+
+    @Test
+    void a_limit_below_one_mebibyte_is_rejected() {
+        assertThatThrownBy(() -> Whorl.builder().maxInMemoryBytes(64).start())
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("maxInMemoryBytes");
+    }
+}
