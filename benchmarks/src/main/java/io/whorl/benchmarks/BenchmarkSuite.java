@@ -10,6 +10,7 @@ import io.whorl.benchmarks.join.JoinBenchmark;
 import io.whorl.benchmarks.many.BackupBenchmark;
 import io.whorl.benchmarks.many.ManyKeysBenchmark;
 import io.whorl.benchmarks.many.TogetherBenchmark;
+import io.whorl.benchmarks.outgrown.OutgrownBenchmark;
 import io.whorl.benchmarks.overload.OverloadBenchmark;
 import io.whorl.benchmarks.sidebyside.CountsSuite;
 import io.whorl.benchmarks.sidebyside.SideBySide;
@@ -43,6 +44,8 @@ enum BenchmarkSuite {
     /** The options name the comparisons to run; by default all run. */
     CALLS(CallsBenchmark.class, "-Xmx2g"),
     BACKUP(BackupBenchmark.class, "-Xmx2g"),
+    /** The options are the folder for the data, and the memory budgets in MiB. */
+    OUTGROWN(OutgrownBenchmark.class, "-Xmx1g"),
     JOIN(JoinBenchmark.class),
     JMH(Main.class);
 

@@ -5,6 +5,7 @@ import io.whorl.core.spi.StorageCache;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageMemory;
+import io.whorl.core.spi.ValuePrefix;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.spi.WriteBatch.BatchOperation;
 import io.whorl.storage.cache.CacheSegment;
@@ -97,6 +98,26 @@ public final class CachingStorageEngine implements StorageEngine {
             cache.putIfUnchanged(key, hash, value, version);
         }
         return value;
+    }
+
+    @Override
+    public ValuePrefix getPrefix(Space space, byte[] key) {
+        if (space != Space.RECORDS) {
+            return engine.getPrefix(space, key);
+        }
+        int hash = cache.hash(key);
+        ValuePrefix cached = closed ? null : cache.getVouchedPrefix(key, hash);
+        if (cached != null) {
+            return cached;
+        }
+        long version = cache.version(hash);
+        ValuePrefix prefix = engine.getPrefix(space, key);
+        if (prefix != null && prefix.isWhole()) {
+            cache.putIfUnchanged(key, hash, prefix.bytes(), version);
+        } else if (prefix != null) {
+            cache.putPrefixIfUnchanged(key, hash, prefix.bytes(), version);
+        }
+        return prefix;
     }
 
     @Override
@@ -197,6 +218,11 @@ public final class CachingStorageEngine implements StorageEngine {
     @Override
     public Cursor scan(Space space, byte[] from, byte[] to) {
         return engine.scan(space, from, to);
+    }
+
+    @Override
+    public Cursor scanDescending(Space space, byte[] from, byte[] to) {
+        return engine.scanDescending(space, from, to);
     }
 
     @Override

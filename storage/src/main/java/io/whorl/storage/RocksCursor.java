@@ -3,6 +3,7 @@ package io.whorl.storage;
 import io.whorl.core.spi.StorageEngine.Cursor;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.StorageErrorType;
+import io.whorl.core.spi.ValuePrefix;
 import io.whorl.storage.directory.StorageErrorTranslator;
 import java.util.Arrays;
 import java.util.Objects;
@@ -26,10 +27,21 @@ final class RocksCursor implements Cursor {
     /** The read-ahead size for one-time scans, which would otherwise read files block by block. */
     private static final long READ_AHEAD_BYTES = 64 << 10;
 
+    /** The direction of a cursor, and its use of the block cache. */
+    enum ScanMode {
+        ASCENDING,
+        /** Does not add the blocks that it reads to the cache. */
+        ASCENDING_ONCE,
+        DESCENDING
+    }
+
+    private final RocksDB db;
+    private final boolean descending;
     private final CloseGuard guard;
     private final StorageErrorTranslator errors;
     private final Set<RocksCursor> openCursors;
     private final byte[] from;
+    private final Slice lowerBound;
     private final Slice upperBound;
     private final ReadOptions options;
     private final RocksIterator iterator;
@@ -45,10 +57,12 @@ final class RocksCursor implements Cursor {
             ColumnFamilyHandle family,
             byte[] from,
             byte[] to,
-            boolean oneTime,
+            ScanMode mode,
             CloseGuard guard,
             StorageErrorTranslator errors,
             Set<RocksCursor> openCursors) {
+        this.db = db;
+        this.descending = mode == ScanMode.DESCENDING;
         this.guard = guard;
         this.errors = errors;
         this.openCursors = openCursors;
@@ -60,12 +74,16 @@ final class RocksCursor implements Cursor {
         boolean empty = to != null && Arrays.compareUnsigned(from, to) >= 0;
         this.started = empty;
         this.upperBound = to == null || empty ? null : new Slice(to);
+        this.lowerBound = descending && from.length > 0 ? new Slice(from) : null;
         this.options = new ReadOptions();
-        if (oneTime) {
+        if (mode == ScanMode.ASCENDING_ONCE) {
             options.setFillCache(false).setReadaheadSize(READ_AHEAD_BYTES);
         }
         if (upperBound != null) {
             options.setIterateUpperBound(upperBound);
+        }
+        if (lowerBound != null) {
+            options.setIterateLowerBound(lowerBound);
         }
         this.iterator = db.newIterator(family, options);
         openCursors.add(this);
@@ -77,7 +95,9 @@ final class RocksCursor implements Cursor {
         try {
             if (!started) {
                 started = true;
-                iterator.seek(from);
+                seekFirstEntry();
+            } else if (valid && descending) {
+                iterator.prev();
             } else if (valid) {
                 iterator.next();
             } else {
@@ -93,6 +113,14 @@ final class RocksCursor implements Cursor {
             throw errors.translate("scanning", e);
         } finally {
             guard.exit(stripe);
+        }
+    }
+
+    private void seekFirstEntry() {
+        if (descending) {
+            iterator.seekToLast(); // which respects the upper bound
+        } else {
+            iterator.seek(from);
         }
     }
 
@@ -113,6 +141,29 @@ final class RocksCursor implements Cursor {
         try {
             requireValid();
             return iterator.value();
+        } finally {
+            guard.exit(stripe);
+        }
+    }
+
+    @Override
+    public ValuePrefix valuePrefix() {
+        int stripe = enter();
+        try {
+            requireValid();
+            byte[] start = new byte[ValuePrefix.MAX_BYTES];
+            return ValuePrefix.copyOf(start, iterator.value(start));
+        } finally {
+            guard.exit(stripe);
+        }
+    }
+
+    /** Returns RocksDB's counter for the calling thread, which is why its handle is not kept between calls. */
+    @Override
+    public long tombstonesSkipped() {
+        int stripe = enter();
+        try {
+            return db.getPerfContext().getInternalDeleteSkippedCount();
         } finally {
             guard.exit(stripe);
         }
@@ -142,6 +193,9 @@ final class RocksCursor implements Cursor {
         options.close();
         if (upperBound != null) {
             upperBound.close();
+        }
+        if (lowerBound != null) {
+            lowerBound.close();
         }
     }
 

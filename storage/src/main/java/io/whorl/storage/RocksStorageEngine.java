@@ -5,10 +5,12 @@ import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.core.spi.StorageMemory;
+import io.whorl.core.spi.ValuePrefix;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.spi.WriteBatch.BatchOperation;
 import io.whorl.core.version.MalformedBytesException;
 import io.whorl.storage.PurgeCompactor.PurgeDelay;
+import io.whorl.storage.RocksCursor.ScanMode;
 import io.whorl.storage.directory.DataDirectory;
 import io.whorl.storage.directory.DirectoryLock;
 import io.whorl.storage.directory.DirectoryLossSignal;
@@ -295,21 +297,47 @@ public final class RocksStorageEngine implements StorageEngine {
         }
     }
 
+    /** Truncates long values, because RocksDB verifies the checksum of every block that it reads from a file. */
+    @Override
+    public ValuePrefix getPrefix(Space space, byte[] key) {
+        if (space == Space.DOTS) {
+            return StorageEngine.super.getPrefix(space, key);
+        }
+        int stripe = guard.enter();
+        try {
+            byte[] start = new byte[ValuePrefix.MAX_BYTES];
+            int length = rocks.db().get(rocks.family(space), rocks.readOptions(), key, start);
+            return length == RocksDB.NOT_FOUND ? null : ValuePrefix.copyOf(start, length);
+        } catch (RocksDBException e) {
+            throw errors.translate("reading a value", e);
+        } finally {
+            guard.exit(stripe);
+        }
+    }
+
     @Override
     public Cursor scan(Space space, byte[] from, byte[] to) {
-        return scan(space, from, to, false);
+        return scan(space, from, to, ScanMode.ASCENDING);
     }
 
     @Override
     public Cursor scanOnce(Space space, byte[] from, byte[] to) {
-        return scan(space, from, to, true);
+        return scan(space, from, to, ScanMode.ASCENDING_ONCE);
     }
 
-    private Cursor scan(Space space, byte[] from, byte[] to, boolean oneTime) {
+    @Override
+    public Cursor scanDescending(Space space, byte[] from, byte[] to) {
+        // The journal's entries can be merged with the dot log only in ascending order.
+        return space == Space.DOTS
+                ? StorageEngine.super.scanDescending(space, from, to)
+                : scan(space, from, to, ScanMode.DESCENDING);
+    }
+
+    private Cursor scan(Space space, byte[] from, byte[] to, ScanMode mode) {
         int stripe = guard.enter();
         try {
             Supplier<RocksCursor> family =
-                    () -> new RocksCursor(rocks.db(), rocks.family(space), from, to, oneTime, guard, errors, cursors);
+                    () -> new RocksCursor(rocks.db(), rocks.family(space), from, to, mode, guard, errors, cursors);
             return space == Space.DOTS ? journal.scan(from, to, family) : family.get();
         } finally {
             guard.exit(stripe);

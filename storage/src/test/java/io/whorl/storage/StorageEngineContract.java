@@ -9,9 +9,11 @@ import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageEngine.Cursor;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.StorageErrorType;
+import io.whorl.core.spi.ValuePrefix;
 import io.whorl.core.spi.WriteBatch;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -48,6 +50,47 @@ public abstract class StorageEngineContract {
     void absent_keys_have_no_value() {
         assertThat(engine.get(Space.RECORDS, bytes("a"))).isNull();
         assertThat(entries(Space.DOTS, START, null)).isEmpty();
+    }
+
+    @Test
+    void a_descending_scan_returns_the_entries_of_the_ascending_one_in_reverse() {
+        Random random = new Random(1);
+        for (int round = 0; round < 200; round++) {
+            Space space = round % 2 == 0 ? Space.RECORDS : Space.DOTS;
+            engine.apply(new WriteBatch().put(space, key(random), key(random)).delete(space, key(random)));
+            byte[] from = round % 5 == 0 ? START : key(random);
+            byte[] to = round % 7 == 0 ? null : key(random);
+            List<String> expected = new ArrayList<>(entries(space, from, to));
+            Collections.reverse(expected);
+            try (Cursor cursor = engine.scanDescending(space, from, to)) {
+                assertThat(remainingEntries(cursor)).isEqualTo(expected);
+            }
+        }
+    }
+
+    @Test
+    void a_prefix_is_the_start_of_the_current_value() {
+        byte[] key = bytes("a");
+        Random random = new Random(1);
+        for (int length : new int[] {100_000, 0, ValuePrefix.MAX_BYTES, ValuePrefix.MAX_BYTES + 1, 1_000}) {
+            byte[] value = new byte[length];
+            random.nextBytes(value);
+            engine.apply(new WriteBatch().put(Space.RECORDS, key, value.clone()));
+            assertPrefixOf(value, engine.getPrefix(Space.RECORDS, key));
+            assertThat(engine.get(Space.RECORDS, key)).isEqualTo(value);
+            assertPrefixOf(value, engine.getPrefix(Space.RECORDS, key));
+            try (Cursor cursor = engine.scan(Space.RECORDS, START, null)) {
+                assertThat(cursor.next()).isTrue();
+                assertPrefixOf(value, cursor.valuePrefix());
+            }
+        }
+        engine.apply(new WriteBatch().delete(Space.RECORDS, key));
+        assertThat(engine.getPrefix(Space.RECORDS, key)).isNull();
+    }
+
+    private static void assertPrefixOf(byte[] value, ValuePrefix prefix) {
+        assertThat(prefix.bytes())
+                .isEqualTo(Arrays.copyOf(value, prefix.isWhole() ? value.length : prefix.bytes().length));
     }
 
     @Test

@@ -18,7 +18,8 @@ public final class CallsBenchmark {
     private static final int NODES = 3;
     private static final int PAIRS = 7;
 
-    private static final List<CallComparison> COMPARISONS = List.of(new AddAndGetComparison());
+    private static final List<CallComparison> COMPARISONS =
+            List.of(new AddAndGetComparison(), new WithoutValuesComparison());
 
     private CallsBenchmark() {}
 

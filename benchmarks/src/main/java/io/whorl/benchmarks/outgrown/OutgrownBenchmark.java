@@ -27,8 +27,8 @@ import org.rocksdb.RocksDBException;
  * which every put of a new key looks up.
  *
  * <p>The files are read into the operating system's cache first. Otherwise the ratio would mostly show that the small
- * directory is in that cache and the large one is not. If a turn takes much longer than its CPU time on an otherwise
- * idle machine, the files did not stay there.
+ * directory is in that cache and the large one is not. On Linux, the suite prints the bytes that still came from the
+ * device.
  *
  * <p>The arguments are the folder for the data, by default {@code target/outgrown}, followed by the memory budgets in
  * MiB, by default 64 and 256. The data has about 4 GB, and stays in the folder for the next run.
@@ -100,6 +100,18 @@ public final class OutgrownBenchmark {
                 ratios.get(TURNS - 1));
     }
 
+    /** Returns the bytes that this thread has read from storage devices, or 0 if the system does not report them. */
+    private static long deviceBytesRead() {
+        try {
+            return Files.readAllLines(Path.of("/proc/thread-self/io")).stream()
+                    .filter(line -> line.startsWith("read_bytes: "))
+                    .mapToLong(line -> Long.parseLong(line.substring(line.indexOf(' ') + 1)))
+                    .sum();
+        } catch (IOException e) {
+            return 0;
+        }
+    }
+
     /** Reads random keys from one engine, and sums up the cost. */
     private static final class RandomGets {
         private final FilledDirectory directory;
@@ -109,7 +121,7 @@ public final class OutgrownBenchmark {
         private final SplittableRandom random = new SplittableRandom(1);
         private double gets;
         private long cpuNanos;
-        private long elapsedNanos;
+        private long deviceBytes;
         private long blocks;
         private long indexBlocks;
         private long filterBlocks;
@@ -129,7 +141,7 @@ public final class OutgrownBenchmark {
                     .mapToObj(index -> present ? directory.key(index) : directory.absentKey(index))
                     .toList();
             counters.reset();
-            long startedAt = System.nanoTime();
+            long deviceBytesBefore = deviceBytesRead();
             long start = THREADS.getCurrentThreadCpuTime();
             for (byte[] key : keys) {
                 if ((engine.get(Space.RECORDS, key) != null) != present) {
@@ -140,7 +152,7 @@ public final class OutgrownBenchmark {
             if (measured) {
                 gets += keys.size();
                 cpuNanos += nanos;
-                elapsedNanos += System.nanoTime() - startedAt;
+                deviceBytes += deviceBytesRead() - deviceBytesBefore;
                 blocks += counters.getBlockReadCount();
                 indexBlocks += counters.getIndexBlockReadCount();
                 filterBlocks += counters.getFilterBlockReadCount();
@@ -153,16 +165,16 @@ public final class OutgrownBenchmark {
         void print() {
             System.out.printf(
                     Locale.ROOT,
-                    "  %,11d keys: %5.1f us of CPU in %.1f us, %.1f filters checked; read %.2f data, %.2f index and %.2f filter"
-                            + " blocks, %,.0f bytes%n",
+                    "  %,11d keys: %5.1f us of CPU, %.1f filters checked; read %.2f data, %.2f index and %.2f filter"
+                            + " blocks, %,.0f bytes, %,.0f from the device%n",
                     directory.keys(),
                     cpuNanos / gets / 1e3,
-                    elapsedNanos / gets / 1e3,
                     filterChecks / gets,
                     (blocks - indexBlocks - filterBlocks) / gets,
                     indexBlocks / gets,
                     filterBlocks / gets,
-                    bytes / gets);
+                    bytes / gets,
+                    deviceBytes / gets);
         }
     }
 }

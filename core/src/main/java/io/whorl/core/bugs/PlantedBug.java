@@ -104,6 +104,12 @@ public enum PlantedBug {
     PAGE_BEYOND_LOWEST_END,
     /** A key missing from a replica's scan response is treated as unknown to that replica instead of absent. */
     ABSENT_NOT_FILLED,
+    /** The page of a descending scan ends at the lowest key that any replica has returned, like an ascending page. */
+    DESCENDING_PAGE_BEYOND_END,
+    /** A range that scans jump over because it was empty stays in use after a record is put into it. */
+    PUT_INTO_EMPTY_RANGE,
+    /** A read that asks only whether a key exists repairs replicas with its record, which has no values. */
+    REPAIRED_WITHOUT_VALUES,
     /** The writes of a batch are applied one at a time. */
     BATCH_IN_STEPS,
     /** A read on the caller's thread is filled with the seen-set from when the replica was opened. */

@@ -29,6 +29,8 @@ public sealed interface ReplicaMessage extends Message
      *     the values
      * @param strict true if the replica may respond only if it is certain to have every write that it has acknowledged
      * @param timeoutNanos the requester's remaining time
+     * @param presenceOnly true if the response only decides whether the key exists, so that the replica need not read
+     *     the values to verify the record; a replica may ignore it
      */
     record Read(
             long request,
@@ -37,8 +39,21 @@ public sealed interface ReplicaMessage extends Message
             byte[] key,
             boolean values,
             boolean strict,
-            long timeoutNanos)
+            long timeoutNanos,
+            boolean presenceOnly)
             implements ReplicaRequest {
+        /** Creates a request for a verified record. */
+        public Read(
+                long request,
+                ReplicaId replica,
+                long fingerprint,
+                byte[] key,
+                boolean values,
+                boolean strict,
+                long timeoutNanos) {
+            this(request, replica, fingerprint, key, values, strict, timeoutNanos, false);
+        }
+
         @Override
         public long bytes() {
             return MessageSizes.MESSAGE + key.length;
@@ -588,6 +603,8 @@ public sealed interface ReplicaMessage extends Message
      * @param values true to include the values, false for only the dots and contexts
      * @param timeoutNanos the requester's remaining time
      * @param keys the specific keys to return, in ascending order; if empty, all keys in the range
+     * @param presenceOnly as in {@link Read}
+     * @param descending true to start at the end of the range; requires cluster level 7
      */
     record ScanKeys(
             long request,
@@ -598,7 +615,9 @@ public sealed interface ReplicaMessage extends Message
             int maxKeys,
             boolean values,
             long timeoutNanos,
-            List<byte[]> keys)
+            List<byte[]> keys,
+            boolean presenceOnly,
+            boolean descending)
             implements ReplicaRequest {
         @Override
         public long bytes() {

@@ -15,6 +15,7 @@ import io.whorl.core.store.ByteKey;
 import io.whorl.core.store.HealthTracker;
 import io.whorl.core.store.LockFreeReader;
 import io.whorl.core.store.RecordPage;
+import io.whorl.core.store.RecordRange;
 import io.whorl.core.store.ReplicaHealth;
 import io.whorl.core.store.ReplicaStore;
 import io.whorl.core.store.RetirementRules;
@@ -278,12 +279,15 @@ public final class Replica implements SyncScheduler.Participant {
         });
     }
 
-    /**
-     * Returns the records with keys from {@code from} (inclusive) to {@code to} (exclusive, or null for no bound),
-     * limited to {@code maxRecords} records and about {@code maxBytes} bytes.
-     */
-    public RecordPage range(byte[] from, byte[] to, int maxRecords, int maxBytes) {
-        return steps.callForRequest(() -> store.records().range(from, to, maxRecords, maxBytes));
+    /** Returns what is needed to decide whether a key exists; see {@link io.whorl.core.store.StoredRecords#presence}. */
+    public RecordExcerpt presence(byte[] key) {
+        return steps.callForRequest(() ->
+                new RecordExcerpt(store.records().presence(key), store.seen().bases()));
+    }
+
+    /** Returns one page of a scan. */
+    public RecordPage range(RecordRange range) {
+        return steps.callForRequest(() -> store.records().range(range));
     }
 
     /**

@@ -112,8 +112,17 @@ public sealed interface KeyRequest<R> {
         T registerScan(RegisterScanRequest request);
     }
 
-    /** Reads a key. If the local replica alone can answer, the callback is called on the submitting thread. */
-    record ReadRequest(byte[] key) implements KeyRequest<ReadResult> {
+    /**
+     * Reads a key. If the local replica alone can answer, the callback is called on the submitting thread.
+     *
+     * @param presenceOnly true to find out only whether the key exists, without reading its values
+     */
+    record ReadRequest(byte[] key, boolean presenceOnly) implements KeyRequest<ReadResult> {
+        /** Creates a request for the key's values. */
+        public ReadRequest(byte[] key) {
+            this(key, false);
+        }
+
         @Override
         public int partition(BucketDefinition bucket, Ring ring) {
             return partitionOf(key, bucket, ring);
@@ -137,7 +146,13 @@ public sealed interface KeyRequest<R> {
         @Override
         public void start(ShardRequests shard, PendingRequest<ReadResult> pending) {
             RequestParameters parameters = shard.parameters(pending, key);
-            shard.afterEarlierWrites(pending, parameters, () -> QuorumGet.begin(shard.context(), parameters, pending));
+            shard.afterEarlierWrites(pending, parameters, () -> {
+                if (presenceOnly) {
+                    QuorumGet.readPresence(shard.context(), parameters, pending);
+                } else {
+                    QuorumGet.begin(shard.context(), parameters, pending);
+                }
+            });
         }
 
         @Override
@@ -158,7 +173,8 @@ public sealed interface KeyRequest<R> {
                 int partition,
                 CoordinatorOptions options,
                 Callback<ReadResult> callback) {
-            return reads.tryRead(state, bucket, partition, key, options, callback);
+            // A direct read would copy and verify the values.
+            return !presenceOnly && reads.tryRead(state, bucket, partition, key, options, callback);
         }
     }
 
@@ -261,7 +277,7 @@ public sealed interface KeyRequest<R> {
 
         @Override
         public int requiredLevel() {
-            return ClusterLevel.EXPIRY;
+            return range.descending() ? ClusterLevel.CHANGES : ClusterLevel.EXPIRY;
         }
 
         @Override

@@ -261,7 +261,8 @@ public final class ReplicaService {
             rejectMoving(delivery, read);
         } else {
             withReplica(delivery, read, read.strict() ? ReplicaHealth.HEALTHY : ReplicaHealth.BEHIND, replica -> {
-                RecordExcerpt excerpt = replica.excerpt(read.key(), read.values());
+                RecordExcerpt excerpt =
+                        read.presenceOnly() ? replica.presence(read.key()) : replica.excerpt(read.key(), read.values());
                 shard.respond(
                         delivery,
                         new ReplicaMessage.ReadResponse(

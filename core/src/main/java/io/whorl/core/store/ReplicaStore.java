@@ -321,6 +321,7 @@ public final class ReplicaStore {
             ownContexts.update(key, DotSet.empty(), batch);
             stage(key, Record.empty());
         } else {
+            records.beforePut(key);
             StoredValueCodec.putRecord(batch, records.storageKey(key), stripped);
             unsweptExpiry = Math.min(unsweptExpiry, expiryIndex.add(key, stored, stripped, batch));
             ownContexts.update(key, stripped.context(), batch);

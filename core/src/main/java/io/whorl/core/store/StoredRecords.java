@@ -5,7 +5,9 @@ import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
+import io.whorl.core.spi.ValuePrefix;
 import io.whorl.core.store.RecordPage.StoredRecord;
+import io.whorl.core.store.RecordRange.RecordDetail;
 import io.whorl.core.version.MalformedBytesException;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.RetiredIncarnations;
@@ -20,6 +22,12 @@ public final class StoredRecords {
      * backup.
      */
     private static final int BULK_KEYS = 100;
+
+    /**
+     * What a record counts toward a page's bytes if only its prefix is copied. The engine may still have to read all of
+     * it from disk, and the lane does nothing else meanwhile.
+     */
+    private static final int TRUNCATED_RECORD_BYTES = 4 << 10;
 
     private final ReplicaId replica;
     private final StorageEngine storage;
@@ -38,6 +46,9 @@ public final class StoredRecords {
     private byte[] lastStorageKey;
 
     private RetiredIncarnations retiredActors = RetiredIncarnations.none();
+
+    /** Null until the first scan, because a node has thousands of replicas and most are never scanned. */
+    private EmptyRanges emptyRanges;
 
     StoredRecords(ReplicaId replica, StorageEngine storage, PlantedBugs bugs) {
         this.replica = replica;
@@ -71,6 +82,40 @@ public final class StoredRecords {
             }
         }
         return get(key);
+    }
+
+    /**
+     * Returns the record without its values, and if possible without reading them. The record's checksum covers the
+     * values, so it may not have been verified, and only the storage engine vouches for the result ({@link ValuePrefix}).
+     * The result may decide whether the key exists, but must never become part of stored data.
+     */
+    public Record presence(byte[] key) {
+        if (staged(key) != null) {
+            return get(key, false);
+        }
+        ValuePrefix prefix = storage.getPrefix(Space.RECORDS, storageKey(key));
+        Record record = prefix == null ? Record.empty() : open(prefix);
+        return record == null ? read(key, false) : record;
+    }
+
+    /** Returns the record without its values, or null if the prefix is too short for that. */
+    private Record open(ValuePrefix prefix) {
+        if (prefix.isWhole()) {
+            return open(prefix.bytes(), false);
+        }
+        Record head = StoredValueCodec.headOfRecord(prefix.bytes(), 0, prefix.bytes().length);
+        // Only a verified record may say that the key has no value.
+        return head == null || head.siblings().isEmpty() ? null : head.resolved(retiredActors);
+    }
+
+    /** Must be called before a record is put into a batch, unless the key is known to have a stored record. */
+    void beforePut(byte[] key) {
+        if (bugs.has(PlantedBug.PUT_INTO_EMPTY_RANGE)) {
+            return;
+        }
+        if (emptyRanges != null) {
+            emptyRanges.onPut(storageKey(key));
+        }
     }
 
     /** Remembers a record that a staged step has written, until the group commit applies it. */
@@ -120,8 +165,12 @@ public final class StoredRecords {
     }
 
     Record open(byte[] stored) {
+        return open(stored, true);
+    }
+
+    private Record open(byte[] stored, boolean withValues) {
         try {
-            return StoredValueCodec.openRecord(stored).resolved(retiredActors);
+            return StoredValueCodec.openRecord(stored, withValues).resolved(retiredActors);
         } catch (MalformedBytesException e) {
             return onUnreadable(e);
         }
@@ -149,32 +198,49 @@ public final class StoredRecords {
     /** Returns the records with keys after {@code after}, up to about {@code maxBytes} bytes. */
     public RecordPage page(byte[] after, int maxBytes) {
         try (StorageEngine.Cursor cursor = scan(after, null)) {
-            return page(cursor, Integer.MAX_VALUE, maxBytes);
+            return page(cursor, Integer.MAX_VALUE, maxBytes, RecordDetail.VALUES);
         }
     }
 
-    /**
-     * Returns the records with keys from {@code first} (inclusive) to {@code to} (exclusive, or null for no bound),
-     * limited to {@code maxRecords} records and about {@code maxBytes} bytes.
-     */
-    public RecordPage range(byte[] first, byte[] to, int maxRecords, int maxBytes) {
-        byte[] end = to == null ? ReplicaKeys.end(ReplicaKeys.replica(replica)) : ReplicaKeys.record(replica, to);
-        byte[] from = ReplicaKeys.record(replica, first);
-        boolean bulk = to == null && maxRecords >= BULK_KEYS;
+    /** Returns one page of a scan. No change may be staged. */
+    public RecordPage range(RecordRange range) {
+        byte[] from = ReplicaKeys.record(replica, range.from());
+        byte[] to = range.to() == null
+                ? ReplicaKeys.end(ReplicaKeys.replica(replica))
+                : ReplicaKeys.record(replica, range.to());
+        emptyRanges = emptyRanges == null ? new EmptyRanges() : emptyRanges;
         try (StorageEngine.Cursor cursor =
-                bulk ? storage.scanOnce(Space.RECORDS, from, end) : storage.scan(Space.RECORDS, from, end)) {
-            return page(cursor, maxRecords, maxBytes);
+                emptyRanges.scan(from, to, range.descending(), (first, end) -> openCursor(range, first, end))) {
+            return page(cursor, range.maxRecords(), range.maxBytes(), range.detail());
         }
     }
 
-    private RecordPage page(StorageEngine.Cursor cursor, int maxRecords, int maxBytes) {
+    private StorageEngine.Cursor openCursor(RecordRange range, byte[] from, byte[] to) {
+        if (range.descending()) {
+            return storage.scanDescending(Space.RECORDS, from, to);
+        }
+        boolean bulk = range.to() == null && range.maxRecords() >= BULK_KEYS;
+        return bulk ? storage.scanOnce(Space.RECORDS, from, to) : storage.scan(Space.RECORDS, from, to);
+    }
+
+    private RecordPage page(StorageEngine.Cursor cursor, int maxRecords, int maxBytes, RecordDetail detail) {
         List<StoredRecord> entries = new ArrayList<>();
         long bytes = 0;
         while (cursor.next()) {
             byte[] key = ReplicaKeys.keyOfRecord(cursor.key());
-            byte[] stored = cursor.value();
-            entries.add(new StoredRecord(key, open(stored)));
-            bytes += key.length + stored.length;
+            Record record = null;
+            if (detail == RecordDetail.PRESENCE) {
+                ValuePrefix prefix = cursor.valuePrefix();
+                record = open(prefix);
+                bytes += Math.max(prefix.bytes().length, prefix.isWhole() ? 0 : TRUNCATED_RECORD_BYTES);
+            }
+            if (record == null) {
+                byte[] stored = cursor.value();
+                record = open(stored, detail == RecordDetail.VALUES);
+                bytes += stored.length;
+            }
+            entries.add(new StoredRecord(key, record));
+            bytes += key.length;
             if (entries.size() >= maxRecords || bytes >= maxBytes) {
                 return new RecordPage(entries, key);
             }

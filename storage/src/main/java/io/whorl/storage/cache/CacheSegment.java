@@ -1,6 +1,7 @@
 package io.whorl.storage.cache;
 
 import io.whorl.core.spi.StorageEngine.ValueDecoder;
+import io.whorl.core.spi.ValuePrefix;
 import io.whorl.core.spi.WriteBatch.PutEntry;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -44,6 +45,9 @@ public final class CacheSegment {
 
     /** Flag: the bytes came from a write, and were not read back from storage. */
     private static final int WRITTEN = 8;
+
+    /** Flag: the value's {@link ValuePrefix} came from a write, or from an engine that vouches for it. */
+    private static final int VOUCHED = 16;
 
     /**
      * Set in an element of {@code pendingChanges} if the change overlapped with another batch's change of the same hash. Both
@@ -157,6 +161,46 @@ public final class CacheSegment {
         }
     }
 
+    /**
+     * Returns a short value in full, or the prefix of a long one if that is vouched for. Returns null if neither is
+     * cached or another thread holds the lock.
+     */
+    ValuePrefix getVouchedPrefix(byte[] key, int hash) {
+        if (!lock.tryLock()) {
+            return null;
+        }
+        try {
+            int entry = findValid(key, hash);
+            boolean isShort = entry != NONE
+                    && !hasFlag(entry, PARTIAL)
+                    && getField(entry, VALUE_LENGTH) <= limits.maxFullLength();
+            if (entry == NONE || !(isShort || hasFlag(entry, WRITTEN | VOUCHED))) {
+                misses++;
+                return null;
+            }
+            hits++;
+            setField(entry, FLAGS, getField(entry, FLAGS) | REFERENCED);
+            int from = entry + HEADER_BYTES + key.length;
+            int length = isShort ? getField(entry, VALUE_LENGTH) : vouchedLength(entry);
+            return new ValuePrefix(Arrays.copyOfRange(data, from, from + length), isShort);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private int vouchedLength(int entry) {
+        return Math.min(getField(entry, VALUE_LENGTH), Math.min(limits.prefixLength(), ValuePrefix.MAX_BYTES));
+    }
+
+    /** Returns true if the entry is valid, and the bytes start with the part of it that can be vouched for. */
+    private boolean hasSamePrefix(int entry, int keyLength, byte[] bytes) {
+        int length = entry == NONE ? UNKNOWN : vouchedLength(entry);
+        int from = entry + HEADER_BYTES + keyLength;
+        return length != UNKNOWN
+                && length <= bytes.length
+                && Arrays.equals(data, from, from + length, bytes, 0, length);
+    }
+
     private int findValid(byte[] key, int hash) {
         int entry = find(key, hash);
         return entry == NONE || getField(entry, VALUE_LENGTH) == UNKNOWN ? NONE : entry;
@@ -190,10 +234,34 @@ public final class CacheSegment {
         lock.lock();
         try {
             if (versions[hash & (VERSION_STRIPES - 1)] == version) {
-                int entry = reserve(find(key, hash), key, hash, value.length, value.length, 0);
-                if (entry != NONE) {
-                    System.arraycopy(value, 0, data, entry + HEADER_BYTES + key.length, getField(entry, VALUE_LENGTH));
-                }
+                int entry = find(key, hash);
+                boolean vouched = hasSamePrefix(entry, key.length, value) && hasFlag(entry, WRITTEN | VOUCHED);
+                putRead(entry, key, hash, value, vouched ? VOUCHED : 0);
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void putRead(int existing, byte[] key, int hash, byte[] bytes, int flags) {
+        int entry = reserve(existing, key, hash, bytes.length, bytes.length, flags);
+        if (entry != NONE) {
+            System.arraycopy(bytes, 0, data, entry + HEADER_BYTES + key.length, getField(entry, VALUE_LENGTH));
+        }
+    }
+
+    /** Like {@link #putIfUnchanged}, for a truncated value for which the storage engine vouches. */
+    void putPrefixIfUnchanged(byte[] key, int hash, byte[] prefix, long version) {
+        lock.lock();
+        try {
+            if (versions[hash & (VERSION_STRIPES - 1)] != version) {
+                return;
+            }
+            int entry = find(key, hash);
+            if (hasSamePrefix(entry, key.length, prefix)) {
+                setField(entry, FLAGS, getField(entry, FLAGS) | VOUCHED);
+            } else {
+                putRead(entry, key, hash, prefix, VOUCHED | PARTIAL);
             }
         } finally {
             lock.unlock();

@@ -1,6 +1,7 @@
 package io.whorl.storage.cache;
 
 import io.whorl.core.spi.StorageEngine.ValueDecoder;
+import io.whorl.core.spi.ValuePrefix;
 import io.whorl.core.spi.WriteBatch.PutEntry;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -83,6 +84,16 @@ public final class RecordCache {
     /** Decodes a prefix of the key's value, possibly the whole value, in place. Returns null on a cache miss. */
     public <T> T readPrefix(byte[] key, int hash, ValueDecoder<T> decoder) {
         return segment(hash).readPrefix(key, hash, decoder);
+    }
+
+    /** Returns a short value or the vouched prefix of a long one, or null on a cache miss. */
+    public ValuePrefix getVouchedPrefix(byte[] key, int hash) {
+        return segment(hash).getVouchedPrefix(key, hash);
+    }
+
+    /** Like {@link #putIfUnchanged}, for a truncated value for which the storage engine vouches. */
+    public void putPrefixIfUnchanged(byte[] key, int hash, byte[] prefix, long version) {
+        segment(hash).putPrefixIfUnchanged(key, hash, prefix, version);
     }
 
     /** Returns the version to pass to {@link #putIfUnchanged}. Must be called before the value is read from storage. */

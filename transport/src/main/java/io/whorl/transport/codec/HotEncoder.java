@@ -152,6 +152,7 @@ final class HotEncoder {
                 + fixed64Size(m.fingerprint())
                 + bytesSize(m.key())
                 + flagSize(m.values())
+                + flagSize(m.presenceOnly())
                 + flagSize(m.strict())
                 + varintSize(m.timeoutNanos());
     }
@@ -163,6 +164,7 @@ final class HotEncoder {
         varint(out, 5, m.values() ? 1 : 0);
         varint(out, 6, m.strict() ? 1 : 0);
         varint(out, 7, m.timeoutNanos());
+        varint(out, 8, m.presenceOnly() ? 1 : 0);
     }
 
     private static void readAnswer(ByteWriter out, ReadResponse m) {

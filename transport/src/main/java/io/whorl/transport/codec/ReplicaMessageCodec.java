@@ -164,6 +164,8 @@ final class ReplicaMessageCodec {
                 .setFrom(FieldCodec.bytes(m.from()))
                 .setMost(m.maxKeys())
                 .setValues(m.values())
+                .setPresenceOnly(m.presenceOnly())
+                .setDescending(m.descending())
                 .setTimeoutNanos(m.timeoutNanos());
         if (m.to() != null) {
             scan.setTo(FieldCodec.bytes(m.to()));
@@ -225,6 +227,7 @@ final class ReplicaMessageCodec {
                 .setFingerprint(m.fingerprint())
                 .setKey(FieldCodec.bytes(m.key()))
                 .setValues(m.values())
+                .setPresenceOnly(m.presenceOnly())
                 .setStrict(m.strict())
                 .setTimeoutNanos(m.timeoutNanos());
     }
@@ -253,7 +256,9 @@ final class ReplicaMessageCodec {
                 FieldCodec.nonNegative(m.getMost(), "a number of keys"),
                 m.getValues(),
                 m.getTimeoutNanos(),
-                BatchMessageCodec.keys(m.getKeysList()));
+                BatchMessageCodec.keys(m.getKeysList()),
+                m.getPresenceOnly(),
+                m.getDescending());
     }
 
     private static ScanResponse decode(Wire.ScanAnswer m) {
@@ -273,7 +278,8 @@ final class ReplicaMessageCodec {
                 m.getKey().toByteArray(),
                 m.getValues(),
                 m.getStrict(),
-                m.getTimeoutNanos());
+                m.getTimeoutNanos(),
+                m.getPresenceOnly());
     }
 
     private static ReadResponse decode(Wire.ReadAnswer m) {

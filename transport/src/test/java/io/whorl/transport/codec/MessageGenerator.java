@@ -79,7 +79,7 @@ import java.util.function.Supplier;
 public final class MessageGenerator {
     private final SplittableRandom random;
     private final List<Supplier<Message>> kinds = List.of(
-            () -> new ReplicaMessage.Read(number(), replica(), number(), bytes(), flag(), flag(), positive()),
+            () -> new ReplicaMessage.Read(number(), replica(), number(), bytes(), flag(), flag(), positive(), flag()),
             () -> new ReplicaMessage.ReadResponse(number(), replica(), record(), dots()),
             () -> new ReplicaMessage.Replicate(
                     number(),
@@ -111,7 +111,9 @@ public final class MessageGenerator {
                     upTo(1_000),
                     flag(),
                     positive(),
-                    keys(upTo(3))),
+                    keys(upTo(3)),
+                    flag(),
+                    flag()),
             () -> new ReplicaMessage.ReplicateAll(
                     number(), replica(), number(), entriesInOrder(), dots(), positive(), flag()),
             () -> new ReplicaMessage.AcknowledgeAll(number(), replica(), entries(), dots()),

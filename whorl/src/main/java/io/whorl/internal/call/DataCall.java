@@ -84,7 +84,7 @@ public sealed interface DataCall<R> extends ClientCall<R> {
         return (DataCall<R>) request.accept(new KeyRequestVisitor<DataCall<?>>() {
             @Override
             public DataCall<ReadResult> read(ReadRequest read) {
-                return new ReadCall(bucket, read.key(), options);
+                return new ReadCall(bucket, read.key(), options, read.presenceOnly());
             }
 
             @Override
@@ -103,7 +103,9 @@ public sealed interface DataCall<R> extends ClientCall<R> {
 
             @Override
             public DataCall<ScanResult> scan(ScanRequest scan) {
-                return new ScanCall(bucket, scan.partition(), scan.range(), options);
+                return scan.range().descending()
+                        ? new DescendingScanCall(bucket, scan.partition(), scan.range(), options)
+                        : new ScanCall(bucket, scan.partition(), scan.range(), options);
             }
 
             @Override
@@ -138,9 +140,18 @@ public sealed interface DataCall<R> extends ClientCall<R> {
         }
     }
 
-    /** See {@link ReadRequest}. */
+    /**
+     * See {@link ReadRequest}. A member of an older release ignores {@code presenceOnly} and returns the values, which
+     * gives the same answer.
+     */
     @WireName("Read")
-    record ReadCall(long bucket, byte[] key, CoordinatorOptions options) implements DataCall<ReadResult> {
+    record ReadCall(long bucket, byte[] key, CoordinatorOptions options, boolean presenceOnly)
+            implements DataCall<ReadResult> {
+        /** Creates a call for the key's values. */
+        public ReadCall(long bucket, byte[] key, CoordinatorOptions options) {
+            this(bucket, key, options, false);
+        }
+
         @Override
         public Set<Right> rights() {
             return Set.of(Right.READ);
@@ -151,7 +162,7 @@ public sealed interface DataCall<R> extends ClientCall<R> {
                 Gateway member, BucketDefinition definition, long timeoutNanos, Callback<ReadResult> callback) {
             member.submit(
                     definition,
-                    new ReadRequest(CallValidator.validateKey(key)),
+                    new ReadRequest(CallValidator.validateKey(key), presenceOnly),
                     CallValidator.validateOptions(options, timeoutNanos),
                     callback);
         }
@@ -175,6 +186,25 @@ public sealed interface DataCall<R> extends ClientCall<R> {
                     new ScanRequest(partition, CallValidator.validateRange(range, partition, partitions)),
                     CallValidator.validateOptions(options, timeoutNanos),
                     callback);
+        }
+    }
+
+    /**
+     * A {@link ScanCall} with a descending range. It has its own name so that a member of an older release rejects it,
+     * instead of skipping the direction and returning ascending keys.
+     */
+    @WireName("ScanDescending")
+    record DescendingScanCall(long bucket, int partition, ScanRange range, CoordinatorOptions options)
+            implements DataCall<ScanResult> {
+        @Override
+        public Set<Right> rights() {
+            return Set.of(Right.READ);
+        }
+
+        @Override
+        public void submit(
+                Gateway member, BucketDefinition definition, long timeoutNanos, Callback<ScanResult> callback) {
+            new ScanCall(bucket, partition, range, options).submit(member, definition, timeoutNanos, callback);
         }
     }
 

@@ -40,12 +40,12 @@ final class ReadCallCodec {
             return null;
         }
         int optionsSize = size(call.options());
-        int size = numberSize(call.bucket()) + partSize(call.key().length) + partSize(optionsSize);
+        int size = numberSize(call.bucket()) + partSize(call.key().length) + partSize(optionsSize) + 1;
         ByteWriter out = new ByteWriter(NAME.length + partSize(size)).raw(NAME);
         number(part(out, size), call.bucket());
         out.u8(PRESENT).bytes(call.key());
         write(part(out, optionsSize), call.options());
-        return out.finish();
+        return out.u8(call.presenceOnly() ? 1 : 0).finish();
     }
 
     /** Returns the call, or null if the bytes are another call or have to be decoded by reflection. */
@@ -56,7 +56,11 @@ final class ReadCallCodec {
         try {
             ByteReader in = new ByteReader(bytes, NAME.length, bytes.length);
             int end = beginRecord(in);
-            ReadCall call = new ReadCall(number(in), present(in).bytes(), readOptions(in));
+            long bucket = number(in);
+            byte[] key = present(in).bytes();
+            CoordinatorOptions options = readOptions(in);
+            boolean presenceOnly = in.offset() < end && isPresent(in); // an older client does not send the flag
+            ReadCall call = new ReadCall(bucket, key, options, presenceOnly);
             endRecord(in, end);
             return call;
         } catch (MalformedBytesException | IllegalArgumentException | ArithmeticException e) {

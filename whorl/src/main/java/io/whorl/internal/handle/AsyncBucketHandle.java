@@ -30,6 +30,11 @@ final class AsyncBucketHandle<K, V> implements AsyncBucket<K, V> {
     }
 
     @Override
+    public CompletableFuture<Boolean> containsKey(K key) {
+        return ops.containsKey(key).start();
+    }
+
+    @Override
     public CompletableFuture<Versioned<V>> fetch(K key) {
         return ops.fetch(key).start();
     }

@@ -51,6 +51,11 @@ public final class BucketHandle<K, V> implements Bucket<K, V> {
     }
 
     @Override
+    public boolean containsKey(K key) {
+        return ops.containsKey(key).await();
+    }
+
+    @Override
     public Versioned<V> fetch(K key) {
         return ops.fetch(key).await();
     }

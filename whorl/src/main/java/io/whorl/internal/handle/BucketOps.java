@@ -38,6 +38,15 @@ final class BucketOps<K, V> {
         return counted(RequestKind.GET, () -> view.readOp("get", new ReadRequest(encode(key)), resolve));
     }
 
+    Op<Boolean> containsKey(K key) {
+        return counted(
+                RequestKind.GET,
+                () -> view.readOp(
+                        "containsKey",
+                        new ReadRequest(encode(key), true),
+                        result -> !result.siblings().isEmpty()));
+    }
+
     Op<Versioned<V>> fetch(K key) {
         return counted(RequestKind.GET, () -> {
             byte[] bytes = encode(key);

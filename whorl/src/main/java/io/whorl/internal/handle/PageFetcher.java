@@ -165,7 +165,7 @@ final class PageFetcher {
 
         void request(int index) {
             ScanBounds keys = index == 0 ? bounds.beyond(position) : bounds;
-            ScanRange range = new ScanRange(keys.from, keys.to, maxKeys, withValues);
+            ScanRange range = new ScanRange(keys.from, keys.to, maxKeys, withValues, List.of(), bounds.descending);
             BucketDefinition bucket = view.definition();
             long nanos = Math.max(1, deadline - System.nanoTime());
             node.submit(

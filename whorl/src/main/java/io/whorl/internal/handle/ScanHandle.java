@@ -115,6 +115,16 @@ record ScanHandle<K, V>(
         }
     }
 
+    @Override
+    public ScanHandle<K, V> descending() {
+        requireOrderedKeys("descending() needs");
+        PageFetcher.ScanBounds reversed = new PageFetcher.ScanBounds(bounds.from(), bounds.to(), bounds.end(), true);
+        ScanHandle<K, V> scan =
+                new ScanHandle<>(view, decoder, firstPartition, reversed, position, limit, partitionPart);
+        scan.requireTokenDirection();
+        return scan;
+    }
+
     /** Checks what a later option could still have corrected, and is therefore checked only when the scan is read. */
     private void requireReadable() {
         if (bounds.descending() && (partitionPart == null || bounds.to() == null)) {
@@ -264,6 +274,11 @@ record ScanHandle<K, V>(
         @Override
         public AsyncScan<K, V> to(K end) {
             return scan.to(end).async();
+        }
+
+        @Override
+        public AsyncScan<K, V> descending() {
+            return scan.descending().async();
         }
 
         @Override

@@ -14,6 +14,7 @@ import io.whorl.core.register.RegisterRange;
 import io.whorl.core.version.DotSet;
 import io.whorl.internal.call.DataCall.BatchCall;
 import io.whorl.internal.call.DataCall.CreateBucketCall;
+import io.whorl.internal.call.DataCall.DescendingScanCall;
 import io.whorl.internal.call.DataCall.ExplainCall;
 import io.whorl.internal.call.DataCall.ReadCall;
 import io.whorl.internal.call.DataCall.RegisterCall;
@@ -63,6 +64,7 @@ class AccessGateTest {
                 new StateCall(),
                 new ReadCall(1, KEY, REQUEST_OPTIONS),
                 new ScanCall(1, 0, new ScanRange(KEY, null, 1, true), REQUEST_OPTIONS),
+                new DescendingScanCall(1, 0, new ScanRange(KEY, null, 1, true, List.of(), true), REQUEST_OPTIONS),
                 new ExplainCall(1, KEY, REQUEST_OPTIONS),
                 new WriteCall(1, KEY, PUT, REQUEST_OPTIONS, 0),
                 new WriteCall(1, KEY, UPDATE, REQUEST_OPTIONS, 0),

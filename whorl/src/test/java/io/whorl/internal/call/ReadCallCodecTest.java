@@ -30,7 +30,7 @@ class ReadCallCodecTest {
     @Test
     void writes_and_reads_a_call_like_the_record_format() {
         for (int i = 0; i < CASES; i++) {
-            ReadCall call = new ReadCall(number(), bytes(), options());
+            ReadCall call = new ReadCall(number(), bytes(), options(), i % 2 == 0);
             byte[] expected = reflective(call);
 
             assertThat(ReadCallCodec.encode(call)).isEqualTo(expected);

@@ -68,6 +68,9 @@ import java.util.Set;
  *       ({@link ReadTally}).
  * </ul>
  *
+ * <p>A read that only asks whether the key exists takes the same steps, but asks no node for values. It repairs no
+ * replica, because its record lacks the values.
+ *
  * <p>A read that takes longer than the usual latency is hedged, up to {@value #MAX_HEDGES} times and only while the
  * shard is not busy ("The Tail at Scale", CACM 2013). A response that is far later than that may have been lost, and is
  * requested again.
@@ -87,6 +90,8 @@ public final class QuorumGet<T> implements InFlightRequest {
 
     private static final ResultMapper<ReadResult> FOR_CALLER = QuorumGet::result;
     private static final ResultMapper<Record> FOR_WRITE = (shard, params, merged) -> merged;
+    private static final ResultMapper<ReadResult> FOR_PRESENCE =
+            (shard, params, merged) -> result(shard, params, merged.withheld());
 
     /** Converts the merged record into the result of the read. */
     private interface ResultMapper<T> {
@@ -142,6 +147,11 @@ public final class QuorumGet<T> implements InFlightRequest {
         new QuorumGet<>(shard, params, FOR_CALLER, callback).run();
     }
 
+    /** Coordinates a read that finds out whether the key exists. The siblings of the result have no values. */
+    public static void readPresence(ShardContext shard, RequestParameters params, Callback<ReadResult> callback) {
+        new QuorumGet<>(shard, params, FOR_PRESENCE, callback).run();
+    }
+
     /**
      * Reads the key's whole record, including expired values, for a write that follows. That write takes the place of
      * read repair.
@@ -159,6 +169,10 @@ public final class QuorumGet<T> implements InFlightRequest {
         ReadResult result = ReadResult.of(merged, params.bucket().options(), shard.clock()::lower);
         shard.timestamps().onReturned(result, shard.lane().wallMillis());
         return result;
+    }
+
+    private boolean isPresenceOnly() {
+        return resultMapper == FOR_PRESENCE;
     }
 
     private void run() {
@@ -313,7 +327,7 @@ public final class QuorumGet<T> implements InFlightRequest {
             readLocally();
             return;
         }
-        boolean withValues = valueSource == null;
+        boolean withValues = valueSource == null && !isPresenceOnly();
         if (send(node, withValues)) {
             shard.peers().readLatencies().onRequest(node, number, shard.now());
             if (withValues) {
@@ -333,7 +347,8 @@ public final class QuorumGet<T> implements InFlightRequest {
                 // Subtotals are small, and under load replicas differ too often to fetch them in a second round.
                 withValues || params.bucket().options().counters(),
                 params.strict(),
-                params.remainingNanos(shard));
+                params.remainingNanos(shard),
+                isPresenceOnly());
         SendResult result = shard.send(node, read);
         overloaded |= result == SendResult.FULL;
         return result == SendResult.SENT;
@@ -362,6 +377,8 @@ public final class QuorumGet<T> implements InFlightRequest {
         } else if (params.strict() && !localReplica.get().servesStrictReads()) {
             lastRejection = localReplica.get().unhealthyReason();
             replace(self);
+        } else if (isPresenceOnly()) {
+            addResponse(self, localReplica.get().presence(params.key()).filled());
         } else {
             addResponse(self, localReplica.get().excerpt(params.key()).filled());
             valueSource = self;
@@ -479,7 +496,7 @@ public final class QuorumGet<T> implements InFlightRequest {
             return;
         }
         Record merged = responses.merged();
-        if (merged.isComplete()) {
+        if (merged.isComplete() || isPresenceOnly()) {
             finish(merged);
         } else if (!isAwaited(valueSource)) {
             fetchValues(merged);
@@ -629,8 +646,13 @@ public final class QuorumGet<T> implements InFlightRequest {
             return;
         }
         completion.succeed(resultMapper.map(shard, params, merged));
+        boolean repairs = resultMapper == FOR_CALLER;
+        PlantedBugs bugs = shard.bugs();
+        if (bugs.has(PlantedBug.REPAIRED_WITHOUT_VALUES)) {
+            repairs |= isPresenceOnly();
+        }
         // Read repair comes last because storing may fail, and the caller has the result by then.
-        if (resultMapper == FOR_CALLER
+        if (repairs
                 && retirements.freeze().isEmpty()
                 && retirementsAtStart.freeze().isEmpty()) {
             // No repair while actors are frozen: a node may have responded, lost the value, and then sent its freeze

@@ -24,6 +24,8 @@ import io.whorl.core.spi.Transport.SendResult;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.store.RecordPage;
 import io.whorl.core.store.RecordPage.StoredRecord;
+import io.whorl.core.store.RecordRange;
+import io.whorl.core.store.RecordRange.RecordDetail;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.Sibling;
@@ -49,6 +51,9 @@ import java.util.Set;
  * that key, a key that is missing from a response is absent at that replica, which may know that it was deleted. It is
  * therefore merged as a filled empty record. Expired values are dropped after the merge.
  *
+ * <p>A descending scan is the mirror image: the replicas start at the upper bound, and the result ends at the highest of
+ * their last keys.
+ *
  * <p>If the merged records lack a value, the whole scan is repeated, and all nodes send values. A value that was
  * fetched separately would be from a later instant, so the result could mix part of a batch with values that the batch
  * has replaced.
@@ -63,6 +68,9 @@ public final class QuorumScan implements InFlightRequest {
     private static final int MAX_LISTED_KEYS_BYTES = 2 * MAX_PAGE_BYTES;
     /** A replica node is late if it has not responded after 1/8 of the scan's timeout. */
     private static final int HEDGE_DELAY_DIVISOR = 8;
+
+    private static final Comparator<byte[]> ASCENDING = Arrays::compareUnsigned;
+    private static final Comparator<byte[]> DESCENDING = ASCENDING.reversed();
 
     private final ShardContext shard;
     private final RequestParameters params;
@@ -91,8 +99,15 @@ public final class QuorumScan implements InFlightRequest {
      * @param maxKeys the maximum number of keys; the result may have fewer
      * @param values whether to return the values
      * @param keys the keys to read, in ascending order; empty for all keys in the range
+     * @param descending whether to scan from the highest key to the lowest; {@code keys} must then be empty
      */
-    public record ScanRange(byte[] from, byte[] to, int maxKeys, boolean values, List<byte[]> keys) {
+    public record ScanRange(
+            byte[] from, byte[] to, int maxKeys, boolean values, List<byte[]> keys, boolean descending) {
+
+        /** Creates an ascending range. */
+        public ScanRange(byte[] from, byte[] to, int maxKeys, boolean values, List<byte[]> keys) {
+            this(from, to, maxKeys, values, keys, false);
+        }
 
         /** Creates a range that includes all keys between its bounds. */
         public ScanRange(byte[] from, byte[] to, int maxKeys, boolean values) {
@@ -108,7 +123,7 @@ public final class QuorumScan implements InFlightRequest {
     /**
      * One page of a scan.
      *
-     * @param entries the keys for which any replica has a record, in key order, including keys that have no value
+     * @param entries the keys for which any replica has a record, in scan order, including keys that have no value
      * @param history everything that the responding replicas have seen, which is the history of every key that is not
      *     among the entries
      * @param upTo the last key that was scanned; null if the whole range was scanned
@@ -143,7 +158,8 @@ public final class QuorumScan implements InFlightRequest {
     /** Executes a scan on a replica, and returns the response. */
     public static ReplicaMessage.ScanResponse execute(Replica replica, ReplicaMessage.ScanKeys scan) {
         RecordPage page = scan.keys().isEmpty()
-                ? replica.range(scan.from(), scan.to(), scan.maxKeys(), MAX_PAGE_BYTES)
+                ? replica.range(new RecordRange(
+                        scan.from(), scan.to(), scan.descending(), scan.maxKeys(), MAX_PAGE_BYTES, detail(scan)))
                 : replica.records(scan.keys(), MAX_LISTED_KEYS_BYTES);
         List<ReplicaMessage.KeyedRecord> entries =
                 new ArrayList<>(page.entries().size());
@@ -153,6 +169,13 @@ public final class QuorumScan implements InFlightRequest {
         }
         return new ReplicaMessage.ScanResponse(
                 scan.request(), replica.id(), entries, replica.seen().bases(), page.upTo());
+    }
+
+    private static RecordDetail detail(ReplicaMessage.ScanKeys scan) {
+        if (scan.values()) {
+            return RecordDetail.VALUES;
+        }
+        return scan.presenceOnly() ? RecordDetail.PRESENCE : RecordDetail.DOTS;
     }
 
     private void run() {
@@ -217,7 +240,9 @@ public final class QuorumScan implements InFlightRequest {
                 range.maxKeys(),
                 values,
                 params.remainingNanos(shard),
-                range.keys());
+                range.keys(),
+                !range.values(),
+                range.descending());
         if (!(next.equals(shard.self()) ? scanLocally(scan) : shard.send(next, scan) == SendResult.SENT)) {
             return askNext();
         }
@@ -323,14 +348,14 @@ public final class QuorumScan implements InFlightRequest {
         }
     }
 
-    /** Merges the responses, each of which is in key order. */
+    /** Merges the responses, each of which is in scan order. */
     private void merge() {
-        byte[] end = lowestEnd();
+        byte[] end = earliestEnd();
         List<ResponseCursor> cursors =
                 responses.values().stream().map(ResponseCursor::new).toList();
         List<ScannedKey> entries = new ArrayList<>();
         boolean valuesMissing = false;
-        for (byte[] key = lowestKey(cursors); key != null && !isBefore(end, key); key = lowestKey(cursors)) {
+        for (byte[] key = nextKey(cursors); key != null && !isBefore(end, key); key = nextKey(cursors)) {
             Record merged = Record.empty();
             for (ResponseCursor cursor : cursors) {
                 merged = merged.join(cursor.take(key));
@@ -349,17 +374,21 @@ public final class QuorumScan implements InFlightRequest {
         }
     }
 
-    private static byte[] lowestKey(List<ResponseCursor> cursors) {
-        byte[] lowest = null;
+    private byte[] nextKey(List<ResponseCursor> cursors) {
+        byte[] next = null;
         for (ResponseCursor cursor : cursors) {
-            lowest = isBefore(cursor.key(), lowest) ? cursor.key() : lowest;
+            next = isBefore(cursor.key(), next) ? cursor.key() : next;
         }
-        return lowest;
+        return next;
     }
 
-    /** Compares two keys. Null sorts after all keys. */
-    private static boolean isBefore(byte[] key, byte[] other) {
-        return key != null && (other == null || Arrays.compareUnsigned(key, other) < 0);
+    /** Compares two keys in scan order. Null sorts after all keys. */
+    private boolean isBefore(byte[] key, byte[] other) {
+        return key != null && (other == null || scanOrder().compare(key, other) < 0);
+    }
+
+    private Comparator<byte[]> scanOrder() {
+        return range.descending() ? DESCENDING : ASCENDING;
     }
 
     /** A position in the entries of one response. */
@@ -379,7 +408,7 @@ public final class QuorumScan implements InFlightRequest {
         }
 
         /**
-         * Returns the replica's filled record of a key, and advances past it. The key must not be greater than the
+         * Returns the replica's filled record of a key, and advances past it. The key must not come after the
          * cursor's next key.
          */
         Record take(byte[] key) {
@@ -394,12 +423,15 @@ public final class QuorumScan implements InFlightRequest {
         }
     }
 
-    /** Returns the lowest key at which a response ends, or null if all responses cover the whole range. */
-    private byte[] lowestEnd() {
-        Comparator<byte[]> keyOrder = Arrays::compareUnsigned;
+    /** Returns the earliest key at which a response ends, or null if all responses cover the whole range. */
+    private byte[] earliestEnd() {
+        Comparator<byte[]> keyOrder = scanOrder();
         PlantedBugs bugs = shard.bugs();
         if (bugs.has(PlantedBug.PAGE_BEYOND_LOWEST_END)) {
             keyOrder = keyOrder.reversed();
+        }
+        if (bugs.has(PlantedBug.DESCENDING_PAGE_BEYOND_END)) {
+            keyOrder = ASCENDING;
         }
         byte[] end = null;
         for (ReplicaMessage.ScanResponse response : responses.values()) {

@@ -7,20 +7,25 @@ import io.whorl.api.Quorums;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.coordinate.CoordinatorOptions;
+import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.read.QuorumScan.ScanRange;
 import io.whorl.core.coordinate.read.QuorumScan.ScanResult;
 import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.request.KeyRequest.ReadRequest;
 import io.whorl.core.request.KeyRequest.ScanRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.KeyHash;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.WorldNode;
+import io.whorl.core.version.Record;
+import io.whorl.core.version.Sibling;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -30,6 +35,7 @@ class QuorumScanTest {
 
     private final TestWorld world = new TestWorld(9);
     private final List<WorldNode> nodes = world.cluster(3);
+    private int repairs;
 
     private BucketDefinition bucket() {
         return nodes.get(0)
@@ -103,6 +109,81 @@ class QuorumScanTest {
         for (WorldNode node : nodes) {
             assertThat(keys(node, bucket)).as("at %s", node).containsExactlyInAnyOrderElementsOf(remaining);
         }
+    }
+
+    @Test
+    void a_descending_scan_of_keys_finds_what_was_acknowledged_and_transfers_no_value() {
+        BucketDefinition bucket = bucket();
+        List<String> remaining = writeDivergentReplicas(bucket);
+        List<Record> sent = recordsSentFromNowOn();
+        for (WorldNode node : nodes) {
+            assertThat(descendingKeys(node, bucket)).containsExactlyInAnyOrderElementsOf(remaining);
+        }
+        assertThat(sent.stream().flatMap(record -> record.siblings().stream()))
+                .isNotEmpty()
+                .allMatch(Sibling::isWithheld);
+    }
+
+    @Test
+    void a_read_of_presence_agrees_with_the_scan_and_neither_transfers_a_value_nor_repairs() {
+        BucketDefinition bucket = bucket();
+        List<String> remaining = writeDivergentReplicas(bucket);
+        List<Record> sent = recordsSentFromNowOn();
+        for (WorldNode node : nodes) {
+            for (int i = 0; i < 60; i++) {
+                RecordingCallback<ReadResult> answer = new RecordingCallback<>();
+                ReadRequest read = new ReadRequest(WorldNode.bytes("k" + i), true);
+                node.node.submit(bucket, read, CoordinatorOptions.of(0, TIMEOUT), answer);
+                world.until(answer::isDone);
+                assertThat(answer.result.siblings())
+                        .hasSize(remaining.contains("k" + i) ? 1 : 0)
+                        .allMatch(Sibling::isWithheld);
+            }
+        }
+        assertThat(sent.stream().flatMap(record -> record.siblings().stream()))
+                .isNotEmpty()
+                .allMatch(Sibling::isWithheld);
+        assertThat(repairs).isZero();
+    }
+
+    /** Collects the records of all responses, and counts repairs. Anti-entropy stays disabled. */
+    private List<Record> recordsSentFromNowOn() {
+        List<Record> records = new ArrayList<>();
+        world.loses = sent -> {
+            if (sent.envelope().message() instanceof ReplicaMessage.ScanResponse page) {
+                page.entries().forEach(entry -> records.add(entry.record()));
+            } else if (sent.envelope().message() instanceof ReplicaMessage.ReadResponse response) {
+                records.add(response.record());
+            } else if (sent.envelope().message() instanceof ReplicaMessage.Replicate replicate
+                    && replicate.request() == 0) {
+                repairs++;
+            }
+            return sent.is(RepairMessage.Summary.class) || sent.is(ReplicaMessage.Replicate.class);
+        };
+        return records;
+    }
+
+    /** Scans all keys without their values, in descending pages of two. */
+    private List<String> descendingKeys(WorldNode node, BucketDefinition bucket) {
+        List<String> keys = new ArrayList<>();
+        int partitions = node.node.state().orElseThrow().ring().partitions();
+        for (int partition = 0; partition < partitions; partition++) {
+            List<String> ofPartition = new ArrayList<>();
+            byte[] to = null;
+            do {
+                RecordingCallback<ScanResult> answer = new RecordingCallback<>();
+                ScanRange range = new ScanRange(new byte[0], to, 2, false, List.of(), true);
+                node.node.submit(bucket, new ScanRequest(partition, range), CoordinatorOptions.of(0, TIMEOUT), answer);
+                world.until(answer::isDone);
+                answer.result.entries().stream()
+                        .filter(entry -> !entry.result().siblings().isEmpty())
+                        .forEach(entry -> ofPartition.add(new String(entry.key(), StandardCharsets.UTF_8)));
+                to = answer.result.upTo();
+            } while (to != null);
+            assertThat(ofPartition).isSortedAccordingTo(Comparator.reverseOrder());
+            keys.addAll(ofPartition);
+        }
+        return keys;
     }
 
     @Test

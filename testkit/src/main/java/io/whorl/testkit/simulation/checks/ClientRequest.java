@@ -55,6 +55,8 @@ public final class ClientRequest {
     public boolean untrusted;
     /** True for a touch, which replaces exactly its context in every kind of bucket. */
     public boolean touches;
+    /** True for a read that asks for no values. */
+    public boolean withoutValues;
 
     public boolean ended;
     public boolean acknowledged;

@@ -330,7 +330,7 @@ public final class OutcomeCheck {
             ReplicaHistory.KeyedEvent keyed = replica.event(sibling.dot());
             if (keyed == null
                     || !Arrays.equals(keyed.key().key, request.key)
-                    || !Arrays.equals(keyed.event().value, sibling.value())) {
+                    || !Arrays.equals(request.withoutValues ? null : keyed.event().value, sibling.value())) {
                 violations.add(
                         Checker.INVENTED_VALUE,
                         request + " returns " + sibling + ", which no client wrote to that key");

@@ -33,7 +33,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Clients that scan partitions in small pages. A page is checked as a set of strict reads that began when the page was
+ * Clients that scan partitions in small pages, in either direction, with or without values. A page is checked as a set of strict reads that began when the page was
  * requested. There is one read for each workload key in the page's range, including keys that the page does not
  * contain.
  */
@@ -75,7 +75,13 @@ public final class ScanningClients {
         clients.begin((host, own) -> {
             int partition = (int) own.between(0, options.partitions() - 1);
             int pageSize = (int) own.between(1, MAX_PAGE_SIZE);
-            scanPage(host, own.pick(buckets), partition, new byte[0], pageSize);
+            boolean values = own.chance(0.7);
+            boolean descending = own.chance(0.4);
+            scanPage(
+                    host,
+                    own.pick(buckets),
+                    partition,
+                    new ScanRange(new byte[0], null, pageSize, values, List.of(), descending));
         });
     }
 
@@ -84,13 +90,12 @@ public final class ScanningClients {
         clients.stop();
     }
 
-    private void scanPage(SimulatedHost host, BucketDefinition bucket, int partition, byte[] from, int pageSize) {
+    private void scanPage(SimulatedHost host, BucketDefinition bucket, int partition, ScanRange range) {
         CoordinatorOptions requestOptions = new CoordinatorOptions(0, Optional.of(Quorums.STRICT), options.timeout());
         List<ClientRequest> reads = new ArrayList<>();
         for (int i = 0; i < options.keys(); i++) {
             byte[] key = SimulatedClients.key(i);
-            if (KeyHash.partition(bucket.hash(key), options.partitions()) == partition
-                    && Arrays.compareUnsigned(key, from) >= 0) {
+            if (KeyHash.partition(bucket.hash(key), options.partitions()) == partition && contains(range, key)) {
                 ClientRequest read = new ClientRequest(
                         outcomes.nextNumber(),
                         ClientRequestType.GET,
@@ -101,6 +106,7 @@ public final class ScanningClients {
                         null,
                         requestOptions,
                         kernel.now());
+                read.withoutValues = !range.values();
                 outcomes.onStarted(read);
                 reads.add(read);
             }
@@ -110,35 +116,38 @@ public final class ScanningClients {
         }
         kernel.causedBy(
                 reads.get(0).number,
-                () -> host.node()
-                        .submit(
-                                bucket,
-                                new ScanRequest(partition, new ScanRange(from, null, pageSize, true)),
-                                requestOptions,
-                                new Callback<>() {
-                                    @Override
-                                    public void onSuccess(ScanResult scan) {
-                                        reads.forEach(read -> check(read, scan));
-                                        if (scan.upTo() != null && host.isReady()) {
-                                            byte[] next = Arrays.copyOf(scan.upTo(), scan.upTo().length + 1);
-                                            scanPage(host, bucket, partition, next, pageSize);
-                                        }
-                                    }
+                () -> host.node().submit(bucket, new ScanRequest(partition, range), requestOptions, new Callback<>() {
+                    @Override
+                    public void onSuccess(ScanResult scan) {
+                        reads.forEach(read -> check(read, range, scan));
+                        if (scan.upTo() != null && host.isReady()) {
+                            scanPage(host, bucket, partition, beyond(range, scan.upTo()));
+                        }
+                    }
 
-                                    @Override
-                                    public void onFailure(Failure failure) {
-                                        // Scans are rejected until every member has been upgraded.
-                                        boolean beforeUpgrade = failure.kind() == FailureType.CHANGE_REFUSED;
-                                        reads.forEach(
-                                                beforeUpgrade
-                                                        ? outcomes::discard
-                                                        : read -> outcomes.onFailure(read, failure));
-                                    }
-                                }));
+                    @Override
+                    public void onFailure(Failure failure) {
+                        // Scans are rejected until every member has been upgraded.
+                        boolean beforeUpgrade = failure.kind() == FailureType.CHANGE_REFUSED;
+                        reads.forEach(beforeUpgrade ? outcomes::discard : read -> outcomes.onFailure(read, failure));
+                    }
+                }));
     }
 
-    private void check(ClientRequest read, ScanResult scan) {
-        if (scan.upTo() != null && Arrays.compareUnsigned(read.key, scan.upTo()) > 0) {
+    private static boolean contains(ScanRange range, byte[] key) {
+        return Arrays.compareUnsigned(key, range.from()) >= 0
+                && (range.to() == null || Arrays.compareUnsigned(key, range.to()) < 0);
+    }
+
+    /** Returns what remains of a range once the scan has read the key. */
+    private static ScanRange beyond(ScanRange range, byte[] key) {
+        byte[] from = range.descending() ? range.from() : Arrays.copyOf(key, key.length + 1);
+        byte[] to = range.descending() ? key : range.to();
+        return new ScanRange(from, to, range.maxKeys(), range.values(), List.of(), range.descending());
+    }
+
+    private void check(ClientRequest read, ScanRange range, ScanResult scan) {
+        if (scan.upTo() != null && contains(beyond(range, scan.upTo()), read.key)) {
             outcomes.discard(read);
             return;
         }

@@ -38,6 +38,9 @@ import java.util.function.Function;
  * time, and stores the contexts that it receives.
  */
 public final class SimulatedClients {
+    /** One in this many reads only asks whether the key exists. */
+    private static final int PRESENCE_READ_INTERVAL = 5;
+
     private static final int MAX_CONTEXTS_PER_KEY = 12;
     /** The fraction of contexts that a client forges, by adding dots that it never received. */
     private static final double FORGERY_PROBABILITY = 0.05;
@@ -191,18 +194,21 @@ public final class SimulatedClients {
         private void read(SimulatedHost target, BucketDefinition bucket, byte[] key, Runnable next) {
             ClientRequest request = SimulatedClients.this.begin(
                     ClientRequestType.GET, target, bucket, key, null, null, drawOptions(bucket));
+            request.withoutValues = request.number % PRESENCE_READ_INTERVAL == 0;
             resumeIfNodeDies(request, next);
             kernel.causedBy(
                     request.number,
                     () -> target.node()
                             .submit(
                                     bucket,
-                                    new ReadRequest(key),
+                                    new ReadRequest(key, request.withoutValues),
                                     request.options(),
                                     observed(request, new Callback<>() {
                                         @Override
                                         public void onSuccess(ReadResult result) {
-                                            remember(bucket, key, result.history());
+                                            if (!request.withoutValues) {
+                                                remember(bucket, key, result.history());
+                                            }
                                             next.run();
                                         }
 

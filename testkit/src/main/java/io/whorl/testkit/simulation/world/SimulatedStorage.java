@@ -8,6 +8,7 @@ import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.spi.WriteBatch.BatchOperation;
 import io.whorl.core.spi.WriteBatch.TracedBatch;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ public final class SimulatedStorage implements StorageEngine {
     private static final long MAX_STALL_NANOS = 200 * Kernel.MILLI;
     private static final double STALL_PROBABILITY = 0.01;
     private static final long MAX_SLOW_DISK_SYNC_NANOS = 4 * Kernel.SECOND;
+    private static final int TOMBSTONES_PER_STEP = 1_000;
 
     private final Kernel kernel;
     private final SimulatedProcess process;
@@ -75,10 +77,21 @@ public final class SimulatedStorage implements StorageEngine {
 
     @Override
     public Cursor scan(Space space, byte[] from, byte[] to) {
+        return new SimulatedCursor(entries(space, from, to));
+    }
+
+    @Override
+    public Cursor scanDescending(Space space, byte[] from, byte[] to) {
+        List<Map.Entry<byte[], byte[]>> entries = entries(space, from, to);
+        Collections.reverse(entries);
+        return new SimulatedCursor(entries);
+    }
+
+    private List<Map.Entry<byte[], byte[]>> entries(Space space, byte[] from, byte[] to) {
         failIfErrorPending();
         List<Map.Entry<byte[], byte[]>> entries = new ArrayList<>();
         disk.range(space, from, to).forEach((key, value) -> entries.add(Map.entry(key, value)));
-        return new SimulatedCursor(entries);
+        return entries;
     }
 
     @Override
@@ -204,6 +217,7 @@ public final class SimulatedStorage implements StorageEngine {
         private final Iterator<Map.Entry<byte[], byte[]>> entries;
         private Map.Entry<byte[], byte[]> current;
         private boolean cursorClosed;
+        private long steps;
 
         SimulatedCursor(List<Map.Entry<byte[], byte[]>> entries) {
             this.entries = entries.iterator();
@@ -212,8 +226,15 @@ public final class SimulatedStorage implements StorageEngine {
         @Override
         public boolean next() {
             requireUsable();
+            steps++;
             current = entries.hasNext() ? entries.next() : null;
             return current != null;
+        }
+
+        /** Pretends that every step passes many tombstones, so that replicas remember the ranges between their keys. */
+        @Override
+        public long tombstonesSkipped() {
+            return steps * TOMBSTONES_PER_STEP;
         }
 
         @Override
