@@ -64,6 +64,17 @@ public sealed interface RepairMessage extends Message {
         }
 
         @Override
+        public long newestRetirement() {
+            long newest = 0;
+            for (SummarySection section : sections) {
+                for (SeenSetDelta delta : section.deltas) {
+                    newest = Math.max(newest, Math.max(delta.seen.retiredThrough(), delta.durable.retiredThrough()));
+                }
+            }
+            return newest;
+        }
+
+        @Override
         public Summary mapDots(UnaryOperator<DotSet> mapper) {
             return new Summary(request, DotMapping.mapAll(sections, section -> section.mapDots(mapper)));
         }
@@ -98,13 +109,12 @@ public sealed interface RepairMessage extends Message {
         }
 
         SummarySection mapDots(UnaryOperator<DotSet> mapper) {
-            return new SummarySection(
-                    number,
-                    fingerprint,
-                    durable,
-                    whole,
-                    urgent,
-                    DotMapping.mapAll(deltas, delta -> delta.mapDots(mapper)));
+            return withDeltas(DotMapping.mapAll(deltas, delta -> delta.mapDots(mapper)));
+        }
+
+        /** Returns this section with other deltas. */
+        public SummarySection withDeltas(List<SeenSetDelta> others) {
+            return new SummarySection(number, fingerprint, durable, whole, urgent, others);
         }
     }
 

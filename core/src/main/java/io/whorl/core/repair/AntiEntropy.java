@@ -264,6 +264,31 @@ public final class AntiEntropy {
         return exchange != null && exchange.catchUp().isCaughtUp();
     }
 
+    /**
+     * The totals of a lane's {@linkplain #status statuses}.
+     *
+     * @param replicas the number of replicas that lack a dot which a peer has
+     * @param dots the number of those dots, summed over all peers
+     * @param streams the number of open streams
+     */
+    public record RepairLag(long replicas, long dots, long streams) {}
+
+    /** Returns how far the lane's replicas are behind their peers. Much cheaper than {@link #status}. */
+    public RepairLag lag() {
+        long replicasBehind = 0;
+        long dots = 0;
+        long openStreams = 0;
+        for (Map<NodeId, RepairExchange> byPeer : exchanges.values()) {
+            long dotsBefore = dots;
+            for (RepairExchange exchange : byPeer.values()) {
+                dots += exchange.dotsBehind();
+                openStreams += exchange.receiver().isOpen() ? 1 : 0;
+            }
+            replicasBehind += dots == dotsBefore ? 0 : 1;
+        }
+        return new RepairLag(replicasBehind, dots, openStreams);
+    }
+
     /** Returns the repair status of each replica with each of its peers, in order. */
     public List<RepairStatus> status() {
         List<RepairStatus> statuses = new ArrayList<>();

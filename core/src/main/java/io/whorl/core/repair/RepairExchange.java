@@ -138,12 +138,17 @@ final class RepairExchange {
         return hash;
     }
 
+    /** Returns the number of dots that the peer is known to have seen and this replica has not. */
+    long dotsBehind() {
+        return marks.peerSeen().minus(replica.seen()).size();
+    }
+
     RepairStatus status(long now) {
         DotSet seen = replica.seen();
         return new RepairStatus(
                 replica.id(),
                 peer,
-                marks.peerSeen().minus(seen).size(),
+                dotsBehind(),
                 seen.minus(marks.peerSeen()).size(),
                 catchUp.nanosSinceResponse(now),
                 catchUp.isCaughtUp(),
@@ -315,7 +320,7 @@ final class RepairExchange {
 
     private boolean pull(ReplicaContext shard, long id) {
         DotSet seen = replica.seen();
-        catchUp.recordMissing(marks.peerSeen().minus(seen).size());
+        catchUp.recordMissing(dotsBehind());
         shard.meters().add(Counter.REPAIR_PULLS);
         return send(
                 shard,

@@ -383,7 +383,16 @@ final class SummaryExchange {
                 // timeout.
                 return false;
             }
-            return probing || sendFull || exchanges.values().stream().anyMatch(SharedSection::hasUnconfirmedDots);
+            return probing || sendFull || hasUnconfirmedDots();
+        }
+
+        private boolean hasUnconfirmedDots() {
+            for (RepairExchange exchange : exchanges.values()) {
+                if (hasUnconfirmedDots(exchange)) {
+                    return true;
+                }
+            }
+            return false;
         }
 
         private static boolean hasUnconfirmedDots(RepairExchange exchange) {

@@ -3,7 +3,6 @@ package io.whorl.core.shard;
 import io.whorl.core.meter.Gauge;
 import io.whorl.core.meter.Gauges;
 import io.whorl.core.repair.AntiEntropy;
-import io.whorl.core.repair.RepairStatus;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaRegistry;
 import io.whorl.core.ring.ReplicaId;
@@ -12,7 +11,6 @@ import io.whorl.core.transfer.DrivenMoveStatus;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /** Reports the health of one lane's replicas, on request and through the node's gauges. */
 final class LaneStatusReporter {
@@ -76,18 +74,10 @@ final class LaneStatusReporter {
     }
 
     private void publishLag() {
-        TreeSet<ReplicaId> behind = new TreeSet<>();
-        long events = 0;
-        long streams = 0;
-        for (RepairStatus status : antiEntropy.status()) {
-            events += status.behind();
-            streams += status.streaming() ? 1 : 0;
-            if (status.behind() > 0) {
-                behind.add(status.replica());
-            }
-        }
-        gauges.set(Gauge.REPLICAS_BEHIND, behind.size());
-        gauges.set(Gauge.EVENTS_BEHIND, events);
-        gauges.set(Gauge.STREAMS, streams);
+        AntiEntropy.RepairLag lag = antiEntropy.lag();
+
+        gauges.set(Gauge.REPLICAS_BEHIND, lag.replicas());
+        gauges.set(Gauge.EVENTS_BEHIND, lag.dots());
+        gauges.set(Gauge.STREAMS, lag.streams());
     }
 }
