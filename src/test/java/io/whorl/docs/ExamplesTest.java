@@ -49,6 +49,7 @@ class ExamplesTest {
         assertThat(UsingExamples.siblings(carts)).containsExactly("book+pen", "lamp");
         assertThat(merging.get("alice")).contains("book+pen+lamp");
         assertThat(UsingExamples.update(merging)).isEqualTo("book+pen+lamp+chalk");
+        assertThat(UsingExamples.compute(carts)).isEqualTo("welcome gift");
         assertThat(carts.fetch("alice").values()).containsExactly("book+pen+lamp+chalk");
     }
 

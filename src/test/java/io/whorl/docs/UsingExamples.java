@@ -10,11 +10,9 @@ import io.whorl.api.Conflicts;
 import io.whorl.api.Counters;
 import io.whorl.api.Durability;
 import io.whorl.api.Page;
-import io.whorl.api.ReadOptions;
 import io.whorl.api.Scan;
 import io.whorl.api.Sets;
 import io.whorl.api.Versioned;
-import io.whorl.api.WriteOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalDate;
@@ -165,10 +163,15 @@ final class UsingExamples {
         return updated;
     }
 
+    static String compute(Bucket<String, String> carts) {
+        carts.compute("alice", old -> old.filter(items -> !items.isBlank())); // deletes a blank cart
+        String cart = carts.computeIfAbsent("erin", user -> "welcome gift");
+        return cart;
+    }
+
     static Bucket<String, String> limits(Whorl node) {
-        Bucket<String, String> limits = node.bucket("limits", Codec.utf8(), Codec.utf8())
-                .with(ReadOptions.defaults().strict())
-                .with(WriteOptions.defaults().strict());
+        Bucket<String, String> limits =
+                node.bucket("limits", Codec.utf8(), Codec.utf8()).strict();
         return limits;
     }
 }

@@ -84,9 +84,12 @@ record RawBucket(BucketOperations cluster, String name, BucketOptions options) {
         return options.linearizable() ? ofRegister(registers().get(key)) : ofVersions(bucket().fetch(key));
     }
 
-    /** Returns the versions on each node; empty for the kinds of buckets that cannot report them. */
+    /** Returns the versions on each node; empty for registers, which cannot report them. */
     Optional<KeyReport> explain(ByteBuffer key) {
-        return options.counters() || options.linearizable() ? Optional.empty() : Optional.of(bucket().explain(key));
+        if (options.linearizable()) {
+            return Optional.empty();
+        }
+        return Optional.of(options.counters() ? counters().explain(key) : bucket().explain(key));
     }
 
     /** Returns the key itself, or the two parts of a composite key. */
