@@ -257,6 +257,11 @@ public interface Bucket<K, V> {
         throw new UnsupportedOperationException(getClass().getName() + " does not support scans");
     }
 
+    /** Returns the changes of this bucket from now on. Nothing is sent before {@link Changes#subscribe}. */
+    default Changes<K, V> changes() {
+        throw new UnsupportedOperationException(getClass().getName() + " does not support change streams");
+    }
+
     /**
      * Reports which node has which versions of a key, and which nodes store hints for it. The report never contains
      * values. Use it to find out why a read does not return what was written; its {@code toString} prints a table.

@@ -53,7 +53,7 @@ class ArchitectureTest {
             List.of("repair", "handoff", "retirement"),
             List.of("transfer"),
             List.of("coordinate"),
-            List.of("register", "eviction"),
+            List.of("changes", "register", "eviction"),
             List.of("config"),
             List.of("runtime"),
             List.of("admission"),

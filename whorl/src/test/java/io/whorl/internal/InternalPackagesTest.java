@@ -27,6 +27,7 @@ class InternalPackagesTest {
             List.of(""),
             List.of("host"),
             List.of("request"),
+            List.of("changes"),
             List.of("handle"),
             List.of("register"),
             List.of("catalog", "admin", "status"),

@@ -197,4 +197,20 @@ public enum PlantedBug {
     FORWARDED_UNCHECKED,
     /** A lost partition is not reported while a node still has a former replica of it. */
     LOSS_HIDDEN_BY_RETIRING,
+    /** A follower takes its source's seen-set as its position, although the response had only some of the keys. */
+    POSITION_WITHOUT_RECORDS,
+    /** A replica serves a follower although it has not seen everything that the follower's earlier sources had. */
+    SOURCE_BEHIND_FLOOR,
+    /** A follower never gives up its floor, although a write in it was lost. */
+    LOST_WRITE_KEPT,
+    /** A follower lists a partition without notifying its listener that deletes may have been missed. */
+    LISTED_WITHOUT_MISSED,
+    /** After a listing, a follower's position is what the source had seen at the end instead of at the start. */
+    LISTING_ENDS_AT_LAST_SEEN,
+    /** A follower's position takes the number of a retirement, whatever it has of the retired actors. */
+    CLOSING_ADOPTED_UNCHECKED,
+    /** A replica does not send followers the records that have changed without a dot in the log. */
+    REPAIRED_DELETE_NOT_DELIVERED,
+    /** A near cache keeps a read that has not seen its follower's position. */
+    CACHED_BEHIND_POSITION,
 }

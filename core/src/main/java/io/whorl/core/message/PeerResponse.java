@@ -10,7 +10,8 @@ public sealed interface PeerResponse extends Message
         permits ReplicaResponse,
                 HintMessage.HandoffResponse,
                 RepairMessage.SummaryResponse,
-                RepairMessage.PushResponse {
+                RepairMessage.PushResponse,
+                FollowMessage.FollowResponse {
     @Override
     default Urgency urgency() {
         return Urgency.RESPONSE;

@@ -11,7 +11,7 @@ import java.util.function.UnaryOperator;
  * identifies the bucket's definition as the sender knows it.
  */
 public sealed interface ReplicaMessage extends Message
-        permits ReplicaMessage.ReplicaRequest, ReplicaMessage.ReplicaResponse, HintMessage {
+        permits ReplicaMessage.ReplicaRequest, ReplicaMessage.ReplicaResponse, HintMessage, FollowMessage {
 
     /** Returns the replica that the message is about. */
     ReplicaId replica();

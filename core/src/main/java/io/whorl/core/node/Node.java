@@ -15,6 +15,8 @@ import io.whorl.core.handoff.HintBudget;
 import io.whorl.core.membership.MembershipStore;
 import io.whorl.core.membership.NodeIdentity;
 import io.whorl.core.message.Callback;
+import io.whorl.core.message.FollowMessage.FollowQuery;
+import io.whorl.core.message.FollowMessage.FollowResult;
 import io.whorl.core.meter.Meters;
 import io.whorl.core.replica.ClusterClock;
 import io.whorl.core.request.Gateway;
@@ -149,6 +151,16 @@ public final class Node implements Gateway, ShutdownControl {
     public <R> void submit(
             BucketDefinition bucket, KeyRequest<R> request, CoordinatorOptions options, Callback<R> callback) {
         router.submit(bucket, request, options, callback);
+    }
+
+    @Override
+    public void follow(
+            BucketDefinition bucket,
+            int partition,
+            FollowQuery query,
+            CoordinatorOptions options,
+            Callback<FollowResult> callback) {
+        router.follow(bucket, partition, query, options, callback);
     }
 
     @Override

@@ -5,11 +5,14 @@ import io.whorl.core.cluster.ChangeSubmitter;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.message.Callback;
+import io.whorl.core.message.FollowMessage.FollowQuery;
+import io.whorl.core.message.FollowMessage.FollowResult;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.request.KeyRequest;
 import io.whorl.core.request.KeyRequest.RequestType;
 import io.whorl.core.request.PendingRequest;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.runtime.NodeContext;
 import io.whorl.core.shard.Shard;
 import io.whorl.core.shard.ShardGroup;
@@ -38,6 +41,28 @@ final class RequestRouter {
                     options,
                     callback,
                     remaining -> route(context.newestState(), bucket, request, remaining, callback));
+        }
+    }
+
+    /** See {@link io.whorl.core.request.Gateway#follow}. */
+    void follow(
+            BucketDefinition bucket,
+            int partition,
+            FollowQuery query,
+            CoordinatorOptions options,
+            Callback<FollowResult> callback) {
+        if (bucket.options().linearizable()) {
+            callback.onFailure(RequestFailures.bucketMismatch(
+                    "bucket '" + bucket.name() + "' holds registers, whose changes cannot be followed"));
+        } else if (context.newestState() == null || context.hasEnded()) {
+            callback.onFailure(RequestFailures.closed(Outcome.NOT_APPLIED));
+        } else {
+            changes.ensureLevel(
+                    ClusterLevel.CHANGES,
+                    options,
+                    callback,
+                    remaining ->
+                            shards.owning(partition).followers.submit(bucket, partition, query, remaining, callback));
         }
     }
 

@@ -6,6 +6,7 @@ import io.whorl.core.store.MissingRecords;
 import io.whorl.core.store.RecordPage;
 import io.whorl.core.store.ReplicaHealth;
 import io.whorl.core.store.ReplicaStore;
+import io.whorl.core.store.RetirementHistory;
 import io.whorl.core.store.UnseenContextPage;
 import io.whorl.core.version.DotSet;
 import java.util.List;
@@ -36,6 +37,11 @@ public final class ReplicaRepair {
      */
     public MissingRecords missing(DotSet peerSeen, int maxBytes) {
         return steps.call(() -> store.log().missing(store.seen(), peerSeen, maxBytes, store.records()::get));
+    }
+
+    /** Returns what the replica had seen of the actors that it has retired. */
+    public RetirementHistory retirementHistory() {
+        return store.retirementHistory();
     }
 
     /** Returns the sequence number of the record whose own context grew most recently. See {@link #unseenContexts}. */

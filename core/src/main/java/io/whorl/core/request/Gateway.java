@@ -3,6 +3,8 @@ package io.whorl.core.request;
 import io.whorl.api.BucketOptions;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.message.Callback;
+import io.whorl.core.message.FollowMessage.FollowQuery;
+import io.whorl.core.message.FollowMessage.FollowResult;
 import io.whorl.core.meter.Meters;
 import io.whorl.core.replica.ClusterClock;
 import io.whorl.core.ring.BucketDefinition;
@@ -57,4 +59,16 @@ public interface Gateway {
      * differ.
      */
     void createBucket(String name, BucketOptions options, long timeoutNanos, Callback<BucketDefinition> callback);
+
+    /**
+     * Sends a follower's query to a replica of the partition. A poll is answered only at the next change, or after ten
+     * seconds, so it does not count as a request in flight. The callback is called at most once, on any thread; it may
+     * not be called if the node stops.
+     */
+    void follow(
+            BucketDefinition bucket,
+            int partition,
+            FollowQuery query,
+            CoordinatorOptions options,
+            Callback<FollowResult> callback);
 }

@@ -3,6 +3,8 @@ package io.whorl.core.shard;
 import io.whorl.core.admission.Inbox;
 import io.whorl.core.admission.ParkedMessages;
 import io.whorl.core.admission.ParkedMessages.ParkedMessage;
+import io.whorl.core.changes.FollowRouter;
+import io.whorl.core.changes.FollowedBuckets;
 import io.whorl.core.commit.GroupCommit;
 import io.whorl.core.commit.SyncScheduler;
 import io.whorl.core.config.Config;
@@ -18,6 +20,7 @@ import io.whorl.core.handoff.HintStore;
 import io.whorl.core.message.Delivery;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.FollowMessage;
 import io.whorl.core.message.HintMessage;
 import io.whorl.core.message.Message;
 import io.whorl.core.message.MoveMessage;
@@ -72,6 +75,7 @@ public final class Shard {
     // Usable on any thread.
     public final Inbox<PendingRequest<?>> inbox;
     public final DirectReader directReads;
+    public final FollowRouter followers;
 
     // Usable only on the lane.
     final ReplicaRegistry replicas;
@@ -105,7 +109,12 @@ public final class Shard {
     /** The incarnation of each peer with which this lane communicates. */
     private final Map<NodeId, Long> peerIncarnations = new TreeMap<>();
 
-    Shard(NodeContext nodeContext, ShardServices services, Lane unguardedLane, int index) {
+    Shard(
+            NodeContext nodeContext,
+            ShardServices services,
+            FollowedBuckets followedBuckets,
+            Lane unguardedLane,
+            int index) {
         Outbox outbox = services.outbox();
         ClusterLink cluster = services.cluster();
         Config options = nodeContext.options();
@@ -182,6 +191,8 @@ public final class Shard {
                 new HintService(context, hints, options.get(NodeOptions.HINTS).batchBytes(), requests::load);
         service = new ReplicaService(
                 context, replicas, antiEntropy, hintService, epochExchange, cluster, this::onQuarantine);
+        followers = new FollowRouter(
+                context, replicas, followedBuckets, nodeContext.incarnation(), requestIds, this::onQuarantine);
         shardRequests = new ShardRequests(context, registers, inbox.deadlines, this::onQuarantine);
     }
 
@@ -295,6 +306,8 @@ public final class Shard {
             service.serveRead(delivery, read);
         } else if (message instanceof ReplicaMessage.Acknowledge || message instanceof ReplicaMessage.ReadResponse) {
             requests.onResponse(delivery.from(), (ReplicaMessage) message);
+        } else if (message instanceof FollowMessage follow) {
+            followers.onMessage(delivery, follow);
         } else if (message instanceof HintMessage.HandoffResponse response) {
             handover.onAcknowledged(response);
         } else if (message instanceof HintMessage hint) {
@@ -325,6 +338,7 @@ public final class Shard {
             antiEntropy.onResponse(delivery.from(), rejection);
             recovery.onResponse(rejection.replica());
             handover.onRejected(rejection);
+            followers.onRejected(delivery.from(), rejection);
         }
     }
 
@@ -371,6 +385,7 @@ public final class Shard {
         Long before = peerIncarnations.put(peer, incarnation);
         if (before != null && before != incarnation) {
             requests.onDisconnected(peer);
+            followers.onDisconnected(peer);
         }
         antiEntropy.onConnected(peer, incarnation);
         handover.onTargetReturned(peer);
@@ -389,6 +404,7 @@ public final class Shard {
             repairScheduler.onActivity();
             requests.onDisconnected(peer);
             antiEntropy.onDisconnected(peer);
+            followers.onDisconnected(peer);
         }
     }
 
@@ -400,6 +416,7 @@ public final class Shard {
     /** Starts the recovery of replicas that were quarantined because stored data could not be read. */
     public void onQuarantine() {
         repairScheduler.onActivity();
+        followers.recheckParked();
         // Further corruption does not stop the node; the next round handles it.
         StorageFailure.runUnlessQuarantined(recovery::detectQuarantined);
     }
@@ -458,6 +475,7 @@ public final class Shard {
 
     private void wake(ReplicaId id) {
         roster.wake(id);
+        followers.onOpened(id);
     }
 
     private void onReplicationFailed(NodeId peer, ReplicaId id) {

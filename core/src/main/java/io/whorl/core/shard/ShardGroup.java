@@ -1,5 +1,6 @@
 package io.whorl.core.shard;
 
+import io.whorl.core.changes.FollowedBuckets;
 import io.whorl.core.runtime.NodeContext;
 import io.whorl.core.spi.Lane;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.function.Consumer;
 /** The shards of a node, one for each lane. Empty until the node starts. Callable on any thread. */
 public final class ShardGroup {
     private final NodeContext context;
+    private final FollowedBuckets followedBuckets = new FollowedBuckets();
     private final List<Shard> shards = new ArrayList<>();
     private final List<Shard> view = Collections.unmodifiableList(shards);
 
@@ -20,7 +22,7 @@ public final class ShardGroup {
     /** Creates the shards from what is stored. Called once, when the node starts. */
     public void open(ShardServices services) {
         for (Lane lane : context.ports().lanes()) {
-            Shard shard = new Shard(context, services, lane, shards.size());
+            Shard shard = new Shard(context, services, followedBuckets, lane, shards.size());
             shards.add(shard);
             context.lifecycle()
                     .register((kind, detail, stopped) -> shard.runEvenIfStopped(() -> {

@@ -42,6 +42,9 @@ public final class LockFreeReader {
     private volatile ReadView view;
     private boolean closed;
 
+    /** Runs whenever the lane publishes; null while no follower waits for this replica. */
+    private Runnable watcher;
+
     /** The first seen-set that was published. Used only by a planted bug. */
     private DotSet firstSeen;
 
@@ -82,6 +85,17 @@ public final class LockFreeReader {
         ReplicaHealth health = healthTracker.health();
         boolean hidden = closed || health.isQuarantined() || store.hasStagedChanges();
         view = hidden ? null : capture(health);
+        if (watcher != null) {
+            watcher.run();
+        }
+    }
+
+    /**
+     * Sets the task that runs after each batch of this replica is stored, or removes it if null. The task must not
+     * access the replica. Called on the lane.
+     */
+    public void watch(Runnable task) {
+        watcher = task;
     }
 
     private ReadView capture(ReplicaHealth health) {

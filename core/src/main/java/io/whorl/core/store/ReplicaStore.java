@@ -41,6 +41,7 @@ public final class ReplicaStore {
     private final ExpiryIndex expiryIndex;
     private final HealthTracker healthTracker;
     private final LockFreeReader lockFreeReader;
+    private final RetirementHistory retirementHistory = new RetirementHistory();
     private DotSet seen = DotSet.empty();
     private DotSet durable = DotSet.empty();
     private RetirementMark retirement = RetirementMark.NONE;
@@ -219,6 +220,7 @@ public final class ReplicaStore {
         if (ledger != null) {
             ledger.reset();
         }
+        retirementHistory.clear();
         return healthTracker.quarantine(cause);
     }
 
@@ -268,6 +270,10 @@ public final class ReplicaStore {
 
     public ExpiryIndex expiryIndex() {
         return expiryIndex;
+    }
+
+    public RetirementHistory retirementHistory() {
+        return retirementHistory;
     }
 
     public DotLog log() {
@@ -433,8 +439,10 @@ public final class ReplicaStore {
             DotSet after = seen.join(DotSet.ofRetired(number, retired));
             RetirementMark next = applyRetirement(after, batch);
             // Do not restrip here: a full disk accepts this batch, but no records.
+            DotSet before = seen;
             apply(batch, after);
             retirement = next;
+            retirementHistory.add(before, ownContexts, number, retired);
         }
         lockFreeReader.publish();
     }

@@ -60,7 +60,7 @@ class RareSchedulesTest extends MovingSlotFixture {
     static Stream<PlantedBug> scripted() throws IOException {
         return Files.readAllLines(RECORDED).stream()
                 .map(line -> line.split(" "))
-                .filter(fields -> fields[1].equals("scripted"))
+                .filter(fields -> fields.length == 2 && fields[1].equals("scripted"))
                 .map(fields -> PlantedBug.valueOf(fields[0]));
     }
 

@@ -28,7 +28,9 @@ class RequestLevelsTest {
             ClusterLevel.EXPIRY,
             List.of(ReplicaMessage.ScanKeys.class),
             ClusterLevel.STRUCTURES,
-            List.of(ReplicaMessage.ReplicateAll.class, ReplicaMessage.ForwardAll.class));
+            List.of(ReplicaMessage.ReplicateAll.class, ReplicaMessage.ForwardAll.class),
+            ClusterLevel.CHANGES,
+            List.of(FollowMessage.Follow.class));
 
     @Test
     void every_request_to_a_replica_belongs_to_a_cluster_level() {

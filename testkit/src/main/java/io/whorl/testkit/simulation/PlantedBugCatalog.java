@@ -56,7 +56,7 @@ final class PlantedBugCatalog {
         Map<PlantedBug, CatalogEntry> entries = new EnumMap<>(PlantedBug.class);
         for (String line : lines()) {
             String[] fields = line.split("\\s+");
-            if (fields.length == 2 && fields[1].equals(SCRIPTED)) {
+            if (fields.length >= 2 && fields[1].equals(SCRIPTED)) {
                 entries.put(
                         PlantedBug.valueOf(fields[0]),
                         new CatalogEntry(

@@ -19,6 +19,12 @@ import io.whorl.core.message.DataMessage.DataReportRequest;
 import io.whorl.core.message.Envelope;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.FollowMessage;
+import io.whorl.core.message.FollowMessage.FollowQuery;
+import io.whorl.core.message.FollowMessage.FollowQuery.FollowMode;
+import io.whorl.core.message.FollowMessage.FollowResult;
+import io.whorl.core.message.FollowMessage.FollowResult.FollowStatus;
+import io.whorl.core.message.FollowMessage.FollowSource;
 import io.whorl.core.message.HintMessage;
 import io.whorl.core.message.HintMessage.Hint;
 import io.whorl.core.message.HintMessage.StoreHint;
@@ -120,6 +126,34 @@ public final class MessageGenerator {
             () -> new ReplicaMessage.ForwardAll(
                     number(), replica(), number(), writes(), upTo(16), positive(), number(), upTo(3)),
             () -> new ReplicaMessage.ScanResponse(number(), replica(), entries(), dots(), flag() ? null : bytes()),
+            () -> new FollowMessage.Follow(
+                    number(),
+                    replica(),
+                    number(),
+                    new FollowQuery(
+                            FollowMode.values()[upTo(FollowMode.values().length - 1)],
+                            dots(),
+                            dots(),
+                            flag() ? null : new FollowSource(node(), number(), upTo(3) - 1),
+                            positive(),
+                            bytes(),
+                            flag(),
+                            bytes())),
+            () -> new FollowMessage.FollowResponse(
+                    number(),
+                    replica(),
+                    new FollowResult(
+                            FollowStatus.values()[upTo(FollowStatus.values().length - 1)],
+                            new FollowSource(node(), number(), upTo(3) - 1),
+                            dots(),
+                            entries(),
+                            dots(),
+                            dots(),
+                            positive(),
+                            flag(),
+                            bytes(),
+                            number())),
+            () -> new FollowMessage.Followed(replica()),
             () -> new StoreHint(number(), replica(), number(), node(), bytes(), record(), dots(), dots(), positive()),
             () -> new HintMessage.HandoffRequest(number(), replica(), number(), hints()),
             () -> new HintMessage.HandoffResponse(

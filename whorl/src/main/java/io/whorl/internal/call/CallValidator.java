@@ -4,12 +4,14 @@ import io.whorl.api.Batch;
 import io.whorl.api.BucketOptions;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.read.QuorumScan.ScanRange;
+import io.whorl.core.message.FollowMessage.FollowQuery;
 import io.whorl.core.message.KeyedMutation;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.register.RegisterRange;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.version.DotSetCodec;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -62,6 +64,17 @@ final class CallValidator {
             require(i == 0 || isBefore(range.keys().get(i - 1), range.keys().get(i)), "unsorted keys");
         }
         return range;
+    }
+
+    static void validateFollow(BucketDefinition bucket, FollowQuery query, int partition, int partitions) {
+        require(bucket != null && query != null, "no bucket or no query");
+        require(partition >= 0 && partition < partitions, "a partition that does not exist");
+        require(
+                query.prefix().length <= MAX_KEY_BYTES && query.listFrom().length <= MAX_KEY_BYTES + 1,
+                "a key out of bounds");
+        require(
+                DotSetCodec.size(query.position()) + DotSetCodec.size(query.floor()) <= MAX_VALUE_BYTES,
+                "a position that is too long");
     }
 
     private static boolean isBefore(byte[] key, byte[] next) {

@@ -8,6 +8,8 @@ import io.whorl.core.coordinate.read.KeyInspection;
 import io.whorl.core.coordinate.read.QuorumScan.ScanRange;
 import io.whorl.core.coordinate.read.QuorumScan.ScanResult;
 import io.whorl.core.message.Callback;
+import io.whorl.core.message.FollowMessage.FollowQuery;
+import io.whorl.core.message.FollowMessage.FollowResult;
 import io.whorl.core.message.KeyedMutation;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
@@ -205,6 +207,27 @@ public sealed interface DataCall<R> extends ClientCall<R> {
         public void submit(
                 Gateway member, BucketDefinition definition, long timeoutNanos, Callback<ScanResult> callback) {
             new ScanCall(bucket, partition, range, options).submit(member, definition, timeoutNanos, callback);
+        }
+    }
+
+    /** See {@link Gateway#follow}. */
+    @WireName("Follow")
+    record FollowCall(long bucket, int partition, FollowQuery query, CoordinatorOptions options)
+            implements DataCall<FollowResult> {
+        @Override
+        public Set<Right> rights() {
+            return Set.of(Right.READ);
+        }
+
+        @Override
+        public void submit(
+                Gateway member, BucketDefinition definition, long timeoutNanos, Callback<FollowResult> callback) {
+            CallValidator.validateFollow(
+                    definition,
+                    query,
+                    partition,
+                    member.state().orElseThrow().ring().partitions());
+            member.follow(definition, partition, query, CallValidator.validateOptions(options, timeoutNanos), callback);
         }
     }
 

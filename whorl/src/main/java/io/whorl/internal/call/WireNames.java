@@ -1,6 +1,8 @@
 package io.whorl.internal.call;
 
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.FollowMessage.FollowQuery.FollowMode;
+import io.whorl.core.message.FollowMessage.FollowResult.FollowStatus;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import java.util.Arrays;
 import java.util.Map;
@@ -45,6 +47,10 @@ final class WireNames {
             return ofFailure(kind);
         } else if (constant instanceof RegisterOperationType operation) {
             return ofRegisterOperation(operation);
+        } else if (constant instanceof FollowMode mode) {
+            return ofFollowMode(mode);
+        } else if (constant instanceof FollowStatus status) {
+            return ofFollowStatus(status);
         } else if (constant.getDeclaringClass().getPackageName().equals(API_PACKAGE)) {
             return constant.name();
         }
@@ -76,6 +82,26 @@ final class WireNames {
             case REPLACE -> "REPLACE";
             case REMOVE -> "REMOVE";
             case SETTLE -> "SETTLE";
+        };
+    }
+
+    private static String ofFollowMode(FollowMode mode) {
+        return switch (mode) {
+            case SURVEY -> "SURVEY";
+            case POLL -> "POLL";
+            case CATCH_UP -> "CATCH_UP";
+            case LIST -> "LIST";
+            case SKIP -> "SKIP";
+        };
+    }
+
+    private static String ofFollowStatus(FollowStatus status) {
+        return switch (status) {
+            case SERVED -> "SERVED";
+            case PRUNED -> "PRUNED";
+            case RETIRED -> "RETIRED";
+            case BEHIND -> "BEHIND";
+            case PARTIAL -> "PARTIAL";
         };
     }
 }

@@ -6,6 +6,8 @@ import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.FollowMessage.FollowQuery;
+import io.whorl.core.message.FollowMessage.FollowResult;
 import io.whorl.core.meter.Meters;
 import io.whorl.core.replica.ClusterClock;
 import io.whorl.core.request.Gateway;
@@ -18,6 +20,7 @@ import io.whorl.core.spi.SkippedTime;
 import io.whorl.core.state.ClusterState;
 import io.whorl.internal.call.DataCall;
 import io.whorl.internal.call.DataCall.CreateBucketCall;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -118,6 +121,38 @@ final class RemoteGateway implements Gateway {
                 return callback.isAwaited();
             }
         });
+    }
+
+    @Override
+    public void follow(
+            BucketDefinition bucket,
+            int partition,
+            FollowQuery query,
+            CoordinatorOptions options,
+            Callback<FollowResult> callback) {
+        List<NodeId> preferred = new ArrayList<>();
+        state().ifPresent(known -> preferred.addAll(
+                known.ring().primaries(partition, bucket.options().replicas())));
+        // A member serves from its own replica if it can, so this keeps the source.
+        if (query.source() != null && preferred.remove(query.source().node())) {
+            preferred.add(0, query.source().node());
+        }
+        send(
+                new DataCall.FollowCall(bucket.number(), partition, query, options),
+                preferred,
+                options.timeoutNanos(),
+                new Callback<>() {
+                    @Override
+                    public void onSuccess(FollowResult result) {
+                        newestTimestamp.accumulateAndGet(result.newestTimestamp(), Math::max);
+                        callback.onSuccess(result);
+                    }
+
+                    @Override
+                    public void onFailure(Failure failure) {
+                        callback.onFailure(failure);
+                    }
+                });
     }
 
     @Override

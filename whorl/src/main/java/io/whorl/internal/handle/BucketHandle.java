@@ -5,6 +5,7 @@ import io.whorl.api.Batch;
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.CausalContext;
+import io.whorl.api.Changes;
 import io.whorl.api.Holder;
 import io.whorl.api.KeyReport;
 import io.whorl.api.ReadOptions;
@@ -12,6 +13,7 @@ import io.whorl.api.Resolver;
 import io.whorl.api.Scan;
 import io.whorl.api.Versioned;
 import io.whorl.api.WriteOptions;
+import io.whorl.internal.changes.ChangesHandle;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -138,6 +140,11 @@ public final class BucketHandle<K, V> implements Bucket<K, V> {
     @Override
     public Scan<K, Versioned<V>> scanVersions() {
         return ScanHandle.of(view, view::fetched);
+    }
+
+    @Override
+    public Changes<K, V> changes() {
+        return ChangesHandle.of(view.followed());
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.DotSet.DotSetBuilder;
 import io.whorl.core.version.Sibling;
+import io.whorl.internal.changes.FollowedBucket;
 import io.whorl.internal.request.Encoding;
 import io.whorl.internal.request.PreparedOp;
 import io.whorl.internal.request.ReplicaLocator;
@@ -133,6 +134,12 @@ public record BucketView<K, V>(
 
     long writeNanos() {
         return writing.timeout().isPresent() ? writing.timeout().get().toNanos() : defaultTimeoutNanos;
+    }
+
+    /** Returns what change streams need of this handle. */
+    FollowedBucket<K, V> followed() {
+        return new FollowedBucket<>(
+                requests, cluster, definition, encoding, reading(readNanos()), this::fetched, this::resolve);
     }
 
     ContextBinding binding(byte[] key) {

@@ -139,6 +139,11 @@ final class ClientCallServer {
                             incoming.client,
                             name -> state.get().bucket(name).map(BucketDefinition::options));
             long nanos = Math.max(1, incoming.deadline - System.nanoTime());
+            if (call instanceof DataCall.FollowCall && !requests.isClosed()) {
+                // A poll may be parked for seconds, and a closing node does not wait for it.
+                submitCall(call, bucket, nanos, incoming);
+                return;
+            }
             try {
                 requests.enter();
             } catch (WhorlException e) {

@@ -35,6 +35,7 @@ public final class RequestDispatcher {
     private final RequestRecorder recorder;
     private final Supplier<WhorlException> closedException;
     private final Set<Runnable> abandonments = ConcurrentHashMap.newKeySet();
+    private final Set<Runnable> stopListeners = ConcurrentHashMap.newKeySet();
     private final Set<UnawaitedCallback<?>> pending = ConcurrentHashMap.newKeySet();
     private final UpdateQueues updates = new UpdateQueues(this);
     private volatile boolean crashed;
@@ -252,6 +253,27 @@ public final class RequestDispatcher {
         pending.forEach(unawaited -> unawaited.onFailure(closedFailure()));
     }
 
+    /** Registers a task that runs once, on the closing thread, when the node stops; at once if it already has. */
+    public void addStopListener(Runnable listener) {
+        stopListeners.add(listener);
+        if (abandoning) {
+            notifyStopListeners();
+        }
+    }
+
+    /** Removes a task of {@link #addStopListener}. */
+    public void removeStopListener(Runnable listener) {
+        stopListeners.remove(listener);
+    }
+
+    private void notifyStopListeners() {
+        for (Runnable listener : stopListeners) {
+            if (stopListeners.remove(listener)) {
+                listener.run();
+            }
+        }
+    }
+
     private static Failure closedFailure() {
         return new Failure(
                 FailureType.NODE_CLOSED, Outcome.UNKNOWN, 0, 0, "the node was closed while the request was in flight");
@@ -263,6 +285,7 @@ public final class RequestDispatcher {
      */
     public void abandonScheduled() {
         abandoning = true;
+        notifyStopListeners();
         for (Runnable abandoned : abandonments) {
             if (abandonments.remove(abandoned)) {
                 callbacks.run(abandoned);

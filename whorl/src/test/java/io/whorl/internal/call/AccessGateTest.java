@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.whorl.api.BucketOptions;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.read.QuorumScan.ScanRange;
+import io.whorl.core.message.FollowMessage.FollowQuery;
 import io.whorl.core.message.KeyedMutation;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
@@ -65,6 +66,7 @@ class AccessGateTest {
                 new ReadCall(1, KEY, REQUEST_OPTIONS),
                 new ScanCall(1, 0, new ScanRange(KEY, null, 1, true), REQUEST_OPTIONS),
                 new DescendingScanCall(1, 0, new ScanRange(KEY, null, 1, true, List.of(), true), REQUEST_OPTIONS),
+                new DataCall.FollowCall(1, 0, FollowQuery.SURVEY, REQUEST_OPTIONS),
                 new ExplainCall(1, KEY, REQUEST_OPTIONS),
                 new WriteCall(1, KEY, PUT, REQUEST_OPTIONS, 0),
                 new WriteCall(1, KEY, UPDATE, REQUEST_OPTIONS, 0),

@@ -1,0 +1,28 @@
+package io.whorl.core.changes;
+
+import io.whorl.core.message.Failure;
+import java.util.List;
+
+/**
+ * Receives what a {@link Follower} learns. All methods are called on the follower's lane. The follower sends the next
+ * query for a partition only after they have returned, which is the only backpressure that it needs.
+ */
+public interface ChangeListener {
+    /** Receives the present states of some keys of a partition. The list is not empty. */
+    void onChanges(int partition, List<KeyChange> changes);
+
+    /**
+     * Called before the first page of a listing. Until {@link #onListingEnd}, the partition's changes are pages of that
+     * listing. If the listing has to start over, this method is called again.
+     */
+    default void onListingStart(int partition, ListingCause cause) {}
+
+    /** Called after the last page of a listing. */
+    default void onListingEnd(int partition, ListingCause cause) {}
+
+    /** Called when everything up to a new position of the partition has been delivered. */
+    default void onPosition(int partition, FollowPosition position) {}
+
+    /** Called last, if the follower ends without being stopped: its bucket was dropped, or its node has closed. */
+    default void onEnd(Failure failure) {}
+}

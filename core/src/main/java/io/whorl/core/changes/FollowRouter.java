@@ -1,0 +1,321 @@
+package io.whorl.core.changes;
+
+import io.whorl.api.Outcome;
+import io.whorl.core.coordinate.CoordinatorOptions;
+import io.whorl.core.coordinate.RequestFailures;
+import io.whorl.core.coordinate.RequestParameters;
+import io.whorl.core.coordinate.ShardContext;
+import io.whorl.core.message.Callback;
+import io.whorl.core.message.Delivery;
+import io.whorl.core.message.Failure;
+import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.FollowMessage;
+import io.whorl.core.message.FollowMessage.FollowQuery;
+import io.whorl.core.message.FollowMessage.FollowQuery.FollowMode;
+import io.whorl.core.message.FollowMessage.FollowResult;
+import io.whorl.core.message.FollowMessage.FollowResult.FollowStatus;
+import io.whorl.core.message.FollowMessage.FollowSource;
+import io.whorl.core.message.RejectionReason;
+import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.replica.ReplicaRegistry;
+import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.Member;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.spi.Lane;
+import io.whorl.core.state.ClusterState;
+import io.whorl.core.version.DotSet;
+import io.whorl.core.version.RetiredIncarnations;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+
+/**
+ * The change streams of one lane. It takes the queries of the followers that are connected to this node to a replica
+ * that can serve them, and passes the queries of other nodes to the {@link FollowService}. Used on the lane, except for
+ * {@link #submit}.
+ */
+public final class FollowRouter {
+    private final ShardContext shard;
+    private final FollowedBuckets followed;
+    private final FollowService service;
+    private final RemoteReplicas remote;
+
+    /** @param onQuarantine called when a replica cannot be read */
+    public FollowRouter(
+            ShardContext shard,
+            ReplicaRegistry replicas,
+            FollowedBuckets followed,
+            long incarnation,
+            LongSupplier requestIds,
+            Runnable onQuarantine) {
+        this.shard = shard;
+        this.followed = followed;
+        this.service = new FollowService(shard, replicas, incarnation, onQuarantine);
+        this.remote = new RemoteReplicas(shard, requestIds);
+    }
+
+    /** Starts a query. Can be called on any thread. The callback is not called if the node stops first. */
+    public void submit(
+            BucketDefinition bucket,
+            int partition,
+            FollowQuery query,
+            CoordinatorOptions options,
+            Callback<FollowResult> callback) {
+        if (!shard.lane().offer(() -> start(bucket, partition, query, options, callback))) {
+            callback.onFailure(RequestFailures.overloaded(0, "the queue of this partition's lane is full"));
+        }
+    }
+
+    private void start(
+            BucketDefinition bucket,
+            int partition,
+            FollowQuery query,
+            CoordinatorOptions options,
+            Callback<FollowResult> callback) {
+        ClusterState state = shard.state();
+        if (state == null
+                || Math.max(query.position().retiredThrough(), query.floor().retiredThrough())
+                        > state.retirement().retired().latestNumber()) {
+            callback.onFailure(RequestFailures.overloaded(0, "this node does not know the newest cluster state yet"));
+            return;
+        }
+        ReplicaId id = new ReplicaId(bucket.number(), partition);
+        BucketDefinition newest = state.bucket(bucket.number()).orElse(bucket);
+        RequestParameters parameters = new RequestParameters(
+                id,
+                newest,
+                query.prefix(),
+                options.quorum(),
+                true,
+                !options.isStrict(newest),
+                1,
+                shard.now() + options.timeoutNanos());
+        Optional<Failure> dropped = parameters.checkDropped(state);
+        if (dropped.isPresent()) {
+            callback.onFailure(dropped.get());
+            return;
+        }
+        if (followed.onQuery(bucket.number(), shard.now())) {
+            notifyMembers(id);
+        }
+        if (query.mode() == FollowMode.SURVEY) {
+            new Survey(parameters, callback).start();
+        } else {
+            RetiredIncarnations retired = state.retirement().retired();
+            new SourceSearch(parameters, query.mapDots(dots -> dots.resolved(retired)), callback).askNext();
+        }
+    }
+
+    private void notifyMembers(ReplicaId id) {
+        for (Member member : shard.state().members()) {
+            if (!member.id().equals(shard.self())) {
+                shard.send(member.id(), new FollowMessage.Followed(id));
+            }
+        }
+    }
+
+    /** Returns the reachable replica nodes: this node, then the previous source, and unresponsive nodes last. */
+    private List<NodeId> candidates(RequestParameters parameters, FollowSource previous) {
+        List<NodeId> nodes = new ArrayList<>(parameters.slots(shard).readers());
+        nodes.removeIf(node -> !shard.isReachable(node));
+        nodes.sort(Comparator.comparingInt(node -> rank(node, previous)));
+        return nodes;
+    }
+
+    private int rank(NodeId node, FollowSource previous) {
+        if (node.equals(shard.self())) {
+            return 0;
+        }
+        if (remote.isUnresponsive(node)) {
+            return 3;
+        }
+        return previous != null && node.equals(previous.node()) ? 1 : 2;
+    }
+
+    private void ask(NodeId node, RequestParameters parameters, FollowQuery query, FollowResponder responder) {
+        long fingerprint = parameters.bucket().fingerprint();
+        if (node.equals(shard.self())) {
+            service.serve(parameters.replicaId(), fingerprint, shard.epoch(), query, responder);
+        } else {
+            remote.send(node, parameters.replicaId(), fingerprint, query, responder);
+        }
+    }
+
+    private static Failure noSource(RequestParameters parameters, String lastRejection) {
+        return new Failure(
+                FailureType.QUORUM_UNAVAILABLE,
+                Outcome.NOT_APPLIED,
+                0,
+                1,
+                "no replica of partition " + parameters.replicaId().partition() + " can serve the changes of bucket '"
+                        + parameters.bucket().name() + "' (" + lastRejection + "). Bring nodes back online");
+    }
+
+    /** Asks one replica after another until one serves the query. If none does, the follower gets the best response. */
+    private final class SourceSearch implements FollowResponder {
+        private final RequestParameters parameters;
+        private final FollowQuery query;
+        private final Callback<FollowResult> callback;
+        private final Iterator<NodeId> candidates;
+        private FollowResult best;
+        private String lastRejection = "none can be reached";
+
+        SourceSearch(RequestParameters parameters, FollowQuery query, Callback<FollowResult> callback) {
+            this.parameters = parameters;
+            this.query = query;
+            this.callback = callback;
+            this.candidates = candidates(parameters, query.source()).iterator();
+        }
+
+        void askNext() {
+            if (candidates.hasNext()) {
+                ask(candidates.next(), parameters, query, this);
+            } else if (best != null) {
+                callback.onSuccess(best);
+            } else {
+                callback.onFailure(noSource(parameters, lastRejection));
+            }
+        }
+
+        @Override
+        public void onResult(FollowResult result) {
+            if (result.status() == FollowStatus.SERVED) {
+                shard.timestamps().onReturned(result.newestTimestamp(), shard.wallMillis());
+                callback.onSuccess(result);
+                return;
+            }
+            if (best == null || result.status().compareTo(best.status()) < 0) {
+                best = result;
+            }
+            askNext();
+        }
+
+        @Override
+        public void onRejected(RejectionReason reason, String detail) {
+            lastRejection = detail;
+            askNext();
+        }
+    }
+
+    /** Asks all replicas for their seen-sets, and joins those of the first read quorum. */
+    private final class Survey implements FollowResponder {
+        private final RequestParameters parameters;
+        private final Callback<FollowResult> callback;
+        private final int required;
+        private DotSet seen = DotSet.empty();
+        private FollowSource first;
+        private int responded;
+        private int outstanding;
+        private boolean finished;
+        private Lane.Timer timer;
+        private String lastRejection = "none can be reached";
+
+        Survey(RequestParameters parameters, Callback<FollowResult> callback) {
+            this.parameters = parameters;
+            this.callback = callback;
+            this.required = parameters.scanQuorum(shard);
+        }
+
+        void start() {
+            List<NodeId> nodes = candidates(parameters, null);
+            outstanding = nodes.size();
+            // Half of the timeout, so that a partial result still reaches the caller.
+            timer = shard.schedule(parameters.remainingNanos(shard) / 2, this::finish);
+            for (int i = 0; i < nodes.size() && !finished; i++) {
+                ask(nodes.get(i), parameters, FollowQuery.SURVEY, this);
+            }
+            if (nodes.isEmpty()) {
+                finish();
+            }
+        }
+
+        @Override
+        public void onResult(FollowResult result) {
+            seen = seen.join(result.seen());
+            first = first == null ? result.source() : first;
+            responded++;
+            if (--outstanding == 0 || responded >= required) {
+                finish();
+            }
+        }
+
+        @Override
+        public void onRejected(RejectionReason reason, String detail) {
+            lastRejection = detail;
+            if (--outstanding == 0) {
+                finish();
+            }
+        }
+
+        private void finish() {
+            if (finished) {
+                return;
+            }
+            finished = true;
+            timer.cancel();
+            if (responded == 0) {
+                callback.onFailure(noSource(parameters, lastRejection));
+            } else {
+                FollowStatus status = responded >= required ? FollowStatus.SERVED : FollowStatus.PARTIAL;
+                callback.onSuccess(
+                        FollowResult.of(status, first, seen, shard.clock().lower()));
+            }
+        }
+    }
+
+    // ---- events of the shard
+
+    /** Handles a message whose dot sets are resolved. */
+    public void onMessage(Delivery delivery, FollowMessage message) {
+        if (message instanceof FollowMessage.Follow follow) {
+            service.serve(
+                    follow.replica(),
+                    follow.fingerprint(),
+                    delivery.epoch(),
+                    follow.query(),
+                    responderTo(delivery, follow));
+        } else if (message instanceof FollowMessage.Followed notice) {
+            followed.onNotice(notice.replica().bucket(), shard.now());
+        } else {
+            remote.onResponse(delivery.from(), message);
+        }
+    }
+
+    private FollowResponder responderTo(Delivery delivery, FollowMessage.Follow follow) {
+        return new FollowResponder() {
+            @Override
+            public void onResult(FollowResult result) {
+                shard.respond(delivery, new FollowMessage.FollowResponse(follow.request(), follow.replica(), result));
+            }
+
+            @Override
+            public void onRejected(RejectionReason reason, String detail) {
+                shard.respond(delivery, follow.reject(reason, detail));
+            }
+        };
+    }
+
+    /** Handles a rejection, which may belong to a request of any kind. */
+    public void onRejected(NodeId from, ReplicaMessage.RequestRejected rejection) {
+        remote.onResponse(from, rejection);
+    }
+
+    /** Called when a peer will not respond to anything that was sent to it so far. */
+    public void onDisconnected(NodeId peer) {
+        remote.onDisconnected(peer);
+    }
+
+    /** Called when an idle replica has been opened. */
+    public void onOpened(ReplicaId id) {
+        service.onChanged(id);
+    }
+
+    /** Called when replicas may have been moved, dropped or quarantined. */
+    public void recheckParked() {
+        service.recheckAll();
+    }
+}

@@ -1,0 +1,341 @@
+package io.whorl.core.changes;
+
+import io.whorl.api.BucketOptions;
+import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.coordinate.ReadResult;
+import io.whorl.core.message.Callback;
+import io.whorl.core.message.Failure;
+import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.FollowMessage.FollowQuery;
+import io.whorl.core.message.FollowMessage.FollowQuery.FollowMode;
+import io.whorl.core.message.FollowMessage.FollowResult;
+import io.whorl.core.spi.Lane;
+import io.whorl.core.version.RetiredIncarnations;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.Consumer;
+
+/**
+ * Follows the changes of a bucket, and passes them to a listener. The rules are in {@link PartitionFollower}; this class
+ * decides when each partition sends its next query. It is used on one lane, which may be blocked by the listener,
+ * except for the methods that say otherwise.
+ *
+ * <p><b>Memory.</b> Each partition has at most one query or result at a time. The results of polls are small, and only
+ * {@value #MAX_PAGES} partitions at a time may ask for a large page.
+ *
+ * <p><b>Rate.</b> A poll that returns a single change costs about as much as the write did. After {@value
+ * #POLLS_PER_WINDOW} results in a tenth of a second, partitions therefore poll again only when that time is over. An
+ * idle follower hears of a change at once, and a busy one receives many changes with each result.
+ */
+public final class Follower {
+    /** The timeout for queries other than surveys. It exceeds the time for which a replica may park a poll. */
+    public static final long QUERY_TIMEOUT_NANOS = 16_000_000_000L;
+
+    private static final int MAX_PAGES = 8;
+    private static final int POLLS_PER_WINDOW = 100;
+    private static final long WINDOW_NANOS = 100_000_000L;
+    private static final long MIN_RETRY_NANOS = 10_000_000L;
+    private static final int MAX_RETRY_DOUBLINGS = 7;
+
+    /** The members log every denied call, and rights change seldom. */
+    private static final long DENIED_RETRY_NANOS = 10_000_000_000L;
+
+    private static final long CURRENT = Long.MIN_VALUE;
+
+    private final Lane lane;
+    private final FollowPort port;
+    private final FollowScope scope;
+    private final ChangeListener listener;
+    private final PlantedBugs bugs;
+    private final List<PartitionFollower> partitions = new ArrayList<>();
+    private final int[] failures;
+
+    /** For each partition, since when it may lack changes, or {@link #CURRENT}. */
+    private final AtomicLongArray laggingSince;
+
+    private final Deque<PartitionFollower> waitingForPage = new ArrayDeque<>();
+    private final List<PartitionFollower> throttled = new ArrayList<>();
+    private final List<CatchUpWait> waits = new ArrayList<>();
+    private int pages;
+    private long windowStart;
+    private int pollsInWindow;
+    private volatile boolean stopped;
+
+    /** Creates a follower, which does nothing until it is started. */
+    public Follower(
+            Lane lane,
+            FollowPort port,
+            FollowScope scope,
+            BucketOptions options,
+            ChangeListener listener,
+            PlantedBugs bugs) {
+        this.lane = lane;
+        this.port = port;
+        this.scope = scope;
+        this.listener = listener;
+        this.bugs = bugs;
+        this.failures = new int[scope.partitions()];
+        this.laggingSince = new AtomicLongArray(scope.partitions());
+        this.windowStart = lane.nanoTime();
+        for (int i = 0; i < scope.partitions(); i++) {
+            partitions.add(new PartitionFollower(scope.firstPartition() + i, scope, options, listener, bugs));
+            laggingSince.set(i, windowStart);
+        }
+    }
+
+    /** Starts with all keys that exist. */
+    public void startFromBeginning() {
+        partitions.forEach(this::queryNext);
+    }
+
+    /**
+     * Starts at the given positions, one for each partition of the scope. A position that refers to a retirement which
+     * the table lacks is not from this cluster's history, and counts as unknown.
+     */
+    public void startAt(List<FollowPosition> positions, RetiredIncarnations retired) {
+        for (int i = 0; i < partitions.size(); i++) {
+            FollowPosition at = positions.get(i);
+            boolean valid = Math.max(at.dots().retiredThrough(), at.floor().retiredThrough()) <= retired.latestNumber();
+            partitions
+                    .get(i)
+                    .resume(
+                            valid
+                                    ? new FollowPosition(
+                                            at.dots().resolved(retired),
+                                            at.floor().resolved(retired),
+                                            at.known())
+                                    : FollowPosition.UNKNOWN);
+        }
+        partitions.forEach(this::queryNext);
+    }
+
+    /**
+     * Starts after the writes that a read quorum has seen, or fewer replicas where no quorum responds. The callback
+     * succeeds once every partition has its position, and before the listener receives a change. It fails if some
+     * partition has had no replica for the whole timeout.
+     */
+    public void startFromNow(long timeoutNanos, Callback<Void> started) {
+        long deadline = lane.nanoTime() + timeoutNanos;
+        int[] remaining = {partitions.size()};
+        if (partitions.isEmpty()) {
+            started.onSuccess(null);
+        }
+        for (PartitionFollower partition : partitions) {
+            takePosition(partition, deadline, started, () -> {
+                if (--remaining[0] == 0) {
+                    started.onSuccess(null);
+                    partitions.forEach(this::queryNext);
+                }
+            });
+        }
+    }
+
+    private void takePosition(PartitionFollower partition, long deadline, Callback<Void> started, Runnable taken) {
+        send(
+                partition,
+                FollowQuery.SURVEY,
+                result -> {
+                    partition.startAfter(result.seen());
+                    taken.run();
+                },
+                failure -> {
+                    if (isTransient(failure) && deadline - lane.nanoTime() > 0) {
+                        retry(partition, () -> takePosition(partition, deadline, started, taken));
+                    } else {
+                        stop();
+                        started.onFailure(failure);
+                    }
+                });
+    }
+
+    /** Returns true if the failure is likely to pass without the help of an operator. */
+    public static boolean isTransient(Failure failure) {
+        return switch (failure.kind()) {
+            case BUCKET_MISMATCH, ACCESS_DENIED, CHANGE_REFUSED, INVALID -> false;
+            default -> true;
+        };
+    }
+
+    /** Stops the follower. Can be called on any thread. */
+    public void stop() {
+        stopped = true;
+    }
+
+    // ---- queries
+
+    private void queryNext(PartitionFollower partition) {
+        if (!partition.hasBacklog()) {
+            query(partition, false);
+            return;
+        }
+        // A listing goes first, because the dot log must still reach back to its start when it ends.
+        if (partition.nextQuery().listFrom().length > 0) {
+            waitingForPage.addFirst(partition);
+        } else {
+            waitingForPage.addLast(partition);
+        }
+        queryPages();
+    }
+
+    private void queryPages() {
+        while (pages < MAX_PAGES && !waitingForPage.isEmpty()) {
+            pages++;
+            query(waitingForPage.remove(), true);
+        }
+    }
+
+    private void query(PartitionFollower partition, boolean page) {
+        long sentAt = lane.nanoTime();
+        send(
+                partition,
+                partition.nextQuery(),
+                result -> {
+                    pages -= page ? 1 : 0;
+                    onResult(partition, result, sentAt);
+                    queryPages();
+                },
+                failure -> {
+                    pages -= page ? 1 : 0;
+                    onFailure(partition, failure);
+                    queryPages();
+                });
+    }
+
+    private void onResult(PartitionFollower partition, FollowResult result, long sentAt) {
+        boolean hasNewDots = !partition.hasDelivered(result.seen());
+        if (!partition.onResult(result, sentAt, lane.nanoTime())) {
+            retry(partition, () -> queryNext(partition));
+            return;
+        }
+        failures[index(partition)] = 0;
+        waits.removeIf(wait -> wait.onProgress(partition));
+        if (partition.hasBacklog()) {
+            queryNext(partition);
+            return;
+        }
+        laggingSince.set(index(partition), CURRENT);
+        if (hasNewDots && result.covered().equals(result.seen()) && exceedsRate()) {
+            throttle(partition);
+        } else {
+            queryNext(partition);
+        }
+    }
+
+    private boolean exceedsRate() {
+        long now = lane.nanoTime();
+        if (now - windowStart >= WINDOW_NANOS) {
+            windowStart = now;
+            pollsInWindow = 0;
+        }
+        return ++pollsInWindow > POLLS_PER_WINDOW && waits.isEmpty();
+    }
+
+    private void throttle(PartitionFollower partition) {
+        if (throttled.isEmpty()) {
+            lane.schedule(Math.max(0, windowStart + WINDOW_NANOS - lane.nanoTime()), this::releaseThrottled);
+        }
+        throttled.add(partition);
+    }
+
+    private void releaseThrottled() {
+        throttled.forEach(this::queryNext);
+        throttled.clear();
+    }
+
+    private void onFailure(PartitionFollower partition, Failure failure) {
+        if (failure.kind() == FailureType.BUCKET_MISMATCH) {
+            stop();
+            waits.forEach(wait -> wait.fail(failure));
+            listener.onEnd(failure);
+        } else if (failure.kind() == FailureType.ACCESS_DENIED) {
+            lane.schedule(DENIED_RETRY_NANOS, () -> queryNext(partition));
+        } else {
+            retry(partition, () -> queryNext(partition));
+        }
+    }
+
+    private void retry(PartitionFollower partition, Runnable task) {
+        int doublings = failures[index(partition)];
+        failures[index(partition)] = Math.min(MAX_RETRY_DOUBLINGS, doublings + 1);
+        lane.schedule(MIN_RETRY_NANOS << doublings, task);
+    }
+
+    /** Sends a query, and handles its outcome in a later task on the lane, unless the follower has stopped. */
+    void send(
+            PartitionFollower partition,
+            FollowQuery query,
+            Consumer<FollowResult> onResult,
+            Consumer<Failure> onFailure) {
+        if (stopped) {
+            return;
+        }
+        port.send(partition.partition(), query, new Callback<>() {
+            @Override
+            public void onSuccess(FollowResult result) {
+                handle(() -> onResult.accept(result));
+            }
+
+            @Override
+            public void onFailure(Failure failure) {
+                handle(() -> onFailure.accept(failure));
+            }
+
+            private void handle(Runnable outcome) {
+                if (query.mode() != FollowMode.SURVEY) {
+                    laggingSince.compareAndSet(index(partition), CURRENT, lane.nanoTime());
+                }
+                lane.execute(() -> {
+                    if (!stopped) {
+                        outcome.run();
+                    }
+                });
+            }
+        });
+    }
+
+    private int index(PartitionFollower partition) {
+        return partition.partition() - scope.firstPartition();
+    }
+
+    // ---- what the listener's owner can ask
+
+    /**
+     * Calls back once the listener has received everything that a read quorum has seen now. The callback fails after
+     * the timeout, and is not called if the follower is stopped first.
+     */
+    public void awaitCurrent(long timeoutNanos, Callback<Void> callback) {
+        CatchUpWait wait = new CatchUpWait(this, lane, partitions, callback, waits::remove);
+        waits.add(wait);
+        releaseThrottled();
+        wait.start(timeoutNanos);
+    }
+
+    /**
+     * Returns true if a near cache may keep the result of a read; see {@link CacheAdmission}. Can be called on any
+     * thread. The position advances before the listener receives the changes. So the cache must make this test and its
+     * insertion atomic with respect to the eviction of that key, or repeat the test after the insertion.
+     */
+    public boolean admits(int partition, ReadResult read) {
+        return !stopped
+                && scope.contains(partition)
+                && CacheAdmission.admits(
+                        partitions.get(partition - scope.firstPartition()).published(), read, bugs);
+    }
+
+    /**
+     * Returns for how long the slowest partition has had changes that the listener has not received, or has had no
+     * source. Can be called on any thread.
+     */
+    public long lagNanos() {
+        long now = lane.nanoTime();
+        long lag = 0;
+        for (int i = 0; i < laggingSince.length(); i++) {
+            long since = laggingSince.get(i);
+            lag = since == CURRENT ? lag : Math.max(lag, now - since);
+        }
+        return lag;
+    }
+}

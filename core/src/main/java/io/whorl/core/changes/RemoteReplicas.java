@@ -1,0 +1,106 @@
+package io.whorl.core.changes;
+
+import io.whorl.core.coordinate.ShardContext;
+import io.whorl.core.message.FollowMessage;
+import io.whorl.core.message.FollowMessage.FollowQuery;
+import io.whorl.core.message.FollowMessage.FollowQuery.FollowMode;
+import io.whorl.core.message.RejectionReason;
+import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.spi.Transport.SendResult;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+
+/**
+ * Sends followers' queries to the replicas on other nodes, and matches the responses. These queries are not in the
+ * lane's request table: a parked poll is no load, and must neither throttle repair nor delay a shutdown. Used on the
+ * lane only.
+ */
+final class RemoteReplicas {
+    /** How long a replica may take to respond, in addition to the time for which it may park a poll. */
+    private static final long RESPONSE_NANOS = 3_000_000_000L;
+
+    private final ShardContext shard;
+    private final LongSupplier requestIds;
+
+    /** By request id, and therefore oldest first. */
+    private final TreeMap<Long, SentQuery> inFlight = new TreeMap<>();
+
+    /** The nodes that have let a query time out, and have not responded to any since. */
+    private final Set<NodeId> unresponsive = new TreeSet<>();
+
+    private boolean ticking;
+
+    private record SentQuery(NodeId node, long deadline, FollowResponder responder) {}
+
+    RemoteReplicas(ShardContext shard, LongSupplier requestIds) {
+        this.shard = shard;
+        this.requestIds = requestIds;
+    }
+
+    void send(NodeId node, ReplicaId id, long fingerprint, FollowQuery query, FollowResponder responder) {
+        long request = requestIds.getAsLong();
+        if (inFlight.size() >= FollowService.MAX_PARKED) {
+            inFlight.pollFirstEntry()
+                    .getValue()
+                    .responder
+                    .onRejected(RejectionReason.OVERLOADED, "too many polls are in flight");
+        }
+        if (shard.send(node, new FollowMessage.Follow(request, id, fingerprint, query)) != SendResult.SENT) {
+            responder.onRejected(RejectionReason.CLOSING, "node " + node + " cannot be reached");
+            return;
+        }
+        long parkNanos = query.mode() == FollowMode.POLL ? FollowService.PARK_NANOS : 0;
+        inFlight.put(request, new SentQuery(node, shard.now() + parkNanos + RESPONSE_NANOS, responder));
+        scheduleTick();
+    }
+
+    boolean isUnresponsive(NodeId node) {
+        return unresponsive.contains(node);
+    }
+
+    /** Completes the query that a response or a rejection belongs to, if there is one. */
+    void onResponse(NodeId from, ReplicaMessage response) {
+        SentQuery sent = inFlight.remove(response.request());
+        if (sent == null) {
+            return;
+        }
+        unresponsive.remove(from);
+        if (response instanceof FollowMessage.FollowResponse served) {
+            sent.responder.onResult(served.result());
+        } else if (response instanceof ReplicaMessage.RequestRejected rejection) {
+            sent.responder.onRejected(rejection.reason(), rejection.detail());
+        }
+    }
+
+    void onDisconnected(NodeId node) {
+        abandon(sent -> sent.node.equals(node));
+    }
+
+    private void scheduleTick() {
+        if (!ticking && !inFlight.isEmpty()) {
+            ticking = true;
+            shard.schedule(FollowService.TICK_NANOS, () -> {
+                ticking = false;
+                long now = shard.now();
+                abandon(sent -> now - sent.deadline >= 0 || !shard.isReachable(sent.node));
+                scheduleTick();
+            });
+        }
+    }
+
+    private void abandon(Predicate<SentQuery> isLost) {
+        List<SentQuery> lost = new ArrayList<>();
+        inFlight.values().removeIf(sent -> isLost.test(sent) && lost.add(sent));
+        for (SentQuery sent : lost) {
+            unresponsive.add(sent.node);
+            sent.responder.onRejected(RejectionReason.CLOSING, "node " + sent.node + " has not responded");
+        }
+    }
+}

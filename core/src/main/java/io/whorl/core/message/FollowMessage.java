@@ -1,0 +1,226 @@
+package io.whorl.core.message;
+
+import io.whorl.core.message.ReplicaMessage.KeyedRecord;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.version.DotSet;
+import io.whorl.core.version.Sibling;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+
+/** The messages of change streams. See docs/internals/changes.md. */
+public sealed interface FollowMessage extends ReplicaMessage {
+    /** Asks a replica for changes on behalf of a follower. The response may take as long as the replica parks it. */
+    record Follow(long request, ReplicaId replica, long fingerprint, FollowQuery query)
+            implements FollowMessage, PeerRequest {
+        @Override
+        public long bytes() {
+            return MessageSizes.MESSAGE + query.prefix().length + query.listFrom().length;
+        }
+
+        @Override
+        public Urgency urgency() {
+            return Urgency.CALLER;
+        }
+
+        @Override
+        public Follow mapDots(UnaryOperator<DotSet> mapper) {
+            return new Follow(request, replica, fingerprint, query.mapDots(mapper));
+        }
+
+        @Override
+        public NamedDots namedDots() {
+            return NamedDots.NONE;
+        }
+    }
+
+    /** The response to {@link Follow}. */
+    record FollowResponse(long request, ReplicaId replica, FollowResult result) implements FollowMessage, PeerResponse {
+        @Override
+        public long bytes() {
+            return MessageSizes.MESSAGE + MessageSizes.of(result.entries());
+        }
+
+        @Override
+        public FollowResponse mapDots(UnaryOperator<DotSet> mapper) {
+            return new FollowResponse(request, replica, result.mapDots(mapper));
+        }
+
+        @Override
+        public NamedDots namedDots() {
+            return NamedDots.toRead(NamedDots.of(result.entries(), result.seen()));
+        }
+    }
+
+    /**
+     * Notifies a member that a bucket has a follower, so that the member keeps the dot logs of all its replicas of that
+     * bucket. It has no response.
+     *
+     * @param replica names the bucket; the partition only selects the receiver's lane
+     */
+    record Followed(ReplicaId replica) implements FollowMessage {
+        @Override
+        public Followed mapDots(UnaryOperator<DotSet> mapper) {
+            return this;
+        }
+
+        @Override
+        public NamedDots namedDots() {
+            return NamedDots.NONE;
+        }
+    }
+
+    /**
+     * Identifies the replica that has served a follower. A replica never loses a write while its identity stays the same.
+     *
+     * @param generation the replica's generation, or {@link #IDLE}
+     */
+    record FollowSource(NodeId node, long incarnation, int generation) {
+        /** The generation of an empty replica that is not open. */
+        public static final int IDLE = -1;
+
+        /** Rejects a null node. */
+        public FollowSource {
+            Objects.requireNonNull(node, "node");
+        }
+    }
+
+    /**
+     * What a follower asks of a replica. The query carries all of the follower's state for the partition, so any replica
+     * can serve it. The dot sets may come from a token, and are only ever compared with the replica's own.
+     *
+     * @param position the dots of the writes that the follower has delivered. A listing leaves out the keys whose values
+     *     all have such dots
+     * @param floor the dots that a replica must have seen to take over from {@code source}
+     * @param source the replica that served the previous query; null if there was none
+     * @param contextCursor the sequence number up to which {@code source} has sent its records with their own context
+     * @param prefix the beginning of the keys to return; empty for all keys
+     * @param values whether to return the values
+     * @param listFrom the first key of a listing's page; empty for the first page
+     */
+    record FollowQuery(
+            FollowMode mode,
+            DotSet position,
+            DotSet floor,
+            FollowSource source,
+            long contextCursor,
+            byte[] prefix,
+            boolean values,
+            byte[] listFrom) {
+        /** Asks only for the seen-set. */
+        public static final FollowQuery SURVEY = new FollowQuery(
+                FollowMode.SURVEY, DotSet.empty(), DotSet.empty(), null, 0, new byte[0], false, new byte[0]);
+
+        /** The kinds of queries. */
+        public enum FollowMode {
+            /** Asks for the seen-set. The follower's node asks a read quorum, and joins the responses. */
+            SURVEY,
+            /** Asks for a few kilobytes of changes. The replica parks the query while it has none. */
+            POLL,
+            /** Asks for a large page of changes. */
+            CATCH_UP,
+            /** Asks for a page of the stored keys. */
+            LIST,
+            /** Asks for a new position without the keys, as if the listing were empty. */
+            SKIP
+        }
+
+        /** Rejects missing components and a negative cursor. */
+        public FollowQuery {
+            Objects.requireNonNull(mode, "mode");
+            Objects.requireNonNull(position, "position");
+            Objects.requireNonNull(floor, "floor");
+            Objects.requireNonNull(prefix, "prefix");
+            Objects.requireNonNull(listFrom, "listFrom");
+            if (contextCursor < 0) {
+                throw new IllegalArgumentException("contextCursor must not be negative, but was " + contextCursor);
+            }
+        }
+
+        /** Returns this query with both dot sets replaced by the mapper's results. */
+        public FollowQuery mapDots(UnaryOperator<DotSet> mapper) {
+            return new FollowQuery(
+                    mode, mapper.apply(position), mapper.apply(floor), source, contextCursor, prefix, values, listFrom);
+        }
+    }
+
+    /**
+     * A replica's response to a {@link FollowQuery}. Everything in it was read at one instant, after it was stored.
+     *
+     * @param source the replica that responds
+     * @param seen the replica's seen-set, whose bases fill the records
+     * @param entries the keys with their stripped records
+     * @param covered the dots by which the follower's position grows once it has delivered the entries; empty in a listing
+     * @param beyond the dots outside {@code seen} that the examined records have seen
+     * @param contextCursor the cursor for the next query to this source
+     * @param more whether the replica has more to send at once
+     * @param listFrom the first key of a listing's next page; empty if there is none
+     * @param clusterMillis the cluster's time, by which values expire
+     */
+    record FollowResult(
+            FollowStatus status,
+            FollowSource source,
+            DotSet seen,
+            List<KeyedRecord> entries,
+            DotSet covered,
+            DotSet beyond,
+            long contextCursor,
+            boolean more,
+            byte[] listFrom,
+            long clusterMillis) {
+        /** The outcomes of a query. Of the first four, an earlier one is better for the follower. */
+        public enum FollowStatus {
+            /** The replica has served the query. */
+            SERVED,
+            /** The replica's dot log does not reach back to the position. */
+            PRUNED,
+            /** Actors were retired, and the replica cannot verify that the follower has exactly their writes. */
+            RETIRED,
+            /** The replica's seen-set does not contain the floor. */
+            BEHIND,
+            /** Fewer replicas than a read quorum have responded to a survey. */
+            PARTIAL
+        }
+
+        /** Returns a result that carries only a seen-set. */
+        public static FollowResult of(FollowStatus status, FollowSource source, DotSet seen, long clusterMillis) {
+            return new FollowResult(
+                    status,
+                    source,
+                    seen,
+                    List.of(),
+                    DotSet.empty(),
+                    DotSet.empty(),
+                    0,
+                    false,
+                    new byte[0],
+                    clusterMillis);
+        }
+
+        /** Returns the highest timestamp of the entries' values, or 0 if there is none. */
+        public long newestTimestamp() {
+            long newest = 0;
+            for (KeyedRecord entry : entries) {
+                for (Sibling sibling : entry.record().siblings()) {
+                    newest = Math.max(newest, sibling.timestamp());
+                }
+            }
+            return newest;
+        }
+
+        FollowResult mapDots(UnaryOperator<DotSet> mapper) {
+            return new FollowResult(
+                    status,
+                    source,
+                    mapper.apply(seen),
+                    DotMapping.mapAll(entries, entry -> entry.mapDots(mapper)),
+                    mapper.apply(covered),
+                    mapper.apply(beyond),
+                    contextCursor,
+                    more,
+                    listFrom,
+                    clusterMillis);
+        }
+    }
+}

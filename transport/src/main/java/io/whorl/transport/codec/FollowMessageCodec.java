@@ -1,0 +1,118 @@
+package io.whorl.transport.codec;
+
+import io.whorl.core.message.FollowMessage;
+import io.whorl.core.message.FollowMessage.FollowQuery;
+import io.whorl.core.message.FollowMessage.FollowQuery.FollowMode;
+import io.whorl.core.message.FollowMessage.FollowResult;
+import io.whorl.core.message.FollowMessage.FollowResult.FollowStatus;
+import io.whorl.core.message.FollowMessage.FollowSource;
+import io.whorl.core.ring.NodeId;
+import io.whorl.transport.wire.Wire;
+import io.whorl.transport.wire.Wire.Envelope.MessageCase;
+import java.util.List;
+
+/** Encodes and decodes the messages of change streams. Used through {@link MessageCodec}. */
+final class FollowMessageCodec {
+    private static final EnumNames<FollowMode, Wire.FollowMode> MODES =
+            new EnumNames<>(FollowMode.class, Wire.FollowMode.class, "FOLLOW_MODE");
+    private static final EnumNames<FollowStatus, Wire.FollowStatus> STATUSES =
+            new EnumNames<>(FollowStatus.class, Wire.FollowStatus.class, "FOLLOW_STATUS");
+
+    static final List<MessageKind> KINDS = List.of(
+            MessageKind.of(
+                    FollowMessage.Follow.class,
+                    MessageCase.FOLLOW,
+                    (m, out) -> out.setFollow(encode(m)),
+                    in -> decode(in.getFollow())),
+            MessageKind.of(
+                    FollowMessage.FollowResponse.class,
+                    MessageCase.FOLLOW_ANSWER,
+                    (m, out) -> out.setFollowAnswer(encode(m)),
+                    in -> decode(in.getFollowAnswer())),
+            MessageKind.of(
+                    FollowMessage.Followed.class,
+                    MessageCase.FOLLOWED,
+                    (m, out) -> out.setFollowed(Wire.Followed.newBuilder().setReplica(FieldCodec.replica(m.replica()))),
+                    in -> new FollowMessage.Followed(FieldCodec.replica(
+                            in.getFollowed().hasReplica(), in.getFollowed().getReplica()))));
+
+    private FollowMessageCodec() {}
+
+    private static Wire.Follow.Builder encode(FollowMessage.Follow m) {
+        FollowQuery query = m.query();
+        Wire.Follow.Builder out = Wire.Follow.newBuilder()
+                .setRequest(m.request())
+                .setReplica(FieldCodec.replica(m.replica()))
+                .setFingerprint(m.fingerprint())
+                .setMode(MODES.encode(query.mode()))
+                .setPosition(FieldCodec.dots(query.position()))
+                .setFloor(FieldCodec.dots(query.floor()))
+                .setContextCursor(query.contextCursor())
+                .setPrefix(FieldCodec.bytes(query.prefix()))
+                .setValues(query.values())
+                .setListFrom(FieldCodec.bytes(query.listFrom()));
+        return query.source() == null ? out : out.setSource(encode(query.source()));
+    }
+
+    private static FollowMessage.Follow decode(Wire.Follow m) {
+        return new FollowMessage.Follow(
+                m.getRequest(),
+                FieldCodec.replica(m.hasReplica(), m.getReplica()),
+                m.getFingerprint(),
+                new FollowQuery(
+                        MODES.decode(m.getMode()),
+                        FieldCodec.dots(m.getPosition()),
+                        FieldCodec.dots(m.getFloor()),
+                        m.hasSource() ? decode(m.getSource()) : null,
+                        FieldCodec.nonNegative(m.getContextCursor(), "a cursor"),
+                        m.getPrefix().toByteArray(),
+                        m.getValues(),
+                        m.getListFrom().toByteArray()));
+    }
+
+    private static Wire.FollowAnswer.Builder encode(FollowMessage.FollowResponse m) {
+        FollowResult result = m.result();
+        return Wire.FollowAnswer.newBuilder()
+                .setRequest(m.request())
+                .setReplica(FieldCodec.replica(m.replica()))
+                .setStatus(STATUSES.encode(result.status()))
+                .setSource(encode(result.source()))
+                .setSeen(FieldCodec.dots(result.seen()))
+                .addAllEntries(FieldCodec.entries(result.entries()))
+                .setCovered(FieldCodec.dots(result.covered()))
+                .setBeyond(FieldCodec.dots(result.beyond()))
+                .setContextCursor(result.contextCursor())
+                .setMore(result.more())
+                .setListFrom(FieldCodec.bytes(result.listFrom()))
+                .setClusterMillis(result.clusterMillis());
+    }
+
+    private static FollowMessage.FollowResponse decode(Wire.FollowAnswer m) {
+        FieldCodec.require(m.hasSource(), "source");
+        return new FollowMessage.FollowResponse(
+                m.getRequest(),
+                FieldCodec.replica(m.hasReplica(), m.getReplica()),
+                new FollowResult(
+                        STATUSES.decode(m.getStatus()),
+                        decode(m.getSource()),
+                        FieldCodec.dots(m.getSeen()),
+                        FieldCodec.decodeEntries(m.getEntriesList()),
+                        FieldCodec.dots(m.getCovered()),
+                        FieldCodec.dots(m.getBeyond()),
+                        FieldCodec.nonNegative(m.getContextCursor(), "a cursor"),
+                        m.getMore(),
+                        m.getListFrom().toByteArray(),
+                        m.getClusterMillis()));
+    }
+
+    private static Wire.FollowSource.Builder encode(FollowSource source) {
+        return Wire.FollowSource.newBuilder()
+                .setNode(source.node().value())
+                .setRun(source.incarnation())
+                .setGeneration(source.generation());
+    }
+
+    private static FollowSource decode(Wire.FollowSource source) {
+        return new FollowSource(new NodeId(source.getNode()), source.getRun(), source.getGeneration());
+    }
+}

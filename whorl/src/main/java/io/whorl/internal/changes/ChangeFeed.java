@@ -1,0 +1,366 @@
+package io.whorl.internal.changes;
+
+import io.whorl.api.Outcome;
+import io.whorl.api.RequestInterruptedException;
+import io.whorl.api.RequestTimedOutException;
+import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.changes.ChangeListener;
+import io.whorl.core.changes.ChangeToken;
+import io.whorl.core.changes.FollowPosition;
+import io.whorl.core.changes.FollowScope;
+import io.whorl.core.changes.Follower;
+import io.whorl.core.changes.KeyChange;
+import io.whorl.core.changes.ListingCause;
+import io.whorl.core.coordinate.CoordinatorOptions;
+import io.whorl.core.coordinate.ReadResult;
+import io.whorl.core.message.Callback;
+import io.whorl.core.message.Failure;
+import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.FollowMessage.FollowQuery;
+import io.whorl.core.message.FollowMessage.FollowQuery.FollowMode;
+import io.whorl.core.message.FollowMessage.FollowResult;
+import io.whorl.core.spi.Lane;
+import io.whorl.core.state.ClusterState;
+import io.whorl.core.version.RetiredIncarnations;
+import io.whorl.internal.request.FailureTranslator;
+import io.whorl.internal.request.RequestDispatcher;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a {@link Follower} on a thread of its own, through the gateway of a node or a client. Streams, views and near
+ * caches are listeners of a feed. The listener is called on that thread only. If it throws, the feed ends. All methods
+ * can be called on any thread.
+ */
+public final class ChangeFeed implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ChangeFeed.class);
+
+    /** How long a closing node waits for the thread, which a subscriber may be blocking. */
+    private static final long JOIN_MILLIS = 200;
+
+    /** The follower reports its own timeouts, with their reasons, unless its thread is blocked for this much longer. */
+    private static final long GRACE_NANOS = 250_000_000L;
+
+    /** Keeps sums of timeouts from overflowing. */
+    private static final Duration MAX_TIMEOUT = Duration.ofDays(3_650);
+
+    private static final long NANOS_PER_MILLI = 1_000_000;
+
+    private final FollowedBucket<?, ?> bucket;
+    private final RequestDispatcher requests;
+    private final FollowScope scope;
+    private final ChangeListener listener;
+    private final FeedThread thread;
+    private final Follower follower;
+    private final Runnable onNodeStop = this::onNodeStop;
+    private final Set<CompletableFuture<Optional<Failure>>> waiters = ConcurrentHashMap.newKeySet();
+
+    /** Why the feed has ended; null while it runs. */
+    private final AtomicReference<Failure> ended = new AtomicReference<>();
+
+    private final AtomicLong listedPages = new AtomicLong();
+
+    /** The cluster's time minus this process's monotonic time, in milliseconds, as of the latest result. */
+    private volatile long clockOffsetMillis;
+
+    /** Creates a feed, which does nothing until one of its start methods is called. */
+    public ChangeFeed(FollowedBucket<?, ?> bucket, FollowScope scope, ChangeListener listener) {
+        this.bucket = bucket;
+        this.requests = bucket.requests();
+        this.scope = scope;
+        this.listener = listener;
+        this.thread = new FeedThread("whorl-changes-" + bucket.definition().name(), this::onTaskFailure);
+        this.follower = new Follower(
+                thread, this::send, scope, bucket.definition().options(), new EndingListener(), PlantedBugs.NONE);
+        setClock(requests.node().clock().lower());
+    }
+
+    /** Starts after the writes that exist, and returns once every partition has its position. */
+    public void startFromNow() {
+        prepare();
+        long timeoutNanos = bucket.reading().timeoutNanos();
+        try {
+            await("subscribe", 2 * timeoutNanos, started -> follower.startFromNow(timeoutNanos, started));
+        } catch (RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    /** Starts with a listing of all keys, and returns without waiting for it. */
+    public void startFromBeginning() {
+        prepare();
+        thread.execute(follower::startFromBeginning);
+    }
+
+    /** Starts at the positions of a token that covers the scope. */
+    public void startAfter(ChangeToken token) {
+        prepare();
+        try {
+            RetiredIncarnations retired = retirementsFor(token);
+            int offset = scope.firstPartition() - token.firstPartition();
+            thread.execute(() ->
+                    follower.startAt(token.positions().subList(offset, offset + scope.partitions()), retired));
+        } catch (RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    private RetiredIncarnations retirementsFor(ChangeToken token) {
+        ClusterState state = requests.node().state().orElseThrow(requests::closedException);
+        if (token.newestRetirement() > state.retirement().retired().latestNumber()) {
+            state = requests.newestState("subscribe", bucket.reading().timeoutNanos());
+        }
+        return state.retirement().retired();
+    }
+
+    /**
+     * Sends one query, which raises the cluster's level, and throws if following can never work: a member is too old,
+     * the right is missing, or the bucket was dropped.
+     */
+    private void prepare() {
+        requests.requireMayBlock();
+        if (requests.isClosed()) {
+            throw requests.closedException();
+        }
+        requests.addStopListener(onNodeStop);
+        try {
+            await("subscribe", bucket.reading().timeoutNanos(), this::probe);
+        } catch (RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    private void probe(Callback<Void> callback) {
+        send(scope.firstPartition(), FollowQuery.SURVEY, new Callback<>() {
+            @Override
+            public void onSuccess(FollowResult result) {
+                callback.onSuccess(null);
+            }
+
+            @Override
+            public void onFailure(Failure failure) {
+                if (Follower.isTransient(failure)) {
+                    callback.onSuccess(null);
+                } else {
+                    callback.onFailure(failure);
+                }
+            }
+        });
+    }
+
+    private void send(int partition, FollowQuery query, Callback<FollowResult> callback) {
+        CoordinatorOptions reading = bucket.reading();
+        CoordinatorOptions options = query.mode() == FollowMode.SURVEY
+                ? reading
+                : new CoordinatorOptions(reading.quorum(), reading.quorums(), Follower.QUERY_TIMEOUT_NANOS);
+        requests.node().follow(bucket.definition(), partition, query, options, new Callback<>() {
+            @Override
+            public void onSuccess(FollowResult result) {
+                setClock(result.clusterMillis());
+                if (query.mode() == FollowMode.LIST) {
+                    listedPages.incrementAndGet();
+                }
+                callback.onSuccess(result);
+            }
+
+            @Override
+            public void onFailure(Failure failure) {
+                callback.onFailure(failure);
+            }
+        });
+    }
+
+    private void setClock(long clusterMillis) {
+        clockOffsetMillis = clusterMillis - System.nanoTime() / NANOS_PER_MILLI;
+    }
+
+    /** Returns the cluster's time, with which expiries are compared. A client learns it from the members. */
+    public long clusterMillis() {
+        return System.nanoTime() / NANOS_PER_MILLI + clockOffsetMillis;
+    }
+
+    /**
+     * Waits until the listener has received everything that a strict read would have seen when the call began.
+     *
+     * @throws io.whorl.api.RequestTimedOutException if that takes longer than the timeout
+     * @throws IllegalStateException if the listener calls this method
+     */
+    public void awaitCurrent(Duration timeout) {
+        if (timeout.isNegative() || timeout.isZero()) {
+            throw new IllegalArgumentException("timeout must be positive, but was " + timeout);
+        }
+        long nanos = (timeout.compareTo(MAX_TIMEOUT) > 0 ? MAX_TIMEOUT : timeout).toNanos();
+        await("awaitCurrent", nanos, current -> follower.awaitCurrent(nanos, current));
+    }
+
+    /** Waits as {@link #awaitCurrent} does, for as long as listings make progress within the handle's timeout. */
+    public void awaitLoaded() {
+        while (true) {
+            long pagesBefore = listedPages.get();
+            try {
+                awaitCurrent(Duration.ofNanos(bucket.reading().timeoutNanos()));
+                return;
+            } catch (RequestTimedOutException e) {
+                if (listedPages.get() == pagesBefore) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private void await(String name, long timeoutNanos, Consumer<Callback<Void>> step) {
+        requests.requireMayBlock();
+        if (thread.isCurrent()) {
+            throw new IllegalStateException(
+                    name + " was called on the thread that delivers the changes, which would wait for itself");
+        }
+        CompletableFuture<Optional<Failure>> outcome = new CompletableFuture<>();
+        waiters.add(outcome);
+        try {
+            if (ended.get() != null) {
+                throw FailureTranslator.exception(ended.get());
+            }
+            thread.execute(() -> step.accept(completing(outcome)));
+            Optional<Failure> failure = outcome.get(timeoutNanos + GRACE_NANOS, TimeUnit.NANOSECONDS);
+            if (failure.isPresent()) {
+                throw FailureTranslator.exception(failure.get());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new RequestInterruptedException(name + ": the calling thread was interrupted");
+        } catch (TimeoutException | ExecutionException e) {
+            throw new RequestTimedOutException(
+                    0,
+                    1,
+                    name + " timed out for bucket '" + bucket.definition().name()
+                            + "': the replicas have not responded, or a subscriber is still busy");
+        } finally {
+            waiters.remove(outcome);
+        }
+    }
+
+    private static Callback<Void> completing(CompletableFuture<Optional<Failure>> outcome) {
+        return new Callback<>() {
+            @Override
+            public void onSuccess(Void result) {
+                outcome.complete(Optional.empty());
+            }
+
+            @Override
+            public void onFailure(Failure failure) {
+                outcome.complete(Optional.of(failure));
+            }
+        };
+    }
+
+    /** Returns true if a near cache may keep the result of a read; see {@link Follower#admits}. */
+    public boolean admits(byte[] key, ReadResult read) {
+        return follower.admits(bucket.partitionOf(key), read);
+    }
+
+    /** See {@link Follower#lagNanos}. */
+    public Duration lag() {
+        return Duration.ofNanos(follower.lagNanos());
+    }
+
+    /** Runs a task on the feed's thread after a delay, unless the feed has ended by then. */
+    public Lane.Timer schedule(long delayNanos, Runnable task) {
+        return thread.schedule(delayNanos, () -> {
+            if (isRunning()) {
+                task.run();
+            }
+        });
+    }
+
+    /** Returns false once the feed has been closed or has ended. */
+    public boolean isRunning() {
+        return ended.get() == null;
+    }
+
+    /** Stops the feed without notifying the listener, which may still be running when this method returns. */
+    @Override
+    public void close() {
+        if (end(closed("the changes of bucket '" + bucket.definition().name() + "' were closed"))) {
+            thread.shutdown();
+        }
+    }
+
+    private void onNodeStop() {
+        endAndNotify(closed(
+                "the node or client that follows bucket '" + bucket.definition().name() + "' has stopped"));
+        thread.join(JOIN_MILLIS);
+    }
+
+    private void onTaskFailure(Throwable thrown) {
+        if (isRunning()) {
+            LOG.error(
+                    "The changes of bucket '{}' have ended", bucket.definition().name(), thrown);
+            endAndNotify(closed("the changes of bucket '" + bucket.definition().name() + "' have ended: " + thrown));
+        }
+    }
+
+    private static Failure closed(String detail) {
+        return new Failure(FailureType.NODE_CLOSED, Outcome.NOT_APPLIED, 0, 0, detail);
+    }
+
+    private void endAndNotify(Failure failure) {
+        if (end(failure)) {
+            thread.execute(() -> listener.onEnd(failure));
+            thread.shutdown();
+        }
+    }
+
+    /** Returns true for the call that ends the feed. */
+    private boolean end(Failure failure) {
+        if (!ended.compareAndSet(null, failure)) {
+            return false;
+        }
+        follower.stop();
+        requests.removeStopListener(onNodeStop);
+        waiters.forEach(waiter -> waiter.complete(Optional.of(failure)));
+        return true;
+    }
+
+    /** Passes everything on to the listener, and ends the feed when the follower ends. */
+    private final class EndingListener implements ChangeListener {
+        @Override
+        public void onChanges(int partition, List<KeyChange> changes) {
+            listener.onChanges(partition, changes);
+        }
+
+        @Override
+        public void onListingStart(int partition, ListingCause cause) {
+            listener.onListingStart(partition, cause);
+        }
+
+        @Override
+        public void onListingEnd(int partition, ListingCause cause) {
+            listener.onListingEnd(partition, cause);
+        }
+
+        @Override
+        public void onPosition(int partition, FollowPosition position) {
+            listener.onPosition(partition, position);
+        }
+
+        @Override
+        public void onEnd(Failure failure) {
+            endAndNotify(failure);
+        }
+    }
+}

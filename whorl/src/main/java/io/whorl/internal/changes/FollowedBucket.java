@@ -1,0 +1,50 @@
+package io.whorl.internal.changes;
+
+import io.whorl.api.Versioned;
+import io.whorl.core.changes.FollowScope;
+import io.whorl.core.changes.FollowScope.ListingContent;
+import io.whorl.core.coordinate.CoordinatorOptions;
+import io.whorl.core.coordinate.ReadResult;
+import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.KeyHash;
+import io.whorl.internal.request.Encoding;
+import io.whorl.internal.request.RequestDispatcher;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/**
+ * What change streams need of a bucket's handle.
+ *
+ * @param cluster the id of the cluster, to which tokens are bound
+ * @param reading the handle's read quorum and timeout
+ * @param versioned decodes the state of a key, as {@code fetch} does
+ * @param resolve decodes the state of a key and resolves its siblings, as {@code get} does
+ */
+public record FollowedBucket<K, V>(
+        RequestDispatcher requests,
+        long cluster,
+        BucketDefinition definition,
+        Encoding<K, V> encoding,
+        CoordinatorOptions reading,
+        BiFunction<byte[], ReadResult, Versioned<V>> versioned,
+        Function<ReadResult, Optional<V>> resolve) {
+    /** Returns the number of partitions. */
+    public int partitions() {
+        return requests.node()
+                .state()
+                .orElseThrow(requests::closedException)
+                .ring()
+                .partitions();
+    }
+
+    /** Returns the partition of an encoded key. */
+    public int partitionOf(byte[] key) {
+        return KeyHash.partition(definition.hash(key), partitions());
+    }
+
+    /** Returns the scope of a plain stream of all keys. */
+    public FollowScope allKeys() {
+        return new FollowScope(0, partitions(), new byte[0], true, ListingContent.CHANGED);
+    }
+}

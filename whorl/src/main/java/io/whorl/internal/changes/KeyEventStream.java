@@ -1,0 +1,311 @@
+package io.whorl.internal.changes;
+
+import io.whorl.api.KeyEvent;
+import io.whorl.api.Subscription;
+import io.whorl.core.changes.ChangeListener;
+import io.whorl.core.changes.ChangeToken;
+import io.whorl.core.changes.FollowPosition;
+import io.whorl.core.changes.FollowScope;
+import io.whorl.core.changes.KeyChange;
+import io.whorl.core.changes.ListingCause;
+import io.whorl.core.message.Failure;
+import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.KeyHash;
+import io.whorl.core.store.ByteKey;
+import io.whorl.core.version.Sibling;
+import io.whorl.internal.request.Encoding;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One subscription to {@link io.whorl.api.Changes}. It turns what a feed delivers into {@link KeyEvent}s, and keeps the positions
+ * that the subscriber has handled. Everything except {@link #close} runs on the feed's thread.
+ *
+ * <p>When the subscriber throws, the feed moves on, so that one key does not hold up the others. The stream keeps the
+ * failed state for a retry, until a newer state of the key replaces it. Meanwhile the tokens keep that partition's
+ * earlier position. If too many states have failed, the stream blocks the feed until retries succeed.
+ */
+public final class KeyEventStream<K, V> implements ChangeListener, Subscription {
+    private static final Logger LOG = LoggerFactory.getLogger(KeyEventStream.class);
+
+    private static final long CHECKPOINT_NANOS = 1_000_000_000L;
+
+    /** An unchanged token is repeated at every n-th checkpoint, so that a subscriber can tell that it is alive. */
+    private static final int CHECKPOINTS_PER_REPEAT = 5;
+
+    private static final long MIN_RETRY_NANOS = 100_000_000L;
+    private static final long MAX_RETRY_NANOS = 5_000_000_000L;
+    private static final long WARN_INTERVAL_NANOS = 10_000_000_000L;
+    private static final long MAX_FAILED_BYTES = 4 << 20;
+    private static final int BYTES_PER_CHANGE = 256;
+
+    private final FollowedBucket<K, V> bucket;
+    private final FollowScope scope;
+    private final Consumer<? super KeyEvent<K, V>> subscriber;
+    private final ChangeFeed feed;
+    private final CountDownLatch closed = new CountDownLatch(1);
+
+    // By the index of the partition within the scope.
+    private final FollowPosition[] delivered;
+    private final FollowPosition[] handled;
+    private final int[] failedKeys;
+
+    /** The partitions for which the subscriber is due a {@code Missed}. One event covers them all. */
+    private final BitSet missed = new BitSet();
+
+    private final Map<ByteKey, FailedChange> failed = new LinkedHashMap<>();
+    private long failedBytes;
+    private long retryNanos = MIN_RETRY_NANOS;
+    private boolean retryScheduled;
+    private long warnedAt = System.nanoTime() - WARN_INTERVAL_NANOS;
+
+    private String token;
+    private int checkpointsSinceToken;
+
+    /** @param overtaken whether the partition was listed since, so that the key may have been deleted unnoticed */
+    private record FailedChange(int partition, KeyChange change, boolean overtaken) {
+        long bytes() {
+            long bytes = BYTES_PER_CHANGE + change.key().length;
+            for (Sibling sibling : change.state().siblings()) {
+                bytes += sibling.value().length;
+            }
+            return bytes;
+        }
+    }
+
+    KeyEventStream(FollowedBucket<K, V> bucket, FollowScope scope, Consumer<? super KeyEvent<K, V>> subscriber) {
+        this.bucket = bucket;
+        this.scope = scope;
+        this.subscriber = subscriber;
+        this.delivered = new FollowPosition[scope.partitions()];
+        Arrays.fill(delivered, FollowPosition.UNKNOWN);
+        this.handled = delivered.clone();
+        this.failedKeys = new int[scope.partitions()];
+        this.feed = new ChangeFeed(bucket, scope, this);
+    }
+
+    /** Returns the feed, which knows the lag and can wait until the subscriber is current. */
+    public ChangeFeed feed() {
+        return feed;
+    }
+
+    void startCheckpoints() {
+        feed.schedule(CHECKPOINT_NANOS, () -> {
+            checkpoint();
+            startCheckpoints();
+        });
+    }
+
+    // ---- changes
+
+    @Override
+    public void onChanges(int partition, List<KeyChange> changes) {
+        for (KeyChange change : changes) {
+            if (!feed.isRunning()) {
+                return;
+            }
+            if (!failed.isEmpty()) {
+                forget(failed.remove(new ByteKey(change.key())));
+            }
+            if (!deliver(change)) {
+                remember(new FailedChange(partition, change, false));
+                blockWhile(() -> failedBytes > MAX_FAILED_BYTES, this::retryFailed);
+                scheduleRetry();
+            }
+        }
+    }
+
+    private boolean deliver(KeyChange change) {
+        return publish(() -> new KeyEvent.Changed<>(
+                bucket.encoding().decodeKey(change.key()), bucket.versioned().apply(change.key(), change.state())));
+    }
+
+    private void remember(FailedChange change) {
+        failed.put(new ByteKey(change.change.key()), change);
+        failedBytes += change.bytes();
+        failedKeys[change.partition - scope.firstPartition()]++;
+    }
+
+    private void forget(FailedChange change) {
+        if (change != null) {
+            failedBytes -= change.bytes();
+            failedKeys[change.partition - scope.firstPartition()]--;
+        }
+    }
+
+    private void scheduleRetry() {
+        if (!retryScheduled && !failed.isEmpty()) {
+            retryScheduled = true;
+            feed.schedule(retryNanos, () -> {
+                retryScheduled = false;
+                retryFailed();
+                scheduleRetry();
+            });
+        }
+    }
+
+    private void retryFailed() {
+        int before = failed.size();
+        for (Iterator<FailedChange> changes = failed.values().iterator(); changes.hasNext() && feed.isRunning(); ) {
+            FailedChange next = changes.next();
+            if (deliver(next.change)) {
+                changes.remove();
+                forget(next);
+                if (next.overtaken) {
+                    missed.set(next.partition);
+                }
+            }
+        }
+        retryNanos =
+                failed.size() < before || before == 0 ? MIN_RETRY_NANOS : Math.min(MAX_RETRY_NANOS, 2 * retryNanos);
+    }
+
+    /** Blocks the feed, and repeats an attempt after growing pauses, for as long as the condition holds. */
+    private void blockWhile(BooleanSupplier condition, Runnable attempt) {
+        for (long pause = MIN_RETRY_NANOS;
+                condition.getAsBoolean() && feed.isRunning();
+                pause = Math.min(CHECKPOINT_NANOS, 2 * pause)) {
+            try {
+                if (!closed.await(pause, TimeUnit.NANOSECONDS)) {
+                    attempt.run();
+                }
+            } catch (InterruptedException e) {
+                LOG.debug(
+                        "The subscriber of bucket '{}' has left its thread interrupted",
+                        bucket.definition().name());
+            }
+        }
+    }
+
+    // ---- listings
+
+    @Override
+    public void onListingStart(int partition, ListingCause cause) {
+        if (cause == ListingCause.ROLLBACK) {
+            // Keys may go back in this listing, which the subscriber must learn first.
+            missed.set(partition);
+            publishMissed();
+            blockWhile(() -> !missed.isEmpty(), this::publishMissed);
+        }
+    }
+
+    @Override
+    public void onListingEnd(int partition, ListingCause cause) {
+        if (cause != ListingCause.INITIAL) {
+            missed.set(partition);
+            failed.replaceAll((key, change) ->
+                    change.partition == partition ? new FailedChange(partition, change.change, true) : change);
+        }
+    }
+
+    private void publishMissed() {
+        if (!missed.isEmpty() && publish(() -> missedIn((BitSet) missed.clone()))) {
+            missed.clear();
+        }
+    }
+
+    private KeyEvent<K, V> missedIn(BitSet partitions) {
+        // The predicate may be kept for long, so it does not refer to this stream.
+        Encoding<K, V> encoding = bucket.encoding();
+        BucketDefinition definition = bucket.definition();
+        byte[] prefix = scope.prefix();
+        int count = bucket.partitions();
+        return new KeyEvent.Missed<>(key -> {
+            byte[] bytes = encoding.key(key);
+            return ChangesHandle.startsWith(bytes, prefix)
+                    && partitions.get(KeyHash.partition(definition.hash(bytes), count));
+        });
+    }
+
+    // ---- tokens
+
+    @Override
+    public void onPosition(int partition, FollowPosition position) {
+        int index = partition - scope.firstPartition();
+        delivered[index] = position;
+        advanceHandled(index);
+    }
+
+    private void advanceHandled(int index) {
+        boolean isHandled = failedKeys[index] == 0 && !missed.get(scope.firstPartition() + index);
+        FollowPosition latest = delivered[index];
+        FollowPosition earlier = handled[index];
+        if (isHandled || !latest.known()) {
+            handled[index] = latest;
+        } else if (earlier.known() && earlier.floor() != latest.floor()) {
+            // The floor must still cover the other keys that the subscriber has received since.
+            handled[index] = new FollowPosition(earlier.dots(), latest.floor(), true);
+        }
+    }
+
+    private void checkpoint() {
+        publishMissed();
+        for (int index = 0; index < handled.length; index++) {
+            advanceHandled(index);
+        }
+        String next = ChangeTokenText.of(new ChangeToken(
+                bucket.cluster(),
+                bucket.definition().number(),
+                scope.prefix(),
+                scope.firstPartition(),
+                List.of(handled)));
+        boolean isDue = !next.equals(token) || ++checkpointsSinceToken >= CHECKPOINTS_PER_REPEAT;
+        if (isDue && feed.isRunning() && publish(() -> new KeyEvent.Reached<>(next))) {
+            token = next;
+            checkpointsSinceToken = 0;
+        }
+    }
+
+    // ---- the subscriber
+
+    /** Returns false if the event could not be created, or the subscriber has thrown. */
+    private boolean publish(Supplier<KeyEvent<K, V>> event) {
+        if (closed.getCount() == 0) {
+            return false;
+        }
+        try {
+            subscriber.accept(event.get());
+            return true;
+        } catch (Throwable e) { // Other languages of the JVM throw checked exceptions through a Consumer.
+            long now = System.nanoTime();
+            if (now - warnedAt >= WARN_INTERVAL_NANOS) {
+                warnedAt = now;
+                LOG.warn(
+                        "A subscriber to the changes of bucket '{}' threw an exception; the event will be delivered again",
+                        bucket.definition().name(),
+                        e);
+            }
+            return false;
+        }
+    }
+
+    @Override
+    public void onEnd(Failure failure) {
+        if (failure.kind() == FailureType.BUCKET_MISMATCH) {
+            LOG.warn(
+                    "A subscription to the changes of bucket '{}' has ended: {}",
+                    bucket.definition().name(),
+                    failure.detail());
+            missed.set(scope.firstPartition(), scope.endPartition());
+            publishMissed();
+        }
+    }
+
+    @Override
+    public void close() {
+        closed.countDown();
+        feed.close();
+    }
+}
