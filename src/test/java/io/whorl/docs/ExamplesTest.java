@@ -26,8 +26,10 @@ class ExamplesTest {
 
     @Test
     void the_readme_example_prints_the_output_in_its_comment() {
-        assertThat(printed(FirstSteps::run)).isEqualTo("[book+pen, lamp]\n");
-        assertThat(Repository.read("README.md")).contains("// [book+pen, lamp]: two siblings\n");
+        String siblings = "[Cart[items=[book, pen]], Cart[items=[lamp]]]\n";
+
+        assertThat(printed(FirstSteps::run)).isEqualTo(siblings);
+        assertThat(Repository.read("README.md")).contains("// " + siblings);
     }
 
     @Test

@@ -7,8 +7,11 @@ import io.whorl.api.Codec;
 import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.ReadOptions;
 import io.whorl.api.WriteOptions;
+import io.whorl.json.JsonCodec;
 import io.whorl.testkit.TestCluster;
+import java.time.Duration;
 import java.util.List;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -24,60 +27,72 @@ class TutorialTest {
         }
     }
 
-    static Bucket<String, String> carts(TestCluster cluster, int node) {
-        return cluster.node(node).bucket("carts", Codec.utf8(), Codec.utf8());
+    record Cart(SortedSet<String> items) {
+        static Cart of(String... items) {
+            return new Cart(new TreeSet<>(List.of(items)));
+        }
+
+        Cart plus(String item) {
+            SortedSet<String> updated = new TreeSet<>(items);
+            updated.add(item);
+            return new Cart(updated);
+        }
+    }
+
+    static Bucket<String, Cart> carts(TestCluster cluster, int node) {
+        return cluster.node(node).bucket("carts", Codec.utf8(), JsonCodec.of(Cart.class));
     }
 
     static void putAndGet(TestCluster cluster) {
-        carts(cluster, 0).put("alice", "book");
+        carts(cluster, 0).put("alice", Cart.of("book"));
 
-        Bucket<String, String> carts = carts(cluster, 1);
+        Bucket<String, Cart> carts = carts(cluster, 1);
         System.out.println("node 1 reads: " + carts.get("alice").orElseThrow());
         System.out.println("replicas: " + carts.holders("alice").size());
     }
 
     static void crashAndRestart(TestCluster cluster) {
         cluster.crash(2);
-        carts(cluster, 0).put("alice", "book,cup");
+        carts(cluster, 0).put("alice", Cart.of("book", "cup"));
         System.out.println("node 1 reads: " + carts(cluster, 1).get("alice").orElseThrow());
 
         cluster.restart(2);
         cluster.awaitConvergence();
-        Bucket<String, String> ownReplica = carts(cluster, 2).with(ReadOptions.quorum(1));
+        Bucket<String, Cart> ownReplica = carts(cluster, 2).with(ReadOptions.quorum(1));
         System.out.println("node 2 has caught up: " + ownReplica.get("alice").orElseThrow());
     }
 
     static void writeOnBothSides(TestCluster cluster) {
-        Bucket<String, String> majority = carts(cluster, 0);
-        Bucket<String, String> isolated = carts(cluster, 2);
+        Bucket<String, Cart> majority = carts(cluster, 0);
+        Bucket<String, Cart> isolated = carts(cluster, 2);
         cluster.isolate(2);
 
-        majority.put("alice", "book,cup,lamp");
+        majority.put("alice", Cart.of("book", "cup", "lamp"));
         try {
-            isolated.put("alice", "book,cup,pen");
+            isolated.put("alice", Cart.of("book", "cup", "pen"));
         } catch (QuorumUnavailableException e) {
             System.out.println("node 2 reaches " + e.reachable() + " of " + e.required() + " nodes: " + e.outcome());
         }
-        isolated.with(WriteOptions.quorum(1)).put("alice", "book,cup,pen");
+        isolated.with(WriteOptions.quorum(1)).put("alice", Cart.of("book", "cup", "pen"));
 
         cluster.heal();
         cluster.awaitConvergence();
-        List<String> siblings = majority.fetch("alice").values();
-        siblings.stream().sorted().forEach(value -> System.out.println("sibling: " + value));
+        List<Cart> siblings = majority.fetch("alice").values();
+        siblings.stream().map(cart -> "sibling: " + cart).sorted().forEach(System.out::println);
     }
 
-    static String union(List<String> siblings) {
-        TreeSet<String> items = new TreeSet<>();
-        siblings.forEach(cart -> items.addAll(List.of(cart.split(","))));
-        return String.join(",", items);
+    static Cart union(List<Cart> siblings) {
+        SortedSet<String> items = new TreeSet<>();
+        siblings.forEach(cart -> items.addAll(cart.items()));
+        return new Cart(items);
     }
 
     static void mergeSiblings(TestCluster cluster) {
-        Bucket<String, String> carts = carts(cluster, 1).resolvedBy(TutorialTest::union);
+        Bucket<String, Cart> carts = carts(cluster, 1).resolvedBy(TutorialTest::union);
         System.out.println("merged: " + carts.get("alice").orElseThrow());
         System.out.println("stored values: " + carts.fetch("alice").values().size());
 
-        String updated = carts.update("alice", cart -> cart.orElseThrow() + ",tea");
+        Cart updated = carts.update("alice", cart -> cart.orElseThrow().plus("tea"));
         System.out.println("updated: " + updated);
         System.out.println("stored values: " + carts.fetch("alice").values().size());
     }
@@ -85,16 +100,29 @@ class TutorialTest {
     @Test
     void a_network_partition_loses_no_item() {
         try (TestCluster cluster = TestCluster.start(3)) {
-            Bucket<String, String> majority = carts(cluster, 0).resolvedBy(TutorialTest::union);
-            Bucket<String, String> isolated = carts(cluster, 2).with(WriteOptions.quorum(1));
+            Bucket<String, Cart> majority = carts(cluster, 0).resolvedBy(TutorialTest::union);
+            Bucket<String, Cart> isolated = carts(cluster, 2).with(WriteOptions.quorum(1));
 
             cluster.isolate(2);
-            majority.put("bob", "lamp");
-            isolated.put("bob", "pen");
+            majority.put("bob", Cart.of("lamp"));
+            isolated.put("bob", Cart.of("pen"));
             cluster.heal();
             cluster.awaitConvergence();
 
-            assertThat(majority.get("bob")).hasValue("lamp,pen");
+            assertThat(majority.get("bob")).hasValue(Cart.of("lamp", "pen"));
+        }
+    }
+
+    @Test
+    void an_abandoned_cart_expires() {
+        try (TestCluster cluster = TestCluster.start(3)) {
+            Bucket<String, Cart> carts = carts(cluster, 0).expireAfter(Duration.ofDays(30));
+            carts.put("carol", Cart.of("book"));
+
+            cluster.advance(Duration.ofDays(29));
+            assertThat(carts.containsKey("carol")).isTrue();
+            cluster.advance(Duration.ofDays(2));
+            assertThat(carts.containsKey("carol")).isFalse();
         }
     }
 }
