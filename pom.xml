@@ -31,6 +31,7 @@
     <module>extensions/console</module>
     <module>extensions/backup</module>
     <module>extensions/cli</module>
+    <module>extensions/server</module>
     <module>extensions/micrometer</module>
     <module>extensions/spring-boot-starter</module>
     <module>benchmarks</module>

@@ -10,7 +10,7 @@ import picocli.CommandLine.Unmatched;
 /** Takes the place of a command that only the server's jar has, and tells the user where to find it. */
 @Command(description = "Requires whorl-server.jar.")
 final class MissingServerCommand implements Callable<Integer> {
-    static final List<String> NAMES = List.of("serve", "dev");
+    static final List<String> NAMES = List.of("serve", "dev", "console");
 
     /** Accepts all arguments, so that the user gets the advice instead of a complaint about an option. */
     @Unmatched

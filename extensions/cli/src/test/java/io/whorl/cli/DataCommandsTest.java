@@ -110,7 +110,7 @@ class DataCommandsTest {
     void a_counter_is_set_added_to_and_deleted() {
         whorl.out("bucket", "create", "visits", "--counters");
         whorl.out("put", "visits", "home", "--add", "7");
-        whorl.out("put", "visits", "home", "--add", "-2");
+        assertThat(whorl.out("put", "visits", "home", "--add", "-2", "--total")).isEqualTo("5\n");
         assertThat(whorl.out("get", "visits", "home", "--json"))
                 .isEqualTo("{\"bucket\":\"visits\",\"key\":\"home\",\"values\":[5]}\n");
 

@@ -2,6 +2,7 @@ package io.whorl.server;
 
 import io.whorl.Whorl;
 import io.whorl.WhorlBuilder;
+import io.whorl.WhorlClient;
 import io.whorl.api.StartFailedException;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,6 +66,11 @@ final class DevCluster implements AutoCloseable {
     /** Returns the address of the first node. */
     String address() {
         return nodes.get(0).address();
+    }
+
+    /** Returns a client, which the caller must close. */
+    WhorlClient connect() {
+        return Whorl.builder().contactPoints(address()).connect();
     }
 
     /** Returns a stage that completes when no node runs. One node may stop earlier, for example by leaving. */

@@ -1,11 +1,14 @@
 package io.whorl.server;
 
 import io.whorl.Whorl;
+import io.whorl.WhorlClient;
 import io.whorl.api.StartFailedException;
 import io.whorl.cli.command.CommandFailedException;
 import io.whorl.cli.command.ExitCodeHandler;
 import io.whorl.cli.command.PrintingCommand;
+import io.whorl.console.Console;
 import io.whorl.core.ring.Address;
+import java.net.URI;
 import java.util.List;
 import java.util.OptionalInt;
 import picocli.CommandLine.Command;
@@ -14,8 +17,8 @@ import picocli.CommandLine.Option;
 /** Runs three nodes with sample data, for trying Whorl. */
 @Command(
         name = "dev",
-        description = "Runs three nodes on this machine, with sample data and a little traffic, until you press Ctrl+C."
-                + " The data is kept in memory.",
+        description = "Runs three nodes on this machine, with sample data, a little traffic and the console,"
+                + " until you press Ctrl+C. The data is kept in memory.",
         footer = {"", "Examples:", "  whorl dev", "  whorl dev --empty --port 0"})
 public final class DevCommand extends PrintingCommand {
     private static final String INTRODUCTION = """
@@ -42,8 +45,14 @@ public final class DevCommand extends PrintingCommand {
     @Option(names = "--empty", description = "Start without sample data and traffic.")
     private boolean empty;
 
+    @Option(
+            names = "--console",
+            paramLabel = "HOST:PORT",
+            description = "The address of the console. Default: any free port on 127.0.0.1.")
+    private String consoleAddress = ConsoleSettings.DEFAULT_ADDRESS;
+
     /** The JSON output. Public because it is serialized by reflection. */
-    public record DevOutput(boolean ready, List<String> addresses) {}
+    public record DevOutput(boolean ready, List<String> addresses, URI console) {}
 
     @Override
     protected boolean isMutating() {
@@ -55,8 +64,10 @@ public final class DevCommand extends PrintingCommand {
         if (port != null && (port < 0 || port > Address.MAX_PORT)) {
             throw new IllegalArgumentException("--port must be from 0 to " + Address.MAX_PORT + ", but was " + port);
         }
+        ConsoleSettings console =
+                new ConsoleSettings(new OptionValue("--console", consoleAddress).asAddress(), true, List.of());
         try (StopSignal signal = StopSignal.install()) {
-            signal.interrupting(this::start).ifPresent(cluster -> serve(cluster, signal));
+            signal.interrupting(this::start).ifPresent(cluster -> serve(cluster, console, signal));
             return 0;
         }
     }
@@ -69,31 +80,39 @@ public final class DevCommand extends PrintingCommand {
         }
     }
 
-    private void serve(DevCluster cluster, StopSignal signal) {
+    private void serve(DevCluster cluster, ConsoleSettings console, StopSignal signal) {
         try (cluster) {
             if (empty) {
-                announceAndWait(cluster, signal);
+                serveConsole(cluster, console, signal);
                 return;
             }
             SampleShop.stock(cluster.nodes().get(0));
             SampleTraffic traffic = SampleTraffic.start(cluster.nodes());
             try (traffic) {
-                announceAndWait(cluster, signal);
+                serveConsole(cluster, console, signal);
             }
         }
     }
 
-    private void announceAndWait(DevCluster cluster, StopSignal signal) {
-        List<String> addresses = cluster.nodes().stream().map(Whorl::address).toList();
-        if (!empty && !isJson()) {
-            print(INTRODUCTION.replace("%s", cluster.address()), null);
+    /** On a client, the console shows the traffic of all three nodes, and survives when one of them leaves. */
+    private void serveConsole(DevCluster cluster, ConsoleSettings settings, StopSignal signal) {
+        try (WhorlClient client = cluster.connect();
+                Console console = settings.start(client)) {
+            announce(cluster, console.uri());
+            signal.awaitOr(cluster.allStopped());
         }
-        print(
-                "ready: three nodes at " + String.join(",", addresses) + "; Ctrl+C stops them",
-                new DevOutput(true, addresses));
-        signal.awaitOr(cluster.allStopped());
         if (!signal.isReceived()) {
             throw new CommandFailedException(ExitCodeHandler.NODE_FAILED, "all three nodes have stopped");
         }
+    }
+
+    private void announce(DevCluster cluster, URI console) {
+        List<String> addresses = cluster.nodes().stream().map(Whorl::address).toList();
+        if (!isJson()) {
+            print((empty ? "" : INTRODUCTION.replace("%s", cluster.address()) + "\n") + "console: " + console, null);
+        }
+        print(
+                "ready: three nodes at " + String.join(",", addresses) + "; Ctrl+C stops them",
+                new DevOutput(true, addresses, console));
     }
 }

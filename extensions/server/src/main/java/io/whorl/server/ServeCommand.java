@@ -7,6 +7,8 @@ import io.whorl.api.StartFailedException;
 import io.whorl.cli.command.CommandFailedException;
 import io.whorl.cli.command.ExitCodeHandler;
 import io.whorl.cli.command.PrintingCommand;
+import io.whorl.console.Console;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -41,7 +43,7 @@ public final class ServeCommand extends PrintingCommand {
     private CommandSpec command;
 
     /** The JSON output. Public because it is serialized by reflection. */
-    public record ReadyOutput(boolean ready, String nodeId, String address) {}
+    public record ReadyOutput(boolean ready, String nodeId, String address, Optional<URI> console) {}
 
     private ServeCommand() {}
 
@@ -71,10 +73,12 @@ public final class ServeCommand extends PrintingCommand {
                 .orElse(DEFAULT_RESTART_PATIENCE);
         Optional<ReadyFile> readyFile =
                 settings.find(ServerOption.READY_FILE).map(file -> ReadyFile.prepare(file.asPath(), patience));
+        Optional<ConsoleSettings> console = ConsoleSettings.of(settings);
+        console.ifPresent(ConsoleSettings::requireFreeAddress);
         configuration.warnings().forEach(warning -> remark("warning: " + warning));
         try (StopSignal signal = StopSignal.install()) {
             return signal.interrupting(() -> start(builder))
-                    .map(node -> serve(node, readyFile, signal))
+                    .map(node -> serve(node, console, readyFile, signal))
                     .orElse(0);
         }
     }
@@ -87,19 +91,30 @@ public final class ServeCommand extends PrintingCommand {
         }
     }
 
-    private int serve(Whorl node, Optional<ReadyFile> readyFile, StopSignal signal) {
+    private int serve(
+            Whorl node, Optional<ConsoleSettings> consoleSettings, Optional<ReadyFile> readyFile, StopSignal signal) {
         try (node) {
+            Optional<Console> console = consoleSettings.map(settings -> settings.start(node));
             try {
                 readyFile.ifPresent(file -> file.createWhenNextMayStop(node));
-                print(
-                        "ready: node " + node.nodeId() + " at " + node.address(),
-                        new ReadyOutput(true, node.nodeId(), node.address()));
+                announce(node, console.map(Console::uri));
                 signal.awaitOr(node.stopped());
             } finally {
+                console.ifPresent(Console::close);
                 readyFile.ifPresent(ReadyFile::close);
             }
         }
         return exitCode(node.stopped().toCompletableFuture().join());
+    }
+
+    /** The line with "ready" comes last, so a script that waits for it has seen the console's address. */
+    private void announce(Whorl node, Optional<URI> console) {
+        if (console.isPresent() && !isJson()) {
+            print("console: " + console.get(), null);
+        }
+        print(
+                "ready: node " + node.nodeId() + " at " + node.address(),
+                new ReadyOutput(true, node.nodeId(), node.address(), console));
     }
 
     private int exitCode(StopReason reason) {

@@ -13,6 +13,6 @@ public final class ServerMain {
     }
 
     static List<?> commands() {
-        return List.of(ServeCommand.withFlags(), DevCommand.class);
+        return List.of(ServeCommand.withFlags(), DevCommand.class, ConsoleCommand.class);
     }
 }

@@ -34,6 +34,15 @@ enum ServerOption {
             "Also accept connections without TLS, while a running cluster changes over.",
             "tls-accepting-plain"),
     ACCESS("FILE", "The rights of clients without a member's certificate. Requires --members.", "access"),
+    CONSOLE(
+            "HOST:PORT",
+            "Serve the console at this address; without an address, on any free port of 127.0.0.1.",
+            "console"),
+    CONSOLE_SHOW_VALUES(ServerOption.SWITCH, "The console shows stored values too.", "console-show-values"),
+    CONSOLE_HOST_NAMES(
+            "NAMES",
+            "Further names by which a browser addresses the console, separated by commas.",
+            "console-host-names"),
     FOUNDING_NODES(
             "N",
             "How many nodes bootstrap a cluster together. Default: the number of contact points.",
@@ -96,6 +105,8 @@ enum ServerOption {
                 .description(description);
         if (label.equals(SWITCH)) {
             return spec.type(boolean.class).build();
+        } else if (this == CONSOLE) {
+            spec.arity("0..1").fallbackValue(ConsoleSettings.DEFAULT_ADDRESS);
         }
         return spec.type(String.class).paramLabel(label).build();
     }

@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.cli.CommandTree;
 import io.whorl.cli.command.Terminal;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -77,6 +81,15 @@ final class OperatorShell implements AutoCloseable {
         CommandOutcome outcome = runHere(arguments);
         assertThat(outcome.code()).as(outcome.output()).isZero();
         return outcome.output();
+    }
+
+    /** Fetches a path of a console that the test has started. */
+    static String fetch(String console, String path) {
+        try (InputStream body = URI.create(console).resolve(path).toURL().openStream()) {
+            return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Waits for a condition that no command announces. */

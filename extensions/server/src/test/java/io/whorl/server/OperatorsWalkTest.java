@@ -136,11 +136,17 @@ class OperatorsWalkTest {
     }
 
     private void addAFourthServer() throws Exception {
+        WhorlProcess console = shell.start("console", "--timeout", "150");
+        String page = console.awaitLine("^console: (\\S+)");
         startServer(4);
         shell.run("wait", "--nodes", "4");
         awaitServer(4);
 
         assertThat(shell.succeedHere("status")).contains(addresses.values());
+        OperatorShell.await(
+                "the console shows the fourth server",
+                () -> OperatorShell.fetch(page, "api/cluster").contains(addresses.get(4)));
+        assertThat(console.terminate()).as(console.errors()).isZero();
     }
 
     private void restoreABackup() throws Exception {

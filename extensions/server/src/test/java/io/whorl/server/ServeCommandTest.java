@@ -31,8 +31,11 @@ class ServeCommandTest {
 
     @Test
     void exits_with_a_failure_if_its_directory_is_in_use_or_the_node_stops_itself() throws Exception {
-        WhorlProcess server = shell.start("serve", "--listen", "0", "--data", "data", "--ready-file", "ready");
+        WhorlProcess server =
+                shell.start("serve", "--listen", "0", "--data", "data", "--console", "--ready-file", "ready");
+        String console = server.awaitLine("^console: (http://127.0.0.1:\\S+)");
         assertThat(server.awaitReady()).startsWith("127.0.0.1:");
+        assertThat(OperatorShell.fetch(console, "api/cluster")).contains("127.0.0.1:");
         OperatorShell.await("the ready file exists", () -> Files.exists(home.resolve("ready")));
 
         WhorlProcess second = shell.start("serve", "--listen", "0", "--data", "data");
@@ -57,18 +60,18 @@ class ServeCommandTest {
     void dev_serves_the_commands_that_it_suggests() throws Exception {
         WhorlProcess dev = shell.start("dev", "--port", "0");
         shell.write(".whorl.properties", "at=" + dev.awaitLine("export WHORL_AT=(\\S+)"));
-        String suggestionOrEnd = "^(?:  whorl (?=\\w)|(?=ready))([^#]*)";
+        String suggestionOrConsole = "^(?:  whorl|console:) ([^#]*)";
 
         int tried = 0;
-        for (String line = dev.awaitLine(suggestionOrEnd);
-                !line.startsWith("ready");
-                line = dev.awaitLine(suggestionOrEnd)) {
+        String line = dev.awaitLine(suggestionOrConsole);
+        for (; !line.startsWith("http"); line = dev.awaitLine(suggestionOrConsole)) {
             CommandOutcome outcome = shell.runHere(line.strip().split(" "));
             assertThat(outcome.code()).as(line + outcome.output()).isZero();
             tried++;
         }
 
         assertThat(tried).isGreaterThan(5);
+        assertThat(OperatorShell.fetch(line, "api/buckets")).contains("products", "tasting-seats");
         assertThat(shell.runHere("get", "carts", "bob", "--json").output()).contains("assam", "matcha");
         assertThat(shell.runHere("get", "jobs", "restock").output()).isEqualTo("locked\n");
         OperatorShell.await(

@@ -17,8 +17,10 @@ class ServerJarTest {
 
     @Test
     void serves_from_a_data_directory_and_is_a_client_too(@TempDir Path home) throws Exception {
-        try (WhorlProcess server =
-                WhorlProcess.start(JAR, home, Map.of(), "serve", "--listen", "127.0.0.1:0", "--data", "data")) {
+        try (WhorlProcess server = WhorlProcess.start(
+                JAR, home, Map.of(), "serve", "--listen", "127.0.0.1:0", "--data", "data", "--console")) {
+            assertThat(OperatorShell.fetch(server.awaitLine("^console: (\\S+)"), "."))
+                    .contains("<html");
             Map<String, String> environment = Map.of("WHORL_AT", server.awaitReady());
             try (WhorlProcess status = WhorlProcess.start(JAR, home, environment, "status")) {
                 assertThat(status.awaitSuccess()).contains("healthy");

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -100,6 +102,20 @@ class ServerSettingsTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> read(secret, Map.of()))
                 .withMessageNotContaining(secret);
+    }
+
+    @Test
+    void the_console_is_off_by_default_and_its_port_is_checked_before_the_node_starts() throws IOException {
+        assertThat(ConsoleSettings.of(read("", Map.of()))).isEmpty();
+        assertThat(ConsoleSettings.of(read("console=true", Map.of("WHORL_CONSOLE", "false"))))
+                .isEmpty();
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+            ConsoleSettings console = ConsoleSettings.of(read("console=" + taken.getLocalPort(), Map.of()))
+                    .orElseThrow();
+
+            assertThat(console.showValues()).isFalse();
+            assertThatThrownBy(console::requireFreeAddress).hasMessageContaining("cannot listen on 127.0.0.1:");
+        }
     }
 
     @Test

@@ -24,6 +24,7 @@ import io.whorl.internal.call.DataCall.ScanCall;
 import io.whorl.internal.call.DataCall.StateCall;
 import io.whorl.internal.call.DataCall.WriteCall;
 import io.whorl.internal.call.NodeCall.AcceptLossCall;
+import io.whorl.internal.call.NodeCall.AwaitNextMayStopCall;
 import io.whorl.internal.call.NodeCall.ChangeBucketCall;
 import io.whorl.internal.call.NodeCall.DropBucketCall;
 import io.whorl.internal.call.NodeCall.LeaveCall;
@@ -82,6 +83,7 @@ class AccessGateTest {
                 new CreateBucketCall("carts", OPTIONS),
                 new StatusCall(),
                 new MetricsCall(),
+                new AwaitNextMayStopCall(1),
                 new NodeCall.BucketSizesCall(),
                 new PlanJoinCall("", 1),
                 new PlanLeaveCall(),

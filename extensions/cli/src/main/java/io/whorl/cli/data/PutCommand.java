@@ -2,8 +2,10 @@ package io.whorl.cli.data;
 
 import io.whorl.WhorlClient;
 import io.whorl.api.BucketOptions;
+import io.whorl.api.Counters;
 import io.whorl.cli.command.ClusterCommand;
 import io.whorl.cli.command.ExitCodeHandler.CommandRejectedException;
+import io.whorl.cli.data.RawValue.CounterTotal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -65,6 +67,9 @@ public final class PutCommand extends ClusterCommand {
     @Option(names = "--add", paramLabel = "N", description = "Add to a counter. N may be negative.")
     private Long addend;
 
+    @Option(names = "--total", description = "With --add: print the counter's total after the addition.")
+    private boolean total;
+
     @Option(names = "--if-absent", description = "Change a register only if it has no value.")
     private boolean ifAbsent;
 
@@ -79,7 +84,7 @@ public final class PutCommand extends ClusterCommand {
         validate(options, value);
         BucketAdapter bucket = BucketAdapter.open(client, arguments.bucket(), options);
         if (addend != null) {
-            ((CountersAdapter) bucket).counters().add(key, addend);
+            add(((CountersAdapter) bucket).counters(), key);
             return 0;
         }
         byte[] bytes = bytes(value, options, client.maxValueSize());
@@ -91,11 +96,26 @@ public final class PutCommand extends ClusterCommand {
         return 0;
     }
 
+    /** A plain addition needs neither the right to read nor a cluster level that older members lack. */
+    private void add(Counters<RawKey> counters, RawKey key) {
+        if (total) {
+            long sum = counters.addAndGet(key, addend);
+            print(
+                    sum,
+                    new EntryPrinter(this, arguments.bucket(), arguments.format(), ValueFormat.TEXT)
+                            .json(key, new CounterTotal(sum)));
+        } else {
+            counters.add(key, addend);
+        }
+    }
+
     private void validate(BucketOptions options, String value) {
         if (Stream.of(value, file, addend).filter(Objects::nonNull).count() > 1) {
             throw new IllegalArgumentException("give only one of VALUE, --file and --add");
         } else if (file != null && base64) {
             throw new IllegalArgumentException("--file stores the bytes as they are; leave out --base64");
+        } else if (total && addend == null) {
+            throw new IllegalArgumentException("--total requires --add");
         } else if (ifAbsent && ifVersion != null) {
             throw new IllegalArgumentException("give only one of --if-absent and --if-version");
         } else if (addend != null && !options.counters()) {

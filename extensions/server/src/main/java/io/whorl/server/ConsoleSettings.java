@@ -1,0 +1,50 @@
+package io.whorl.server;
+
+import io.whorl.BucketOperations;
+import io.whorl.cli.command.ExitCodeHandler.CommandRejectedException;
+import io.whorl.console.Console;
+import io.whorl.core.ring.Address;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * How a command runs the console.
+ *
+ * @param hostNames further names by which a browser may address the console
+ */
+record ConsoleSettings(Address address, boolean showValues, List<String> hostNames) {
+    static final String DEFAULT_ADDRESS = OptionValue.LOOPBACK + ":0";
+
+    /** Returns the settings of a server's console, or empty if the server has none. */
+    static Optional<ConsoleSettings> of(ServerSettings settings) {
+        return settings.find(ServerOption.CONSOLE)
+                .filter(value -> !value.text().equalsIgnoreCase("false"))
+                .map(value -> new ConsoleSettings(
+                        value.text().equalsIgnoreCase("true") ? Address.parse(DEFAULT_ADDRESS) : value.asAddress(),
+                        settings.isOn(ServerOption.CONSOLE_SHOW_VALUES),
+                        settings.find(ServerOption.CONSOLE_HOST_NAMES)
+                                .map(names -> List.of(names.asList()))
+                                .orElse(List.of())));
+    }
+
+    /** Checks the address in advance, so that a node does not join its cluster only to exit again. */
+    void requireFreeAddress() {
+        try {
+            new ServerSocket(address.port(), 1, InetAddress.getByName(address.host())).close();
+        } catch (IOException e) {
+            throw new CommandRejectedException("the console cannot listen on " + address + " (" + e.getMessage()
+                    + "); choose another address, or port 0 for any free port");
+        }
+    }
+
+    Console start(BucketOperations cluster) {
+        return Console.builder(cluster)
+                .listen(address.host(), address.port())
+                .showValues(showValues)
+                .hostNames(hostNames.toArray(String[]::new))
+                .start();
+    }
+}
