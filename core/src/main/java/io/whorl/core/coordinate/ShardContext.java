@@ -18,6 +18,7 @@ import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.Transport.SendResult;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.transfer.StoppedReads;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -61,6 +62,7 @@ public final class ShardContext implements ReplicaContext {
     private final ReplicationLagThrottle lagThrottle;
     private final BiConsumer<NodeId, ReplicaId> onMissedWrite;
     private final ReachabilityChecks checks = new ReachabilityChecks(this);
+    private final List<NodeId> selfOnly;
     private final SiblingThrottle siblingThrottle = new SiblingThrottle();
 
     private ClusterState state;
@@ -79,6 +81,7 @@ public final class ShardContext implements ReplicaContext {
             ReplicationLagThrottle lagThrottle,
             BiConsumer<NodeId, ReplicaId> onMissedWrite) {
         this.node = node;
+        this.selfOnly = List.of(node.self);
         this.lane = lane;
         this.storage = storage;
         this.requests = requests;
@@ -124,6 +127,11 @@ public final class ShardContext implements ReplicaContext {
     @Override
     public NodeId self() {
         return node.self;
+    }
+
+    /** Returns the list that contains only this node. */
+    public List<NodeId> selfOnly() {
+        return selfOnly;
     }
 
     @Override

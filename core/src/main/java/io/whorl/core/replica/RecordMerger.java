@@ -83,6 +83,43 @@ final class RecordMerger {
         return tryOverwrite(incoming, stored) ? MergeResult.MERGED : receive(incoming, stored);
     }
 
+    /** Merges the record of a coordinator's message. */
+    MergeResult receive(ReplicaMessage.Replicate message) {
+        if (message.report() == AcknowledgementContent.NONE
+                && tryAppend(message.key(), message.record(), message.bases(), message.announced())) {
+            return MergeResult.MERGED;
+        }
+        Record filled = message.record().fill(message.bases());
+        return receive(new IncomingRecord(message.key(), filled, message.announced()), message.report());
+    }
+
+    /**
+     * Stores a coordinator's stripped record as it is, and returns true, if the coordinator's seen-set is this replica's
+     * plus the record's only write. Filling the record and stripping it again would then change nothing, and it
+     * {@linkplain #replacesUnread replaces} whatever is stored. This holds for nearly every put without a concurrent
+     * write in its partition.
+     */
+    private boolean tryAppend(byte[] key, Record stripped, DotSet bases, DotSet announced) {
+        if (stripped.siblings().size() != 1 || !stripped.context().isEmpty() || bases.bases() != bases) {
+            return false;
+        }
+        Dot dot = stripped.siblings().get(0).dot();
+        if (!announced.isOnly(dot)
+                || !bases.isExtensionOf(store.seen(), dot)
+                || !streamedRanges.isEmpty()
+                || !isCoveredBySeenSet(key)) {
+            return false;
+        }
+        dots.requirePossible(bases);
+        store.commit(key, Record.empty(), stripped, dot, bases);
+        return true;
+    }
+
+    /** Returns true if the seen-set covers everything that is stored for the key. */
+    private boolean isCoveredBySeenSet(byte[] key) {
+        return unsettled.isSettled() && !store.hasOwnContext(key);
+    }
+
     /** Merges the record of a touch or a removal, and returns what its coordinator needs to know. */
     MergeResult receive(IncomingRecord incoming, AcknowledgementContent report) {
         if (report == AcknowledgementContent.NONE) {
@@ -137,13 +174,13 @@ final class RecordMerger {
         if (bugs.has(PlantedBug.UNSEEN_OVERWRITTEN)) {
             hasSeenAll = true;
         }
-        return hasSeenAll && unsettled.isSettled() && !store.hasOwnContext(incoming.key());
+        return hasSeenAll && isCoveredBySeenSet(incoming.key());
     }
 
     /**
      * Stores the incoming record unchanged if a join would produce the same result, and returns true if it did. That is
      * the case if the record is a single new write that has seen all stored siblings, and nothing is known about the
-     * key except the bases of the seen-set, which stripping would remove again. Nearly every put takes this path.
+     * key except the bases of the seen-set, which stripping would remove again.
      */
     private boolean tryOverwrite(IncomingRecord incoming, Record stored) {
         List<Sibling> siblings = incoming.record().siblings();
@@ -154,8 +191,7 @@ final class RecordMerger {
             return false;
         }
         Dot dot = siblings.get(0).dot();
-        // Unless writes are concurrent, the context is the coordinator's seen-set, which becomes this replica's too.
-        DotSet after = store.seen().add(dot, incoming.record().context());
+        DotSet after = store.seen().add(dot);
         if (after == store.seen() || !incoming.announced().isOnly(dot)) {
             return false;
         }

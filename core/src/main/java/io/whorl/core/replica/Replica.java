@@ -8,6 +8,7 @@ import io.whorl.core.commit.SyncScheduler;
 import io.whorl.core.message.AcknowledgementContent;
 import io.whorl.core.message.KeyedMutation;
 import io.whorl.core.message.Mutation;
+import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.StorageEngine;
@@ -398,6 +399,11 @@ public final class Replica implements SyncScheduler.Participant {
     /** Merges a single record as {@link #receive(List)} does, and reports its concurrent siblings. */
     public MergeResult receive(IncomingRecord incoming) {
         return steps.stage(() -> merger.receive(incoming));
+    }
+
+    /** Merges the record of a coordinator's message, and returns what the coordinator has requested. */
+    public MergeResult receive(ReplicaMessage.Replicate message) {
+        return steps.stage(() -> merger.receive(message));
     }
 
     /** Merges a single record, and returns the record that its coordinator has requested. */

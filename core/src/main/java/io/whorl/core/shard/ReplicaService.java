@@ -36,7 +36,6 @@ import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.store.ReplicaHealth;
 import io.whorl.core.version.DotSet;
-import io.whorl.core.version.Record;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -336,9 +335,7 @@ public final class ReplicaService {
 
         @Override
         public void change() {
-            Record filled = message.record().fill(message.bases());
-            mergeResult =
-                    replica.receive(new IncomingRecord(message.key(), filled, message.announced()), message.report());
+            mergeResult = replica.receive(message);
         }
 
         @Override

@@ -224,18 +224,13 @@ public final class DotSet {
                         retiredThrough);
     }
 
-    /**
-     * Returns this set with the dot added, as {@link #add(Dot)} does.
-     *
-     * @param expected a set that probably equals the result, and then is returned instead of a copy
-     */
-    public DotSet add(Dot dot, DotSet expected) {
+    /** Returns true if this resolved set is the other set plus one dot, which extends the last range of its actor. */
+    public boolean isExtensionOf(DotSet other, Dot dot) {
         Actor actor = dot.actor();
-        boolean isResult = expected.retiredThrough == retiredThrough
-                && expected.isResolved()
+        return retiredThrough == other.retiredThrough
+                && isResolved()
                 && PackedRanges.isExtension(
-                        expected.ranges, ranges, actor.incarnation(), actor.generationAndRole(), dot.counter());
-        return isResult ? expected : add(dot);
+                        ranges, other.ranges, actor.incarnation(), actor.generationAndRole(), dot.counter());
     }
 
     /** Returns the union of the two sets. */

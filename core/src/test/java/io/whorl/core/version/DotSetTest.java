@@ -79,10 +79,10 @@ class DotSetTest {
     }
 
     @Test
-    void an_expected_result_is_reused_only_if_it_is_the_result() {
+    void an_extension_is_exactly_the_set_with_the_dot_added() {
         DotSet before = DotSet.range(A, 1, 4).join(DotSet.range(B, 1, 7));
         DotSet after = before.add(new Dot(A, 5));
-        assertThat(before.add(new Dot(A, 5), after)).isSameAs(after);
+        assertThat(after.isExtensionOf(before, new Dot(A, 5))).isTrue();
 
         for (int seed = 0; seed < SEEDS; seed++) {
             Generators generators = new Generators(seed);
@@ -90,7 +90,9 @@ class DotSetTest {
             Dot dot = generators.dot();
             DotSet sum = set.add(dot);
             for (DotSet expected : List.of(sum, set, sum.add(generators.dot()), set.add(generators.dot()))) {
-                assertThat(set.add(dot, expected)).as("seed %d", seed).isEqualTo(sum);
+                if (expected.isExtensionOf(set, dot)) {
+                    assertThat(expected).as("seed %d", seed).isEqualTo(sum).isNotEqualTo(set);
+                }
             }
         }
     }

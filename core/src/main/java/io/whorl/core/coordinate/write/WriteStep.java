@@ -96,7 +96,7 @@ abstract sealed class WriteStep implements LocalWrite, GroupCommit.Step
      * Sends what the step has stored to the other replica nodes. The caller gets the result once the quorum is reached.
      */
     final void replicate(WritePayload payload, WriteResult result) {
-        replication.onStored(this, payload, result, List.of(shard.self()));
+        replication.onStored(this, payload, result, shard.selfOnly());
     }
 
     @Override
