@@ -8,6 +8,8 @@ import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.ValuePrefix;
 import io.whorl.core.store.RecordPage.StoredRecord;
 import io.whorl.core.store.RecordRange.RecordDetail;
+import io.whorl.core.store.StoredValueCodec.StoredRecordReader;
+import io.whorl.core.version.ByteReader;
 import io.whorl.core.version.MalformedBytesException;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.RetiredIncarnations;
@@ -31,6 +33,7 @@ public final class StoredRecords {
 
     private final ReplicaId replica;
     private final StorageEngine storage;
+    private final StoredRecordReader reader;
     private final PlantedBugs bugs;
     /**
      * The records that staged steps have written, newest first, or null if there are none. A linked list is enough,
@@ -53,6 +56,7 @@ public final class StoredRecords {
     StoredRecords(ReplicaId replica, StorageEngine storage, PlantedBugs bugs) {
         this.replica = replica;
         this.storage = storage;
+        this.reader = new StoredRecordReader(storage);
         this.bugs = bugs;
     }
 
@@ -76,7 +80,7 @@ public final class StoredRecords {
      */
     public Record head(byte[] key) {
         if (staged(key) == null) {
-            Record head = storage.readCachedPrefix(Space.RECORDS, storageKey(key), StoredValueCodec::headOfRecord);
+            Record head = reader.cachedHead(storageKey(key));
             if (head != null) {
                 return head.resolved(retiredActors);
             }
@@ -103,7 +107,7 @@ public final class StoredRecords {
         if (prefix.isWhole()) {
             return open(prefix.bytes(), false);
         }
-        Record head = StoredValueCodec.headOfRecord(prefix.bytes(), 0, prefix.bytes().length);
+        Record head = StoredValueCodec.headOfRecord(new ByteReader(prefix.bytes()));
         // Only a verified record may say that the key has no value.
         return head == null || head.siblings().isEmpty() ? null : head.resolved(retiredActors);
     }
@@ -139,8 +143,7 @@ public final class StoredRecords {
 
     private Record read(byte[] key, boolean withValues) {
         try {
-            return StoredValueCodec.readRecord(storage, storageKey(key), withValues)
-                    .resolved(retiredActors);
+            return reader.read(storageKey(key), withValues).resolved(retiredActors);
         } catch (MalformedBytesException e) {
             return onUnreadable(e);
         }

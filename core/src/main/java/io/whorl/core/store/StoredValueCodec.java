@@ -46,14 +46,21 @@ final class StoredValueCodec {
         return openRecord(stored, 0, stored.length, withValues);
     }
 
-    /** Reads, verifies and decodes a record like {@link #openRecord}. Returns the empty record if the key is absent. */
+    /**
+     * Reads, verifies and decodes a record on any thread; a lane uses a {@link StoredRecordReader}. Returns the empty
+     * record if the key is absent.
+     */
     static Record readRecord(StorageEngine storage, byte[] storageKey, boolean withValues) {
         Record record = storage.read(Space.RECORDS, storageKey, withValues ? WITH_VALUES : WITHOUT_VALUES);
         return record == null ? Record.empty() : record;
     }
 
     private static Record openRecord(byte[] bytes, int start, int end, boolean withValues) {
-        ByteReader in = ChecksumEnvelope.reader(FORMAT, bytes, start, end);
+        return openRecord(new ByteReader(bytes), bytes, start, end, withValues);
+    }
+
+    private static Record openRecord(ByteReader in, byte[] bytes, int start, int end, boolean withValues) {
+        ChecksumEnvelope.openWith(in, FORMAT, bytes, start, end);
         Record record = withValues ? RecordCodec.read(in) : RecordCodec.readWithheld(in);
         in.expectEnd();
         return record;
@@ -63,12 +70,12 @@ final class StoredValueCodec {
      * Decodes a record without its values from a prefix of what {@link #putRecord} stores. Returns null if the
      * prefix is too short or the record has several siblings. The checksum is not verified.
      */
-    static Record headOfRecord(byte[] bytes, int start, int end) {
-        if (start == end || bytes[start] != FORMAT) {
+    static Record headOfRecord(ByteReader in) {
+        if (in.remaining() == 0 || in.u8() != FORMAT) {
             return null;
         }
         try {
-            return RecordCodec.readHead(new ByteReader(bytes, start + 1, end));
+            return RecordCodec.readHead(in);
         } catch (MalformedBytesException e) {
             return null; // the head extends beyond the prefix
         }
@@ -113,5 +120,51 @@ final class StoredValueCodec {
 
     static HealthMark openHealth(byte[] stored) {
         return HealthMark.decode(ChecksumEnvelope.open(FORMAT, stored));
+    }
+
+    /**
+     * Reads the records of one replica from the storage engine, with one {@link ByteReader} for all of them. Confined to the
+     * replica's lane.
+     */
+    static final class StoredRecordReader implements ValueDecoder<Record> {
+        private enum RecordPart {
+            WHOLE,
+            WITHOUT_VALUES,
+            HEAD
+        }
+
+        private final StorageEngine storage;
+        private final ByteReader in = ByteReader.reusable();
+
+        /** What the current read decodes. */
+        private RecordPart part;
+
+        StoredRecordReader(StorageEngine storage) {
+            this.storage = storage;
+        }
+
+        /** See {@link StoredValueCodec#openRecord(byte[], boolean)}. Returns the empty record if the key is absent. */
+        Record read(byte[] storageKey, boolean withValues) {
+            part = withValues ? RecordPart.WHOLE : RecordPart.WITHOUT_VALUES;
+            Record record = storage.read(Space.RECORDS, storageKey, this);
+            return record == null ? Record.empty() : record;
+        }
+
+        /** See {@link StoredValueCodec#headOfRecord}. Also returns null if no prefix of the record is cached. */
+        Record cachedHead(byte[] storageKey) {
+            part = RecordPart.HEAD;
+            return storage.readCachedPrefix(Space.RECORDS, storageKey, this);
+        }
+
+        @Override
+        public Record decode(byte[] bytes, int start, int end) {
+            try {
+                return part == RecordPart.HEAD
+                        ? headOfRecord(in.reset(bytes, start, end))
+                        : openRecord(in, bytes, start, end, part == RecordPart.WHOLE);
+            } finally {
+                in.clear();
+            }
+        }
     }
 }

@@ -90,13 +90,13 @@ public final class ChecksumEnvelope {
      * @throws MalformedBytesException under the same conditions as {@link #open}
      */
     public static ByteReader reader(byte format, byte[] sealed) {
-        return reader(format, sealed, 0, sealed.length);
+        return openWith(new ByteReader(sealed), format, sealed, 0, sealed.length);
     }
 
-    /** Like {@link #reader(byte, byte[])}, for an envelope that occupies a range of an array. */
-    public static ByteReader reader(byte format, byte[] bytes, int start, int end) {
+    /** Like {@link #reader}, for an envelope in a range of an array. Resets the given reader, and returns it. */
+    public static ByteReader openWith(ByteReader in, byte format, byte[] bytes, int start, int end) {
         check(format, bytes, start, end);
-        return new ByteReader(bytes, start + 1, end - CRC_BYTES);
+        return in.reset(bytes, start + 1, end - CRC_BYTES);
     }
 
     /**

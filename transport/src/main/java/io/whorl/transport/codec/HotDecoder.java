@@ -3,7 +3,12 @@ package io.whorl.transport.codec;
 import io.whorl.core.message.AcknowledgementContent;
 import io.whorl.core.message.ClientMessage;
 import io.whorl.core.message.Envelope;
+import io.whorl.core.message.Message;
 import io.whorl.core.message.Mutation;
+import io.whorl.core.message.RepairMessage;
+import io.whorl.core.message.RepairMessage.SeenSetDelta;
+import io.whorl.core.message.RepairMessage.Summary;
+import io.whorl.core.message.RepairMessage.SummarySection;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.ReplicaMessage.Acknowledge;
 import io.whorl.core.message.ReplicaMessage.Forward;
@@ -21,7 +26,10 @@ import io.whorl.core.version.RecordCodec;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
 
 /**
  * Decodes the messages that {@link HotEncoder} writes, directly from a range of an array and without intermediate
@@ -125,7 +133,7 @@ public final class HotDecoder {
 
     private Envelope envelope() {
         int kind = 0;
-        ClientMessage clientMessage = null;
+        Message decoded = null;
         for (int fields = 0; position < end; fields++) {
             int tag = tag();
             if (fields == MAX_FIELDS) {
@@ -143,15 +151,18 @@ public final class HotDecoder {
                         fields();
                     } else if (kind == 0 && isOfClient(tag / HotEncoder.FIELD)) {
                         kind = tag / HotEncoder.FIELD;
-                        clientMessage = clientMessage(kind);
+                        decoded = clientMessage(kind);
+                    } else if (kind == 0 && tag / HotEncoder.FIELD == HotEncoder.SUMMARY) {
+                        kind = HotEncoder.SUMMARY;
+                        decoded = summary();
                     } else {
                         return null; // another kind of message, a second message, or an unknown field
                     }
                 }
             }
         }
-        if (clientMessage != null) {
-            return new Envelope(toIncarnation, epoch, asOf, clientMessage);
+        if (decoded != null) {
+            return new Envelope(toIncarnation, epoch, asOf, decoded);
         }
         return kind == 0 || !hasReplica ? null : new Envelope(toIncarnation, epoch, asOf, message(kind));
     }
@@ -194,6 +205,78 @@ public final class HotDecoder {
         return kind == HotEncoder.CALL
                 ? new ClientMessage.Call(request, timeoutNanos, body)
                 : new ClientMessage.CallResponse(request, body);
+    }
+
+    /** Reads a summary that has no unknown field, and whose sections precede their deltas. */
+    private Summary summary() {
+        int outerLimit = pushLimit();
+        if (end - position > MessageCodec.MAX_ENTRIES) {
+            throw FallBackException.INSTANCE; // it may have too many entries, which the generated codec counts
+        }
+        long request = 0;
+        List<SummarySection> sections = new ArrayList<>();
+        List<List<SeenSetDelta>> deltas = new ArrayList<>(Collections.nCopies(RepairMessage.SECTIONS, null));
+        while (position < end) {
+            switch (tag()) {
+                case 1 * HotEncoder.FIELD + HotEncoder.VARINT -> request = varint();
+                case 2 * HotEncoder.FIELD + HotEncoder.LENGTH_DELIMITED -> {
+                    SummarySection section = sectionWithoutDeltas();
+                    require(deltas.set(section.number(), new ArrayList<>()) == null);
+                    sections.add(section);
+                }
+                case 3 * HotEncoder.FIELD + HotEncoder.LENGTH_DELIMITED -> {
+                    SeenSetDelta delta = delta();
+                    List<SeenSetDelta> ofSection = deltas.get(RepairMessage.section(delta.replica()));
+                    require(ofSection != null);
+                    ofSection.add(delta);
+                }
+                default -> throw FallBackException.INSTANCE;
+            }
+        }
+        end = outerLimit;
+        sections.replaceAll(section -> section.withDeltas(deltas.get(section.number())));
+        return new Summary(request, sections);
+    }
+
+    private SummarySection sectionWithoutDeltas() {
+        int outerLimit = pushLimit();
+        int number = 0;
+        long fingerprint = 0;
+        boolean durable = false;
+        boolean whole = false;
+        boolean urgent = false;
+        while (position < end) {
+            switch (tag()) {
+                case 1 * HotEncoder.FIELD + HotEncoder.VARINT -> number = (int) varint();
+                case 2 * HotEncoder.FIELD + HotEncoder.FIXED64 -> fingerprint = fixed64();
+                case 3 * HotEncoder.FIELD + HotEncoder.VARINT -> durable = varint() != 0;
+                case 4 * HotEncoder.FIELD + HotEncoder.VARINT -> whole = varint() != 0;
+                case 5 * HotEncoder.FIELD + HotEncoder.VARINT -> urgent = varint() != 0;
+                default -> throw FallBackException.INSTANCE;
+            }
+        }
+        end = outerLimit;
+        return new SummarySection(number, fingerprint, durable, whole, urgent, List.of());
+    }
+
+    private SeenSetDelta delta() {
+        int outerLimit = pushLimit();
+        bucket = partition = 0;
+        require(tag() == 1 * HotEncoder.FIELD + HotEncoder.LENGTH_DELIMITED);
+        replica();
+        require(tag() == 2 * HotEncoder.FIELD + HotEncoder.LENGTH_DELIMITED);
+        DotSet seen = dots();
+        require(tag() == 3 * HotEncoder.FIELD + HotEncoder.LENGTH_DELIMITED);
+        DotSet durable = dots();
+        require(position == end);
+        end = outerLimit;
+        return new SeenSetDelta(replicaId(), seen, durable);
+    }
+
+    private static void require(boolean isExpected) {
+        if (!isExpected) {
+            throw FallBackException.INSTANCE;
+        }
     }
 
     private void fields() {

@@ -5,6 +5,9 @@ import io.whorl.core.message.ClientMessage.CallResponse;
 import io.whorl.core.message.Envelope;
 import io.whorl.core.message.Message;
 import io.whorl.core.message.Mutation;
+import io.whorl.core.message.RepairMessage.SeenSetDelta;
+import io.whorl.core.message.RepairMessage.Summary;
+import io.whorl.core.message.RepairMessage.SummarySection;
 import io.whorl.core.message.ReplicaMessage.Acknowledge;
 import io.whorl.core.message.ReplicaMessage.Forward;
 import io.whorl.core.message.ReplicaMessage.ForwardDone;
@@ -19,7 +22,7 @@ import io.whorl.core.version.Record;
 import io.whorl.core.version.RecordCodec;
 
 /**
- * Encodes the messages of a put and a get by hand. It writes the same bytes as
+ * Encodes the most frequent messages by hand: those of a put and a get, and the summaries of anti-entropy. It writes the same bytes as
  * {@link GeneratedCodec}, without intermediate objects. Used through {@link OutgoingEnvelope}.
  *
  * <p>Like the generated code, it writes fields in the order of their numbers, and omits zeros and empty byte strings. A
@@ -40,6 +43,7 @@ final class HotEncoder {
     static final int ACKNOWLEDGE = 6;
     static final int FORWARD = 8;
     static final int FORWARD_DONE = 9;
+    static final int SUMMARY = 50;
     static final int CALL = 100;
     static final int CALL_ANSWER = 101;
 
@@ -71,17 +75,20 @@ final class HotEncoder {
             return varintSize(m.request()) + varintSize(m.timeoutNanos()) + bytesSize(m.body());
         } else if (message instanceof CallResponse m) {
             return varintSize(m.request()) + bytesSize(m.body());
+        } else if (message instanceof Summary m) {
+            return summarySize(m);
         }
         return NOT_HOT;
     }
 
     /** Returns the size of an envelope whose message has the given {@link #messageSize}. */
     static long envelopeSize(Envelope envelope, long messageSize) {
-        // The field numbers of a client's messages are the only ones that need a tag of two bytes.
-        boolean isOfClient = envelope.message() instanceof Call || envelope.message() instanceof CallResponse;
+        Message message = envelope.message();
+        boolean hasTagOfTwoBytes =
+                message instanceof Call || message instanceof CallResponse || message instanceof Summary;
         return fixed64Size(envelope.toIncarnation())
                 + varintSize(envelope.epoch())
-                + (isOfClient ? 1 : 0)
+                + (hasTagOfTwoBytes ? 1 : 0)
                 + partSize(messageSize)
                 + (envelope.asOf() == 0 ? 0 : 2 + ByteWriter.varintSize(envelope.asOf()));
     }
@@ -96,6 +103,9 @@ final class HotEncoder {
         } else if (envelope.message() instanceof CallResponse m) {
             asOf(out, envelope);
             callAnswer(out.varint(CALL_ANSWER * FIELD + LENGTH_DELIMITED).varint(messageSize), m);
+        } else if (envelope.message() instanceof Summary m) {
+            summary(out.varint(SUMMARY * FIELD + LENGTH_DELIMITED).varint(messageSize), m);
+            asOf(out, envelope);
         } else {
             replicaMessage(out, envelope.message(), messageSize);
             asOf(out, envelope);
@@ -236,6 +246,52 @@ final class HotEncoder {
         bytes(out, 2, m.body());
     }
 
+    /** Returns {@link #NOT_HOT} for a summary with too many entries, which the generated code rejects. */
+    private static long summarySize(Summary m) {
+        long size = varintSize(m.request());
+        long entries = 0;
+        for (SummarySection section : m.sections()) {
+            size += partSize(sectionSize(section));
+            entries += section.deltas().size();
+            for (SeenSetDelta delta : section.deltas()) {
+                size += partSize(deltaSize(delta));
+            }
+        }
+        return entries > MessageCodec.MAX_ENTRIES ? NOT_HOT : size;
+    }
+
+    private static int sectionSize(SummarySection section) {
+        return varintSize(section.number())
+                + fixed64Size(section.fingerprint())
+                + flagSize(section.durable())
+                + flagSize(section.whole())
+                + flagSize(section.urgent());
+    }
+
+    private static long deltaSize(SeenSetDelta delta) {
+        return partSize(replicaSize(delta.replica())) + dotsSize(delta.seen()) + dotsSize(delta.durable());
+    }
+
+    private static void summary(ByteWriter out, Summary m) {
+        varint(out, 1, m.request());
+        for (SummarySection section : m.sections()) {
+            part(out, 2, sectionSize(section));
+            varint(out, 1, section.number());
+            fixed64(out, 2, section.fingerprint());
+            varint(out, 3, section.durable() ? 1 : 0);
+            varint(out, 4, section.whole() ? 1 : 0);
+            varint(out, 5, section.urgent() ? 1 : 0);
+        }
+        for (SummarySection section : m.sections()) {
+            for (SeenSetDelta delta : section.deltas()) {
+                part(out, 3, (int) deltaSize(delta));
+                replica(out, 1, delta.replica());
+                dots(out, 2, delta.seen());
+                dots(out, 3, delta.durable());
+            }
+        }
+    }
+
     private static long excerptSize(Record record, DotSet bases) {
         return partSize(RecordCodec.size(record)) + dotsSize(bases);
     }
@@ -259,7 +315,11 @@ final class HotEncoder {
 
     private static void head(ByteWriter out, long request, ReplicaId replica) {
         varint(out, 1, request);
-        part(out, 2, replicaSize(replica));
+        replica(out, 2, replica);
+    }
+
+    private static void replica(ByteWriter out, int field, ReplicaId replica) {
+        part(out, field, replicaSize(replica));
         varint(out, 1, replica.bucket());
         varint(out, 2, replica.partition());
     }

@@ -10,7 +10,7 @@ import java.util.Optional;
  *
  * <p>Encoding does not copy the arrays inside a message. Decoding creates new arrays.
  *
- * <p>The kinds of message that puts and gets use, those of clients included, have a hand-written codec ({@link HotEncoder},
+ * <p>The kinds of message that puts and gets use, those of clients included, and the summaries of anti-entropy have a hand-written codec ({@link HotEncoder},
  * {@link HotDecoder}). All others use the generated code ({@link GeneratedCodec}). Both codecs produce identical bytes.
  * Whatever the hand-written decoder does not accept is passed to the generated one, and only the generated one rejects
  * input.

@@ -6,7 +6,7 @@ import io.whorl.core.version.ByteWriter;
 /**
  * An envelope that is ready to be sent, and whose encoded size is known. Immutable.
  *
- * <p>The messages of puts and gets are encoded only when they are {@linkplain #writeTo written}, so their values go
+ * <p>The messages that {@link HotEncoder} knows are encoded only when they are {@linkplain #writeTo written}, so their values go
  * straight into the socket's buffer. That is safe because nothing modifies the arrays in a message. Other messages are
  * encoded at once, because the generated code has to build all of a message to know its size.
  */

@@ -1,8 +1,8 @@
 /**
  * Encodes messages and handshakes as the Protocol Buffers schema in {@code src/main/proto} describes, and decodes them.
  *
- * <p>Entry class: {@link io.whorl.transport.codec.MessageCodec}. The messages of a put and a get use the
- * hand-written {@code HotEncoder} and {@code HotDecoder}. All others use {@code GeneratedCodec}, which finds their
+ * <p>Entry class: {@link io.whorl.transport.codec.MessageCodec}. The messages of a put and a get, and repair
+ * summaries, use the hand-written {@code HotEncoder} and {@code HotDecoder}. All others use {@code GeneratedCodec}, which finds their
  * conversions in {@code MessageKindTable}. Each family of messages has one codec class, which declares its rows of that
  * table.
  *

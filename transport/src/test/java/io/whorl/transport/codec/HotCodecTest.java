@@ -7,6 +7,7 @@ import com.google.protobuf.UnknownFieldSet;
 import io.whorl.core.message.ClientMessage;
 import io.whorl.core.message.Envelope;
 import io.whorl.core.message.Message;
+import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.version.MalformedBytesException;
 import io.whorl.transport.ByteMutator;
@@ -32,6 +33,7 @@ class HotCodecTest {
             ReplicaMessage.Acknowledge.class,
             ReplicaMessage.Forward.class,
             ReplicaMessage.ForwardDone.class,
+            RepairMessage.Summary.class,
             ClientMessage.Call.class,
             ClientMessage.CallResponse.class);
 

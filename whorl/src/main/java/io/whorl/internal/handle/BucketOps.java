@@ -4,6 +4,7 @@ import io.whorl.api.CausalContext;
 import io.whorl.api.KeyReport;
 import io.whorl.api.RequestKind;
 import io.whorl.api.Versioned;
+import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.request.KeyRequest.ExplainRequest;
@@ -29,13 +30,22 @@ final class BucketOps<K, V> {
     /** Stored in a field to avoid allocating the method reference on every get. */
     private final Function<ReadResult, Optional<V>> resolve;
 
+    /** The request options of the handle, which all its gets and puts share. */
+    private final CoordinatorOptions readOptions;
+
+    private final CoordinatorOptions writeOptions;
+
     BucketOps(BucketView<K, V> view) {
         this.view = view;
         this.resolve = view::resolve;
+        this.readOptions = view.reading(view.readNanos());
+        this.writeOptions = view.writing(view.writeNanos());
     }
 
     Op<Optional<V>> get(K key) {
-        return counted(RequestKind.GET, () -> view.readOp("get", new ReadRequest(encode(key)), resolve));
+        return counted(
+                RequestKind.GET,
+                () -> new KeyRequestOp<>(view, "get", new ReadRequest(encode(key)), readOptions, resolve));
     }
 
     Op<Boolean> containsKey(K key) {
@@ -147,7 +157,11 @@ final class BucketOps<K, V> {
     }
 
     private PreparedOp<CausalContext> write(String name, byte[] key, Mutation write) {
-        return view.writeOp(
-                name, new WriteRequest(key, write), result -> view.binding(key).context(result.history()));
+        return new KeyRequestOp<>(
+                view,
+                name,
+                new WriteRequest(key, write),
+                writeOptions,
+                result -> view.binding(key).context(result.history()));
     }
 }
