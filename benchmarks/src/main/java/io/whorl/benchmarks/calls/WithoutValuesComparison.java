@@ -7,17 +7,18 @@ import io.whorl.benchmarks.many.ManyKeysBenchmark;
 import io.whorl.benchmarks.many.PairedComparison;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
  * Compares {@code containsKey} with {@code get}, and {@code keys()} with {@code stream()}, on incompressible values of
- * 100 KB. The scans run on a bucket that fits in the nodes' block caches, and on one that does not.
+ * 100 KB. It does so on a bucket that is smaller than a node's block cache, and on one that is larger.
  */
 final class WithoutValuesComparison implements CallComparison {
     private static final int VALUE_BYTES = 100_000;
-    private static final int CACHED_KEYS = 300;
-    private static final int UNCACHED_KEYS = 2_000;
+    private static final int FEW_KEYS = 300;
+    private static final int MANY_KEYS = 2_000;
     private static final int CALLERS = 16;
     private static final int GETS = 2_000;
 
@@ -31,7 +32,7 @@ final class WithoutValuesComparison implements CallComparison {
 
     @Override
     public void run(List<Whorl> nodes, PairedComparison comparison) throws InterruptedException {
-        for (int keys : new int[] {CACHED_KEYS, UNCACHED_KEYS}) {
+        for (int keys : new int[] {FEW_KEYS, MANY_KEYS}) {
             Bucket<Long, byte[]> bucket = nodes.get(0).bucket("large-" + keys, Codec.int64(), Codec.bytes());
             Random random = new Random(keys);
             byte[] value = new byte[VALUE_BYTES];
@@ -62,8 +63,9 @@ final class WithoutValuesComparison implements CallComparison {
             throws InterruptedException {
         comparison.compare(
                 keys + " keys: keys()",
-                keys,
-                () -> drain(bucket.scan().keys(), keys),
+                REPEATS * keys,
+                () -> IntStream.range(0, REPEATS)
+                        .forEach(scan -> drain(bucket.scan().keys(), keys)),
                 "stream()",
                 keys,
                 () -> drain(bucket.scan().stream(), keys));

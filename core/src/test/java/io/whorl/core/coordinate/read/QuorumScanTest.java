@@ -236,6 +236,17 @@ class QuorumScanTest {
     }
 
     @Test
+    void a_descending_page_that_ends_at_the_lowest_key_misses_or_resurrects_keys() {
+        restartWith(PlantedBug.DESCENDING_PAGE_BEYOND_END);
+        BucketDefinition bucket = bucket();
+        List<String> remaining = writeDivergentReplicas(bucket);
+        assertThat(nodes)
+                .anySatisfy(
+                        node -> assertThat(descendingKeys(node, bucket).stream().sorted())
+                                .isNotEqualTo(remaining.stream().sorted().toList()));
+    }
+
+    @Test
     void a_deleted_key_reappears_unless_a_key_missing_from_a_response_is_filled() {
         restartWith(PlantedBug.ABSENT_NOT_FILLED);
         BucketDefinition bucket = bucket();
