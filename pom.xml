@@ -526,7 +526,7 @@
         <defaultGoal>package</defaultGoal>
       </build>
       <properties>
-        <whorl.examples>examples/testing</whorl.examples>
+        <whorl.examples>examples/sessions</whorl.examples>
         <whorl.phase.simulation>prepare-package</whorl.phase.simulation>
         <whorl.phase.simulation-check>package</whorl.phase.simulation-check>
         <maven.test.skip>true</maven.test.skip>
@@ -546,7 +546,7 @@
         <defaultGoal>package</defaultGoal>
       </build>
       <properties>
-        <whorl.examples>examples/testing</whorl.examples>
+        <whorl.examples>examples/sessions</whorl.examples>
         <whorl.phase.benchmark>package</whorl.phase.benchmark>
         <suite>quick</suite>
         <options/>

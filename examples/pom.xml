@@ -27,13 +27,12 @@
   </properties>
 
   <modules>
-    <module>testing</module>
     <module>cart</module>
     <module>recovery</module>
     <module>elastic</module>
     <module>sessions</module>
     <module>orderbook</module>
-    <module>leader</module>
+    <module>devices</module>
     <module>quickstart</module>
     <module>spring-boot</module>
     <module>spring-boot-3</module>

@@ -26,6 +26,10 @@
     </dependency>
     <dependency>
       <groupId>io.whorl</groupId>
+      <artifactId>whorl-json</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.whorl</groupId>
       <artifactId>whorl-testkit</artifactId>
     </dependency>
     <dependency>

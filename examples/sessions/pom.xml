@@ -25,6 +25,10 @@
       <artifactId>whorl</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.whorl</groupId>
+      <artifactId>whorl-testkit</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>

@@ -44,10 +44,16 @@ class DependenciesTest {
         assertThat(dependencies("core/pom.xml")).containsExactly("org.slf4j:slf4j-api");
     }
 
+    @Test
+    void the_quickstart_depends_only_on_whorl() throws Exception {
+        assertThat(dependencies("examples/quickstart/pom.xml")).containsExactly("io.whorl:whorl");
+    }
+
     @ParameterizedTest
-    @CsvSource({"quickstart", "testing"})
-    void an_example_depends_only_on_whorl(String example) throws Exception {
-        assertThat(dependencies("examples/" + example + "/pom.xml")).containsExactly("io.whorl:whorl");
+    @CsvSource({"cart", "devices"})
+    void an_example_with_records_adds_only_the_json_module_and_the_testkit(String example) throws Exception {
+        assertThat(dependencies("examples/" + example + "/pom.xml"))
+                .containsExactly("io.whorl:whorl", "io.whorl:whorl-json", "io.whorl:whorl-testkit");
     }
 
     @Test

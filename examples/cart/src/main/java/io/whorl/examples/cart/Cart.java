@@ -1,6 +1,5 @@
 package io.whorl.examples.cart;
 
-import io.whorl.api.Codec;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
@@ -38,17 +37,6 @@ record Cart(SortedSet<String> items) {
         TreeSet<String> union = new TreeSet<>();
         siblings.forEach(cart -> union.addAll(cart.items));
         return new Cart(union);
-    }
-
-    /**
-     * Returns a codec that encodes a cart as one item per line. A real application would use its usual serialization
-     * format.
-     */
-    static Codec<Cart> codec() {
-        Codec<String> text = Codec.utf8();
-        return Codec.of(
-                cart -> text.encode(String.join("\n", cart.items)),
-                bytes -> new Cart(new TreeSet<>(text.decode(bytes).lines().toList())));
     }
 
     @Override

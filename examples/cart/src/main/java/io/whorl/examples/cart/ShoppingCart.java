@@ -4,6 +4,7 @@ import io.whorl.Whorl;
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.api.Versioned;
+import io.whorl.json.JsonCodec;
 import io.whorl.testkit.TestCluster;
 import java.io.PrintStream;
 import java.util.List;
@@ -127,7 +128,7 @@ public final class ShoppingCart {
     }
 
     private static Bucket<String, Cart> carts(Whorl node) {
-        return node.bucket("carts", Codec.utf8(), Cart.codec()).resolvedBy(Cart::merge);
+        return node.bucket("carts", Codec.utf8(), JsonCodec.of(Cart.class)).resolvedBy(Cart::merge);
     }
 
     private static Bucket<String, String> items(Whorl node) {
@@ -136,7 +137,7 @@ public final class ShoppingCart {
 
     private static SortedSet<String> cartOf(Bucket<String, String> items, String customer) {
         SortedSet<String> cart = new TreeSet<>(CATALOGUE);
-        cart.removeIf(item -> items.get(customer + "/" + item).isEmpty());
+        cart.removeIf(item -> !items.containsKey(customer + "/" + item));
         return cart;
     }
 

@@ -11,7 +11,7 @@ import java.util.UUID;
 
 /** Stores login sessions that all servers share. A session expires when it has been idle for a given time. */
 final class SessionStore {
-    private final Bucket<String, String> sessions;
+    private final Bucket<UUID, String> sessions;
     private final Duration idleTimeout;
 
     /**
@@ -28,12 +28,12 @@ final class SessionStore {
                         .conflicts(Conflicts.LAST_WRITE_WINS)
                         .expireAfter(idleTimeout)
                         .build());
-        this.sessions = node.bucket("sessions", Codec.utf8(), Codec.utf8());
+        this.sessions = node.bucket("sessions", Codec.uuid(), Codec.utf8());
     }
 
     /** Creates a session and returns its ID, which the browser would receive as a cookie. */
-    String login(String user) {
-        String id = UUID.randomUUID().toString();
+    UUID login(String user) {
+        UUID id = UUID.randomUUID();
         sessions.put(id, user);
         return id;
     }
@@ -42,12 +42,12 @@ final class SessionStore {
      * Extends the session after a click and returns its user. Returns an empty result if the session has expired, in
      * which case the user must log in again.
      */
-    Optional<String> click(String id) {
+    Optional<String> click(UUID id) {
         return sessions.touch(id, idleTimeout) ? sessions.get(id) : Optional.empty();
     }
 
     /** Returns the user of the session without extending the session. */
-    Optional<String> user(String id) {
+    Optional<String> user(UUID id) {
         return sessions.get(id);
     }
 }

@@ -1,9 +1,9 @@
 /**
- * A session store on three servers, each in its own process. Active users stay logged in even though a server is
- * killed, and idle users are logged out on all servers.
+ * A session store on three servers. Active users stay logged in even though a server is killed, and idle users are
+ * logged out on all servers.
  *
- * <p>Entry class: {@link io.whorl.examples.sessions.Sessions}. {@link io.whorl.examples.sessions.SessionStore} is the
- * class to copy into an application. Like any application, the example imports only {@code io.whorl} and
- * {@code io.whorl.api}.
+ * <p>Entry class: {@link io.whorl.examples.sessions.Sessions}, which uses {@code io.whorl.testkit} for an in-process
+ * cluster whose time can be advanced. {@link io.whorl.examples.sessions.SessionStore} is the class to copy into an
+ * application.
  */
 package io.whorl.examples.sessions;

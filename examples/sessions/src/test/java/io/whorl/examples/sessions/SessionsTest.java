@@ -3,26 +3,24 @@ package io.whorl.examples.sessions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("slow")
 class SessionsTest {
 
     @Test
-    void active_visitors_stay_logged_in_when_a_server_is_killed() throws IOException, InterruptedException {
+    void a_session_survives_a_killed_server_and_expires_only_when_idle() {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
 
-        boolean passed =
-                Sessions.run(new PrintStream(printed, true, StandardCharsets.UTF_8), 30, Duration.ofSeconds(2));
+        Sessions.run(new PrintStream(printed, true, StandardCharsets.UTF_8));
 
-        assertThat(printed.toString(StandardCharsets.UTF_8).strip())
-                .contains("20 idle visitors are logged out, 0 are not")
-                .endsWith("sessions: all checks passed");
-        assertThat(passed).isTrue();
+        assertThat(printed.toString(StandardCharsets.UTF_8).lines())
+                .containsExactly(
+                        "Alice and Bob have logged in on the third server, which is then killed",
+                        "After 20 minutes, Alice clicks on the first server: alice",
+                        "Bob's session on the second server: bob",
+                        "After 40 minutes, Alice clicks on the second server: alice",
+                        "Bob clicks on the first server: no session");
     }
 }

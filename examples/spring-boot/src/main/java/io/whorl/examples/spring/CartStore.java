@@ -3,11 +3,11 @@ package io.whorl.examples.spring;
 import io.whorl.Whorl;
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
-import java.nio.charset.StandardCharsets;
+import io.whorl.json.JsonCodec;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.function.Consumer;
 import org.springframework.stereotype.Component;
 
 /**
@@ -16,45 +16,49 @@ import org.springframework.stereotype.Component;
  */
 @Component
 class CartStore {
-    private static final Codec<Set<String>> ARTICLES = Codec.of(
-            articles -> String.join("\n", articles).getBytes(StandardCharsets.UTF_8),
-            bytes -> new String(bytes, StandardCharsets.UTF_8)
-                    .lines()
-                    .collect(Collectors.toCollection(LinkedHashSet::new)));
+    /** The articles are in the order in which they were added. */
+    record Cart(LinkedHashSet<String> articles) {
+        Cart() {
+            this(new LinkedHashSet<>());
+        }
+    }
 
-    private final Bucket<String, Set<String>> carts;
+    private final Bucket<String, Cart> carts;
 
     CartStore(Whorl node) {
-        this.carts = node.bucket("carts", Codec.utf8(), ARTICLES).resolvedBy(CartStore::merge);
+        this.carts =
+                node.bucket("carts", Codec.utf8(), JsonCodec.of(Cart.class)).resolvedBy(CartStore::merge);
     }
 
     /**
      * Merges siblings by union, as in the Dynamo paper. A removed article may reappear, but an added one is never lost.
      */
-    private static Set<String> merge(List<Set<String>> siblings) {
-        Set<String> all = new LinkedHashSet<>();
-        siblings.forEach(all::addAll);
-        return all;
+    private static Cart merge(List<Cart> siblings) {
+        Cart union = new Cart();
+        siblings.forEach(cart -> union.articles().addAll(cart.articles()));
+        return union;
     }
 
     Set<String> get(String visitor) {
-        return carts.get(visitor).orElse(Set.of());
+        return carts.get(visitor).orElseGet(Cart::new).articles();
     }
 
     Set<String> add(String visitor, String article) {
-        return carts.update(visitor, old -> {
-            Set<String> cart = new LinkedHashSet<>(old.orElse(Set.of()));
-            cart.add(article);
-            return cart;
-        });
+        return change(visitor, articles -> articles.add(article));
     }
 
     Set<String> remove(String visitor, String article) {
-        return carts.update(visitor, old -> {
-            Set<String> cart = new LinkedHashSet<>(old.orElse(Set.of()));
-            cart.remove(article);
+        return change(visitor, articles -> articles.remove(article));
+    }
+
+    /** Modifies the cart in place, which is safe because each call of an update's function gets its own copy. */
+    private Set<String> change(String visitor, Consumer<Set<String>> change) {
+        Cart updated = carts.update(visitor, stored -> {
+            Cart cart = stored.orElseGet(Cart::new);
+            change.accept(cart.articles());
             return cart;
         });
+        return updated.articles();
     }
 
     /** Returns the addresses of the replica nodes of a visitor's cart. */

@@ -1,4 +1,4 @@
-package io.whorl.examples.testing;
+package io.whorl.examples.cart;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -10,14 +10,13 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
 
-  <artifactId>whorl-example-testing</artifactId>
+  <artifactId>whorl-example-devices</artifactId>
 
-  <name>Whorl Example: testing</name>
-  <description>A small service and its test against a whole cluster</description>
+  <name>Whorl Example: devices</name>
+  <description>A device service: state with an expiry, a rate limit, and commands that are delivered under a lock</description>
 
   <properties>
-    <!-- This example is a test, and has no program to launch. -->
-    <whorl.phase.example>none</whorl.phase.example>
+    <example.main>io.whorl.examples.devices.Devices</example.main>
   </properties>
 
   <dependencies>
@@ -27,8 +26,11 @@
     </dependency>
     <dependency>
       <groupId>io.whorl</groupId>
+      <artifactId>whorl-json</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.whorl</groupId>
       <artifactId>whorl-testkit</artifactId>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>

@@ -1,0 +1,28 @@
+package io.whorl.examples.devices;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Test;
+
+class DevicesTest {
+
+    @Test
+    void prints_the_rate_limit_the_expiry_and_the_takeover() {
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+
+        Devices.run(new PrintStream(printed, true, StandardCharsets.UTF_8));
+
+        assertThat(printed.toString(StandardCharsets.UTF_8).lines())
+                .containsExactly(
+                        "A thermostat sends 30 reports through three nodes; admitted: 10",
+                        "Its state: Optional[State[celsius=21.5, batteryPercent=80]]",
+                        "Its state after six silent minutes: Optional.empty",
+                        "Node 0 is killed while it delivers three commands; executed: [wake, heat]",
+                        "Node 1 gets the lock at once: false",
+                        "Node 1 gets the lock after the lease: true",
+                        "Executed in order, and once each: [wake, heat, sleep]");
+    }
+}
