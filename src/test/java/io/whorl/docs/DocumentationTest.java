@@ -137,7 +137,7 @@ class DocumentationTest {
 
     @Test
     void maven_profiles_in_documents_exist() {
-        String pom = Repository.read("pom.xml");
+        String poms = Repository.read("pom.xml") + Repository.read("extensions/console/pom.xml");
         List<String> profiles = Repository.documents().stream()
                 .flatMap(document -> Pattern.compile("mvn [^`\n]*-P([\\w-]+)")
                         .matcher(Repository.read(document))
@@ -147,7 +147,7 @@ class DocumentationTest {
                 .toList();
         assertThat(profiles)
                 .hasSizeGreaterThan(2)
-                .allSatisfy(profile -> assertThat(pom).contains("<id>" + profile + "</id>"));
+                .allSatisfy(profile -> assertThat(poms).contains("<id>" + profile + "</id>"));
     }
 
     /** The testkit depends on these jars. Without them, the quickstart would fail on a machine that has never built the tests. */

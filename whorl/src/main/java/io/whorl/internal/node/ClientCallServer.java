@@ -151,7 +151,9 @@ final class ClientCallServer {
                 return;
             }
             try {
-                requests.sendDirect((gateway, callback) -> submitCall(translated, bucket, nanos, callback), incoming);
+                requests.sendDirect(
+                        (gateway, callback) -> submitCall(translated, bucket, nanos, callback),
+                        ClientRequestRecorder.wrap(requests.recorder(), translated, incoming));
             } finally {
                 requests.leave();
             }
