@@ -70,7 +70,7 @@ public interface AsyncScan<K, V> {
                 });
                 return;
             }
-            remainder = step.join();
+            remainder = step.getNow(null);
         }
         result.complete(Collections.unmodifiableList(keys));
     }
