@@ -13,7 +13,7 @@ import java.util.Optional;
  */
 final class AllocationBounds {
     static final int MAX_PUT_BYTES = 13_000;
-    static final int MAX_GET_BYTES = 6_000;
+    static final int MAX_GET_BYTES = 2_800;
 
     private static final Map<String, Integer> BY_CELL = Map.of("put100x16", MAX_PUT_BYTES, "get100x16", MAX_GET_BYTES);
 

@@ -104,6 +104,7 @@ public interface StorageEngine extends AutoCloseable {
 
     /**
      * Decodes the value that {@link #get} would return. An engine that has the value in memory need not copy it first.
+     * The engine does not retain the key.
      *
      * @return the decoder's result, or null if the key is absent
      */

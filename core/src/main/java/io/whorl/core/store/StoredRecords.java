@@ -48,6 +48,10 @@ public final class StoredRecords {
 
     private byte[] lastStorageKey;
 
+    // The last result of lookupKey, and the length of the record's key with which it ends.
+    private byte[] lookupKey;
+    private int lookupKeyLength;
+
     private RetiredIncarnations retiredActors = RetiredIncarnations.none();
 
     /** Null until the first scan, because a node has thousands of replicas and most are never scanned. */
@@ -143,10 +147,24 @@ public final class StoredRecords {
 
     private Record read(byte[] key, boolean withValues) {
         try {
-            return reader.read(storageKey(key), withValues).resolved(retiredActors);
+            return reader.read(lookupKey(key), withValues).resolved(retiredActors);
         } catch (MalformedBytesException e) {
             return onUnreadable(e);
         }
+    }
+
+    /**
+     * Returns the storage key of a key's record, for a lookup only: the next call may overwrite the array. The keys of a
+     * bucket often have one length, so most lookups need no new array.
+     */
+    private byte[] lookupKey(byte[] key) {
+        if (lookupKey == null || key.length != lookupKeyLength) {
+            lookupKey = ReplicaKeys.record(replica, key);
+            lookupKeyLength = key.length;
+        } else {
+            System.arraycopy(key, 0, lookupKey, lookupKey.length - key.length, key.length);
+        }
+        return lookupKey;
     }
 
     /** Returns the storage key of a key's record. Neither array may be modified. */
