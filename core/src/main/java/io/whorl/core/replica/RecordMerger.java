@@ -121,7 +121,7 @@ final class RecordMerger {
     }
 
     /** Merges the record of a touch or a removal, and returns what its coordinator needs to know. */
-    MergeResult receive(IncomingRecord incoming, AcknowledgementContent report) {
+    private MergeResult receive(IncomingRecord incoming, AcknowledgementContent report) {
         if (report == AcknowledgementContent.NONE) {
             return receive(incoming);
         }

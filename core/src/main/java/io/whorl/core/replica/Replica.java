@@ -5,7 +5,6 @@ import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.commit.GroupCommit;
 import io.whorl.core.commit.SyncScheduler;
-import io.whorl.core.message.AcknowledgementContent;
 import io.whorl.core.message.KeyedMutation;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.ReplicaMessage;
@@ -404,11 +403,6 @@ public final class Replica implements SyncScheduler.Participant {
     /** Merges the record of a coordinator's message, and returns what the coordinator has requested. */
     public MergeResult receive(ReplicaMessage.Replicate message) {
         return steps.stage(() -> merger.receive(message));
-    }
-
-    /** Merges a single record, and returns the record that its coordinator has requested. */
-    public MergeResult receive(IncomingRecord incoming, AcknowledgementContent report) {
-        return steps.stage(() -> merger.receive(incoming, report));
     }
 
     /**

@@ -13,11 +13,11 @@ import io.whorl.core.version.RetiredIncarnations;
  * fills the records. A reader checks the view, reads one record, and checks the view again. Everything else about the
  * replica remains confined to its lane.
  *
- * <p>This is a sequence lock (Lameter, Effective synchronization on Linux/NUMA systems, 2005) that uses object identity
- * as its sequence:
+ * <p>This is a sequence lock (Lameter, Effective synchronization on Linux/NUMA systems, 2005):
  * <ol>
- * <li>Every {@link ReadView} is a new object and is published once. If a reader finds the same view before and after
- *     its read, no other view was published in between.
+ * <li>The lane increments the sequence whenever it withdraws a view, and withdraws each view before it publishes the
+ *     next. If a reader finds the same sequence before it takes the view and after its read, that view was published
+ *     throughout the read.
  * <li>The lane withdraws the view before it passes a batch that changes records or the seen-set to the storage engine,
  *     and publishes the matching seen-set after the batch is applied. Staged steps are never published.
  * <li>No view is published once the lane has quarantined the replica or started to erase it.
@@ -28,7 +28,7 @@ import io.whorl.core.version.RetiredIncarnations;
  * <p>These rules ensure that a record and the seen-set that fills it belong to one instant (docs/internals/replication.md, rule 5),
  * between the start and the end of the read. The result includes every write acknowledged earlier, because a write is
  * acknowledged only after it is applied and published. A storage engine never exposes a batch to other threads before
- * the call that applies it, so a reader that sees any part of a batch then finds either no view or a different one.
+ * the call that applies it, so a reader that sees any part of a batch then finds a different sequence.
  */
 public final class LockFreeReader {
     /** How often a read that races with a batch is attempted before it falls back to the lane. */
@@ -39,7 +39,13 @@ public final class LockFreeReader {
     private final ReplicaStore store;
     private final HealthTracker healthTracker;
     private final PlantedBugs bugs;
-    private volatile ReadView view;
+    private volatile long sequence;
+
+    // The view. Its seen-set is null while it is withdrawn, and is written last when it is published.
+    private volatile DotSet seen;
+    private volatile RetiredIncarnations retired;
+    private volatile boolean servesStrictReads;
+
     private boolean closed;
 
     /** Runs whenever the lane publishes; null while no follower waits for this replica. */
@@ -58,33 +64,22 @@ public final class LockFreeReader {
         this.closed = wouldBypassPlantedBug(bugs);
     }
 
-    /** The replica's seen-set at one instant. Compared by identity. */
-    private static final class ReadView {
-        private final DotSet seen;
-        private final RetiredIncarnations retired;
-        private final boolean strict;
-
-        ReadView(DotSet seen, RetiredIncarnations closed, boolean strict) {
-            this.seen = seen;
-            this.retired = closed;
-            this.strict = strict;
-        }
-
-        Record filled(Record stored) {
-            return stored.resolved(retired).fill(seen.bases());
-        }
-    }
-
     /** Withdraws the view, because the stored data is about to change or cannot be trusted. Called on the lane. */
     void withdraw() {
-        view = null;
+        if (seen != null) {
+            seen = null;
+            sequence++;
+        }
     }
 
     /** Publishes a new view, unless the replica has staged changes, is quarantined or is closed. Called on the lane. */
     void publish() {
         ReplicaHealth health = healthTracker.health();
         boolean hidden = closed || health.isQuarantined() || store.hasStagedChanges();
-        view = hidden ? null : capture(health);
+        withdraw();
+        if (!hidden) {
+            publish(health);
+        }
         if (watcher != null) {
             watcher.run();
         }
@@ -98,17 +93,22 @@ public final class LockFreeReader {
         watcher = task;
     }
 
-    private ReadView capture(ReplicaHealth health) {
-        DotSet seen = store.seen();
+    private void publish(ReplicaHealth health) {
+        DotSet current = store.seen();
         if (bugs.has(PlantedBug.DIRECT_READ_OF_ANOTHER_INSTANT)) {
-            firstSeen = firstSeen == null ? seen : firstSeen;
-            seen = firstSeen;
+            firstSeen = firstSeen == null ? current : firstSeen;
+            current = firstSeen;
         }
         boolean strict = health == ReplicaHealth.HEALTHY;
         if (bugs.has(PlantedBug.STRICT_READ_BEFORE_CAUGHT_UP)) {
             strict = true;
         }
-        return new ReadView(seen, store.records().retiredActors(), strict);
+        // These two rarely change, and a volatile write costs more than a read.
+        if (retired != store.records().retiredActors() || servesStrictReads != strict) {
+            retired = store.records().retiredActors();
+            servesStrictReads = strict;
+        }
+        seen = current;
     }
 
     /** Withdraws the view permanently, because the replica is about to be erased. Called on the lane. */
@@ -142,14 +142,16 @@ public final class LockFreeReader {
     public Record read(byte[] key, boolean strict) {
         byte[] storageKey = null;
         for (int i = 0; i < MAX_ATTEMPTS; i++) {
-            ReadView before = view;
-            if (before == null || (strict && !before.strict)) {
+            long before = sequence;
+            DotSet viewSeen = seen;
+            RetiredIncarnations viewRetired = retired;
+            if (viewSeen == null || (strict && !servesStrictReads)) {
                 return null;
             }
             storageKey = storageKey == null ? ReplicaKeys.record(id, key) : storageKey;
             Record stored = StoredValueCodec.readRecord(storage, storageKey, true);
-            if (view == before) {
-                return before.filled(stored);
+            if (sequence == before) {
+                return stored.resolved(viewRetired).fill(viewSeen.bases());
             }
         }
         return null;
