@@ -32,7 +32,7 @@ record JournalPage(long position, byte[] bytes) {
 
     /** Returns true if the change adds an entry to a dot log. */
     static boolean isEntry(BatchOperation change) {
-        return change instanceof WriteBatch.PutEntry put && put.space() == Space.DOTS && put.key().length == KEY_BYTES;
+        return change instanceof WriteBatch.PutEntry put && put.space() == Space.DOTS && put.keyLength() == KEY_BYTES;
     }
 
     /** Returns true if the page of a batch includes this change: a new entry of a dot log, or a delete in that space. */
@@ -53,8 +53,10 @@ record JournalPage(long position, byte[] bytes) {
                 continue;
             }
             if (change instanceof WriteBatch.PutEntry put) {
-                int start = out.u8(PUT).raw(put.key()).varint(put.valueLength()).size();
-                put.copyValue(out.skip(put.valueLength()).array(), start, put.valueLength());
+                int keyStart = out.u8(PUT).size();
+                put.copyKey(out.skip(KEY_BYTES).array(), keyStart);
+                int valueStart = out.varint(put.valueLength()).size();
+                put.copyValue(out.skip(put.valueLength()).array(), valueStart, put.valueLength());
             } else if (change instanceof WriteBatch.DeleteEntry delete) {
                 out.u8(DELETE).bytes(delete.key()).bytes(Arrays.copyOf(delete.key(), delete.key().length + 1));
             } else if (change instanceof WriteBatch.DeleteRange range) {

@@ -40,7 +40,7 @@ final class RocksBatches {
         long bytes = OVERHEAD_BYTES;
         for (int i = 0; i < changes.size(); i++) {
             bytes += OVERHEAD_BYTES;
-            bytes += changes.get(i) instanceof PutEntry put ? (long) put.key().length + put.valueLength() : 0;
+            bytes += changes.get(i) instanceof PutEntry put ? (long) put.keyLength() + put.valueLength() : 0;
         }
         return new WriteBatch((int) Math.min(Integer.MAX_VALUE, bytes));
     }
@@ -70,7 +70,7 @@ final class RocksBatches {
     }
 
     private void put(WriteBatch batch, ColumnFamilyHandle family, PutEntry put) throws RocksDBException {
-        boolean fits = put.key().length <= key.capacity() && put.valueLength() <= value.capacity();
+        boolean fits = put.keyLength() <= key.capacity() && put.valueLength() <= value.capacity();
         if (!fits || !buffers.tryLock()) {
             batch.put(family, put.key(), put.value());
             return;

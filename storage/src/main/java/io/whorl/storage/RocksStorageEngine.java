@@ -444,7 +444,7 @@ public final class RocksStorageEngine implements StorageEngine {
         List<BatchOperation> changes = batch.changes();
         for (int i = 0; i < changes.size(); i++) {
             if (changes.get(i) instanceof WriteBatch.PutEntry put && put.space() != Space.META) {
-                bytes += 1L + put.key().length + put.valueLength();
+                bytes += 1L + put.keyLength() + put.valueLength();
             }
         }
         return bytes;

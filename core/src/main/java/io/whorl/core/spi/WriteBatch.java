@@ -24,8 +24,11 @@ public final class WriteBatch {
      * <p>The value may be in three parts: a head, a body and a checksum ({@link #putSealed}). The body is an array that
      * exists anyway, such as the value that the application has written. An engine that copies the value somewhere
      * should call {@code copyValue}, which does not join the parts on the heap first.
+     *
+     * <p>A subclass may compute its key on demand. It then overrides {@link #key}, {@link #keyLength} and
+     * {@link #copyKey}.
      */
-    public static final class PutEntry implements BatchOperation {
+    public static non-sealed class PutEntry implements BatchOperation {
         private final Space space;
         private final byte[] key;
         private final int checksum;
@@ -38,6 +41,11 @@ public final class WriteBatch {
         /** Creates an entry whose value is one array. */
         public PutEntry(Space space, byte[] key, byte[] value) {
             this(space, key, value, null, 0);
+        }
+
+        /** Creates an entry with a sealed value, as {@link #putSealed} does, for a subclass that computes the key. */
+        protected PutEntry(Space space, byte[] head, byte[] body, int checksum) {
+            this(space, null, head, body, checksum);
         }
 
         private PutEntry(Space space, byte[] key, byte[] head, byte[] body, int checksum) {
@@ -55,6 +63,16 @@ public final class WriteBatch {
 
         public byte[] key() {
             return key;
+        }
+
+        /** Returns the length of the key in bytes. */
+        public int keyLength() {
+            return key.length;
+        }
+
+        /** Copies the key into an array. */
+        public void copyKey(byte[] target, int offset) {
+            System.arraycopy(key, 0, target, offset, key.length);
         }
 
         /** Returns the value as one array. The first call joins its parts. */
@@ -133,6 +151,12 @@ public final class WriteBatch {
      */
     public WriteBatch putSealed(Space space, byte[] key, byte[] head, byte[] body) {
         changes.add(new PutEntry(space, key, head, body, ChecksumEnvelope.checksum(head, body)));
+        return this;
+    }
+
+    /** Adds a change. */
+    public WriteBatch add(BatchOperation change) {
+        changes.add(change);
         return this;
     }
 

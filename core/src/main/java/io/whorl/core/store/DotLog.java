@@ -6,6 +6,7 @@ import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.version.Actor;
+import io.whorl.core.version.ChecksumEnvelope;
 import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotRange;
 import io.whorl.core.version.DotSet;
@@ -73,6 +74,39 @@ public final class DotLog {
         }
     }
 
+    /**
+     * The change that adds a dot to the log. Its value is the sealed key of the record that the dot's write
+     * changed. Every write makes this change on every replica, and the storage engine copies it into a journal page at
+     * once, so the entry has no arrays of its own.
+     */
+    private static final class DotLogEntry extends WriteBatch.PutEntry {
+        private static final byte[] HEAD = {StoredValueCodec.FORMAT};
+
+        private final ReplicaId replica;
+        private final Dot dot;
+
+        DotLogEntry(ReplicaId replica, Dot dot, byte[] recordKey) {
+            super(Space.DOTS, HEAD, recordKey, ChecksumEnvelope.checksum(HEAD, recordKey));
+            this.replica = replica;
+            this.dot = dot;
+        }
+
+        @Override
+        public byte[] key() {
+            return ReplicaKeys.dot(replica, dot);
+        }
+
+        @Override
+        public int keyLength() {
+            return ReplicaKeys.DOT_BYTES;
+        }
+
+        @Override
+        public void copyKey(byte[] target, int offset) {
+            ReplicaKeys.putDot(target, offset, replica, dot.actor(), dot.counter());
+        }
+    }
+
     DotLog(ReplicaId replica, StorageEngine storage) {
         this.replica = replica;
         this.storage = storage;
@@ -100,13 +134,13 @@ public final class DotLog {
 
     public void add(Dot dot, byte[] key, WriteBatch batch) {
         logged.set(dots().add(dot));
-        StoredValueCodec.putDotLogEntry(batch, ReplicaKeys.dot(replica, dot), key);
+        batch.add(new DotLogEntry(replica, dot, key));
     }
 
     /** Adds an entry for the single dot by which the seen-set grows from {@code before} to {@code after}. */
     void add(Dot dot, byte[] key, WriteBatch batch, DotSet before, DotSet after) {
         logged.addGrowth(before, after);
-        StoredValueCodec.putDotLogEntry(batch, ReplicaKeys.dot(replica, dot), key);
+        batch.add(new DotLogEntry(replica, dot, key));
     }
 
     /** Called when all batches that changed the log are stored. */

@@ -80,6 +80,9 @@ final class ReplicaKeys {
     private static final int REPLICA_BYTES = Long.BYTES + Integer.BYTES;
     private static final int ACTOR_BYTES = Long.BYTES + Integer.BYTES + 1;
 
+    /** The length of the key of a dot log entry. */
+    static final int DOT_BYTES = REPLICA_BYTES + ACTOR_BYTES + Long.BYTES;
+
     private ReplicaKeys() {}
 
     static byte[] replica(ReplicaId replica) {
@@ -105,11 +108,16 @@ final class ReplicaKeys {
     }
 
     static byte[] dot(ReplicaId replica, Actor actor, long counter) {
-        byte[] bytes = new byte[REPLICA_BYTES + ACTOR_BYTES + Long.BYTES];
-        put(bytes, 0, replica);
-        put(bytes, REPLICA_BYTES, actor);
-        LONGS.set(bytes, REPLICA_BYTES + ACTOR_BYTES, counter);
+        byte[] bytes = new byte[DOT_BYTES];
+        putDot(bytes, 0, replica, actor, counter);
         return bytes;
+    }
+
+    /** Writes the key of a dot log entry into an array. */
+    static void putDot(byte[] bytes, int offset, ReplicaId replica, Actor actor, long counter) {
+        put(bytes, offset, replica);
+        put(bytes, offset + REPLICA_BYTES, actor);
+        LONGS.set(bytes, offset + REPLICA_BYTES + ACTOR_BYTES, counter);
     }
 
     /** Returns the key prefix of an actor's dot log entries. */

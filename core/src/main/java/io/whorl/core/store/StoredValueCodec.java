@@ -15,8 +15,7 @@ import io.whorl.core.version.RecordCodec;
 
 /** Encodes a replica's stored values. Each is sealed: it starts with a format version and ends with a checksum. */
 final class StoredValueCodec {
-    private static final byte FORMAT = 1;
-    private static final byte[] FORMAT_HEAD = {FORMAT};
+    static final byte FORMAT = 1;
     private static final ValueDecoder<Record> WITH_VALUES = (bytes, start, end) -> openRecord(bytes, start, end, true);
     private static final ValueDecoder<Record> WITHOUT_VALUES =
             (bytes, start, end) -> openRecord(bytes, start, end, false);
@@ -30,11 +29,6 @@ final class StoredValueCodec {
         ByteWriter head = new ByteWriter(RecordCodec.size(record) - lastValue.length).u8(FORMAT);
         RecordCodec.writeUpToLastValue(head, record);
         batch.putSealed(Space.RECORDS, storageKey, head.finish(), lastValue);
-    }
-
-    /** Adds an entry of a dot log to a batch, without copying the key. Its value is that of {@link #sealKey}. */
-    static void putDotLogEntry(WriteBatch batch, byte[] storageKey, byte[] key) {
-        batch.putSealed(Space.DOTS, storageKey, FORMAT_HEAD, key);
     }
 
     static Record openRecord(byte[] stored) {
