@@ -35,11 +35,15 @@ public final class StoredRecords {
     private final StorageEngine storage;
     private final StoredRecordReader reader;
     private final PlantedBugs bugs;
+    // The record that a staged step has written last, and its key. Null if there is none.
+    private byte[] stagedKey;
+    private Record stagedRecord;
+
     /**
-     * The records that staged steps have written, newest first, or null if there are none. A linked list is enough,
-     * because a batch has few records of one replica.
+     * The records that earlier staged steps have written, newest first, or null if there are none. A linked list is
+     * enough, because a batch has few records of one replica, and usually one.
      */
-    private Staged staged;
+    private Staged stagedBefore;
 
     private record Staged(byte[] key, Record record, Staged before) {}
 
@@ -71,11 +75,11 @@ public final class StoredRecords {
 
     /** Returns the record as {@link #get(byte[])} does. Its values are withheld unless {@code withValues} is true. */
     public Record get(byte[] key, boolean withValues) {
-        Record stagedRecord = staged(key);
-        if (stagedRecord == null) {
+        Record staged = staged(key);
+        if (staged == null) {
             return read(key, withValues);
         }
-        return withValues ? stagedRecord : stagedRecord.withheld();
+        return withValues ? staged : staged.withheld();
     }
 
     /**
@@ -128,11 +132,18 @@ public final class StoredRecords {
 
     /** Remembers a record that a staged step has written, until the group commit applies it. */
     void stage(byte[] key, Record stripped) {
-        staged = new Staged(key, stripped, staged);
+        if (stagedKey != null) {
+            stagedBefore = new Staged(stagedKey, stagedRecord, stagedBefore);
+        }
+        stagedKey = key;
+        stagedRecord = stripped;
     }
 
     private Record staged(byte[] key) {
-        for (Staged entry = staged; entry != null; entry = entry.before) {
+        if (Arrays.equals(stagedKey, key)) {
+            return stagedRecord;
+        }
+        for (Staged entry = stagedBefore; entry != null; entry = entry.before) {
             if (Arrays.equals(entry.key, key)) {
                 return entry.record;
             }
@@ -142,7 +153,9 @@ public final class StoredRecords {
 
     /** Discards the staged records. */
     void forgetStaged() {
-        staged = null;
+        stagedKey = null;
+        stagedRecord = null;
+        stagedBefore = null;
     }
 
     private Record read(byte[] key, boolean withValues) {
