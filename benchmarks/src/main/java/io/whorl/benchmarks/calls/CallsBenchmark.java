@@ -19,7 +19,7 @@ public final class CallsBenchmark {
     private static final int PAIRS = 7;
 
     private static final List<CallComparison> COMPARISONS =
-            List.of(new AddAndGetComparison(), new WithoutValuesComparison());
+            List.of(new AddAndGetComparison(), new BoundedPutComparison(), new WithoutValuesComparison());
 
     private CallsBenchmark() {}
 

@@ -191,6 +191,10 @@ public enum PlantedBug {
     DELETE_BY_FALLBACKS,
     /** The coordinator of a touch ignores the report that the touched value was deleted. */
     TOUCH_NOT_WITHDRAWN,
+    /** An eviction also deletes the values that other replicas report, although they may be newer. */
+    EVICTION_REMOVES_UNSEEN,
+    /** Each lane keeps the bound of a bucket by itself, so that the node holds a multiple of it. */
+    BOUND_PER_LANE,
     /** A touch gives its copy a later timestamp than the touched value has. */
     TOUCH_IS_NEWER,
     /** A write is forwarded to a replica node that is suspected or has been quiet, without checking that it answers. */

@@ -1,5 +1,6 @@
 package io.whorl.core.eviction;
 
+import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaRegistry;
@@ -35,7 +36,7 @@ public final class Evictor implements ReplicaRegistry.ReplicaObserver {
         this.shard = shard;
         this.lane = lane;
         this.replicas = replicas;
-        this.usages = usages;
+        this.usages = shard.bugs().has(PlantedBug.BOUND_PER_LANE) ? new BucketUsages(lane + 1) : usages;
         this.onQuarantine = onQuarantine;
     }
 
