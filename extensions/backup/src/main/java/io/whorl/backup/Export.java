@@ -4,7 +4,12 @@ import io.whorl.BucketOperations;
 import io.whorl.api.BucketOptions;
 import io.whorl.backup.bucket.BucketReader;
 import io.whorl.backup.bucket.EntrySource;
+import io.whorl.backup.text.EntryWriter;
+import io.whorl.backup.text.TextLayout;
+import java.io.BufferedWriter;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.OutputStreamWriter;
 import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.zip.GZIPOutputStream;
 
 /**
  * Exports a bucket to a CSV or JSON Lines file for use by people and other programs. Immutable.
@@ -62,9 +68,10 @@ public final class Export {
 
     /**
      * Exports a bucket and waits for the export to finish. The file appears under its name only once it is complete.
+     * If the name ends in {@code .gz}, the file is compressed with gzip.
      *
      * @return the number of exported keys
-     * @throws BackupException if the bucket does not exist, the file already exists, or a key or value is not UTF-8
+     * @throws BackupException if the bucket does not exist or has registers, the file already exists, or a key or value is not UTF-8
      *     text and {@link #base64} was not chosen
      * @throws UncheckedIOException if the file cannot be written
      * @throws io.whorl.api.WhorlException if the cluster does not respond for two minutes
@@ -78,11 +85,17 @@ public final class Export {
         Path temporary = DurableFiles.temporaryPath(file);
         try {
             long keys;
-            try (Writer out = Files.newBufferedWriter(temporary, StandardCharsets.UTF_8)) {
+            try (OutputStream bytes = Files.newOutputStream(temporary);
+                    Writer out = new BufferedWriter(new OutputStreamWriter(
+                            TextFormat.isCompressed(file) ? new GZIPOutputStream(bytes) : bytes,
+                            StandardCharsets.UTF_8))) {
+                TextLayout layout = TextLayout.of(options, base64);
                 keys = write(
                         name,
                         options,
-                        EntryWriter.of(textFormat, TextFormat.separatorOf(file), out, TextLayout.of(options, base64)));
+                        textFormat == TextFormat.CSV
+                                ? EntryWriter.ofCsv(out, TextFormat.separatorOf(file), layout)
+                                : EntryWriter.ofJson(out, layout));
             } catch (IOException | RuntimeException e) {
                 Files.deleteIfExists(temporary);
                 throw e;
@@ -108,6 +121,8 @@ public final class Export {
             }
         } catch (UncheckedIOException e) {
             throw e.getCause();
+        } catch (TextLayout.NotTextException e) {
+            throw new BackupException(e.getMessage(), e);
         }
         return keys[0];
     }

@@ -2,116 +2,200 @@ package io.whorl.backup;
 
 import io.whorl.BucketOperations;
 import io.whorl.api.BucketOptions;
-import io.whorl.api.Conflicts;
-import io.whorl.backup.bucket.BackupEntry;
-import io.whorl.backup.bucket.BucketWriter;
-import io.whorl.backup.bucket.EntryBatcher;
 import io.whorl.backup.bucket.RequestRetrier;
-import io.whorl.backup.bucket.ValueLimit;
-import io.whorl.core.ring.KeyHash;
+import io.whorl.backup.text.ColumnChoice;
+import io.whorl.backup.text.InvalidTextException;
+import io.whorl.backup.text.TextFile;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Imports a CSV or JSON file into a bucket. Immutable.
  *
  * <pre>{@code
- * Import.from(Path.of("carts.csv")).into(node, "carts");
+ * Import.from(Path.of("users.csv")).key("id").into(node, "users");
  * }</pre>
  *
- * <p>An import reads the files that {@link Export} writes, even after a spreadsheet or an editor has saved them with
- * semicolons or tabs, a title above the header, empty rows, different line endings, a byte-order mark, or UTF-16
- * encoding. Each entry replaces the current values of its key.
+ * <p>With {@link #key}, an import reads any table or any sequence of JSON objects. Without it, an import reads the files
+ * that {@link Export} writes. A spreadsheet or an editor may have saved the file with semicolons or tabs, a title above
+ * the header, empty rows, different line endings, a byte-order mark, or UTF-16 encoding, and gzip may have compressed
+ * it. Each entry replaces the current values of its key.
+ *
+ * <p>The heap that an import needs does not depend on the number of rows. A large import uses 8 bytes per key in the
+ * temporary directory, and the import of a pipe or a stream keeps a copy of its input there until it ends.
  */
 public final class Import {
-    private static final Logger LOG = LoggerFactory.getLogger(Import.class);
-
-    private final TextFile file;
-    private final Optional<TextFormat> format;
+    private final ImportInput input;
+    private final ColumnChoice columns;
     private final boolean keepsExisting;
     private final Consumer<Progress> listener;
 
-    private Import(TextFile file, Optional<TextFormat> format, boolean keepsExisting, Consumer<Progress> listener) {
-        this.file = file;
-        this.format = format;
+    /** The input, which is either a file or a stream, and what the caller has specified about it. */
+    private record ImportInput(
+            String name,
+            Optional<Path> file,
+            Optional<InputStream> stream,
+            Optional<Charset> charset,
+            Optional<TextFormat> format) {}
+
+    private Import(ImportInput input, ColumnChoice columns, boolean keepsExisting, Consumer<Progress> listener) {
+        this.input = input;
+        this.columns = columns;
         this.keepsExisting = keepsExisting;
         this.listener = listener;
     }
 
-    /** Returns an import of a UTF-8 or UTF-16 file, in the format that the file's extension implies. */
+    /**
+     * Returns an import of a file or a named pipe in UTF-8 or UTF-16. The extension implies the format. If there is no
+     * extension, the format is detected from the first characters.
+     */
     public static Import from(Path file) {
-        return new Import(new TextFile(file, Optional.empty()), Optional.empty(), false, progress -> {});
+        return from(file.toString(), Optional.of(file), Optional.empty());
+    }
+
+    /**
+     * Returns an import of a stream, whose format is detected from the first characters. The import consumes the
+     * stream, so it can run only once, and does not close it.
+     */
+    public static Import from(InputStream stream) {
+        return from(stream == System.in ? "standard input" : "the input", Optional.empty(), Optional.of(stream));
+    }
+
+    private static Import from(String name, Optional<Path> file, Optional<InputStream> stream) {
+        ImportInput input = new ImportInput(name, file, stream, Optional.empty(), Optional.empty());
+        return new Import(input, ColumnChoice.NONE, false, progress -> {});
+    }
+
+    /**
+     * Returns a copy of this import that takes each key from the given column, or top-level field of a JSON object.
+     * Unless {@link #value} is chosen, the value is the whole row as a JSON object, in which CSV cells are strings.
+     * Names are matched regardless of case and padding. A column named {@code expires} sets the expiry.
+     *
+     * @throws IllegalArgumentException if the name is blank
+     */
+    public Import key(String column) {
+        return with(new ColumnChoice(columns.part(), name(column), columns.value(), columns.ignoresExpires()));
+    }
+
+    /**
+     * Returns a copy of this import that stores only the given column or field. A JSON string is stored as its text, and
+     * any other JSON value as JSON. The key's column is {@code key} unless {@link #key} is chosen.
+     *
+     * @throws IllegalArgumentException if the name is blank
+     */
+    public Import value(String column) {
+        return with(new ColumnChoice(columns.part(), columns.key(), name(column), columns.ignoresExpires()));
+    }
+
+    /**
+     * Returns a copy of this import that takes the partition key of a composite key from the given column or field.
+     * Default: {@code part}.
+     *
+     * @throws IllegalArgumentException if the name is blank
+     */
+    public Import part(String column) {
+        return with(new ColumnChoice(name(column), columns.key(), columns.value(), columns.ignoresExpires()));
+    }
+
+    /** Returns a copy of this import in which a column named {@code expires} does not set the expiry. */
+    public Import ignoreExpires() {
+        return with(new ColumnChoice(columns.part(), columns.key(), columns.value(), true));
+    }
+
+    private static Optional<String> name(String column) {
+        if (Objects.requireNonNull(column, "column").isBlank()) {
+            throw new IllegalArgumentException("the name of a column must not be blank");
+        }
+        return Optional.of(column);
+    }
+
+    private Import with(ColumnChoice choice) {
+        return new Import(input, choice, keepsExisting, listener);
     }
 
     /** Returns a copy of this import that reads the given encoding, such as {@code windows-1252}. */
     public Import charset(Charset encoding) {
-        return new Import(new TextFile(file.path(), Optional.of(encoding)), format, keepsExisting, listener);
+        return with(Optional.of(encoding), input.format());
     }
 
     /** Returns a copy of this import that uses the given format, regardless of the file's extension. */
     public Import format(TextFormat textFormat) {
-        return new Import(file, Optional.of(textFormat), keepsExisting, listener);
+        return with(input.charset(), Optional.of(textFormat));
+    }
+
+    private Import with(Optional<Charset> charset, Optional<TextFormat> format) {
+        return new Import(
+                new ImportInput(input.name(), input.file(), input.stream(), charset, format),
+                columns,
+                keepsExisting,
+                listener);
     }
 
     /** Returns a copy of this import that skips keys which already have a value. */
     public Import keepExisting() {
-        return new Import(file, format, true, listener);
+        return new Import(input, columns, true, listener);
     }
 
     /** Returns a copy of this import that reports its progress at least every 1,000 keys, on the calling thread. */
     public Import progress(Consumer<Progress> progressListener) {
-        return new Import(file, format, keepsExisting, progressListener);
+        return new Import(input, columns, keepsExisting, progressListener);
+    }
+
+    /** Like {@link #run}, but returns only the number of keys written. */
+    public long into(BucketOperations cluster, String bucket) {
+        return run(cluster, bucket).written();
     }
 
     /**
      * Validates the entire file, and then writes its entries to a bucket. After a cluster failure, the import can
      * safely be repeated.
      *
-     * @return the number of keys written. Keys that have expired or that {@link #keepExisting} protects are skipped,
-     *     and a warning reports their number
-     * @throws BackupException if the bucket does not exist, or if any entry is malformed or too large. Nothing is
-     *     written in that case, and the message names the line
-     * @throws UncheckedIOException if the file cannot be opened
+     * @return the number of keys written, and of what was left out. A warning also reports the latter
+     * @throws BackupException if the bucket does not exist or has registers, if a chosen column is missing, or if any
+     *     entry is malformed or too large. Nothing is written in that case, and the message names the line
+     * @throws UncheckedIOException if the file cannot be read, or the temporary directory cannot be written
      * @throws io.whorl.api.WhorlException if the cluster rejects an entry or does not respond for two minutes
      */
-    public long into(BucketOperations cluster, String bucket) {
-        TextFormat textFormat = format.orElseGet(() -> TextFormat.of(file.path()));
+    public ImportReport run(BucketOperations cluster, String bucket) {
+        Optional<TextFormat> format = input.format()
+                .or(() -> input.file().filter(TextFormat::hasExtension).map(TextFormat::of));
         BucketOptions options = bucketOptions(cluster, bucket);
-        try {
-            requireRereadable();
-            FileValidation validation = validate(textFormat, options, ValueLimit.of(cluster, options));
-            BucketWriter writer = BucketWriter.of(cluster, bucket, options, keepsExisting);
-            AtomicLong written = new AtomicLong();
-            AtomicInteger done = new AtomicInteger();
-            long keys = read(
-                    textFormat,
-                    options,
-                    parsed -> {},
-                    new EntryBatcher(entries -> listener.accept(new Progress(
-                            bucket,
-                            done.incrementAndGet(),
-                            validation.batches,
-                            written.addAndGet(writer.write(entries))))));
-            if (keys != validation.keys) {
-                throw new BackupException(file.path() + " changed during the import: it had " + validation.keys
-                        + " keys, then " + keys + ". Import it again when it is complete");
-            }
-            warnOfSkipped(validation, written.get());
-            return written.get();
-        } catch (IOException e) {
-            throw new UncheckedIOException("the import of " + file.path() + " failed: " + e, e);
+        if (columns.part().isPresent() && !options.partitionKeys()) {
+            throw new BackupException(
+                    "the keys of bucket '" + bucket + "' have only one part; leave out part(…), or --part");
         }
+        try (InputStream pipe = openIfPipe();
+                TextFile text = pipe != null || input.stream().isPresent()
+                        ? TextFile.of(input.stream().orElse(pipe), input.charset())
+                        : TextFile.of(input.file().orElseThrow(), input.charset())) {
+            boolean isJson = format.isPresent() ? format.get() == TextFormat.JSON_LINES : text.looksLikeJson();
+            return new ImportJob(input.name(), text, isJson, options, columns)
+                    .run(cluster, bucket, keepsExisting, listener);
+        } catch (InvalidTextException e) {
+            throw new BackupException(input.name() + ", " + e.getMessage(), e);
+        } catch (IOException e) {
+            throw new UncheckedIOException("the import of " + input.name() + " failed: " + e, e);
+        }
+    }
+
+    /** Opens a file that can be read only once. Returns null for any other input. */
+    private InputStream openIfPipe() throws IOException {
+        Path file = input.file().orElse(null);
+        if (file != null && Files.isDirectory(file)) {
+            throw new BackupException(file + " is a directory, not a regular file; import its files one by one");
+        }
+        // On some systems, all readers of an inherited descriptor share one position, even in a regular file.
+        boolean isPipe = file != null
+                && (!Files.isRegularFile(file) || file.startsWith("/dev/fd") || file.startsWith("/dev/stdin"));
+        return isPipe ? Files.newInputStream(file) : null;
     }
 
     static BucketOptions bucketOptions(BucketOperations cluster, String bucket) {
@@ -121,100 +205,10 @@ public final class Import {
             throw new BackupException("the cluster has no bucket '" + bucket + "'; it has " + buckets.keySet()
                     + ". Create it first, or correct the name");
         }
+        if (options.linearizable()) {
+            throw new BackupException("the bucket '" + bucket + "' has registers or locks, which an export or an import"
+                    + " cannot copy. Use a backup instead");
+        }
         return options;
-    }
-
-    /** The result of the first pass over the file. A line number is 0 if there is no such line. */
-    private static final class FileValidation {
-        private int batches;
-        private long keys;
-        private long firstExpiredLine;
-        private long firstCounterExpiryLine;
-    }
-
-    private void requireRereadable() {
-        if (Files.exists(file.path()) && !Files.isRegularFile(file.path())) {
-            throw new BackupException(file.path()
-                    + " is not a regular file. An import reads its input twice, so save the output of a pipe"
-                    + " to a file first");
-        }
-    }
-
-    private void warnOfSkipped(FileValidation validation, long written) {
-        if (written < validation.keys) {
-            LOG.warn(
-                    "The import of {} skipped {} of {} keys that {}{}",
-                    file.path(),
-                    validation.keys - written,
-                    validation.keys,
-                    keepsExisting ? "already have a value or have expired" : "have expired",
-                    validation.firstExpiredLine == 0
-                            ? ""
-                            : "; the first expired one is on line " + validation.firstExpiredLine);
-        }
-        if (validation.firstCounterExpiryLine > 0) {
-            LOG.warn(
-                    "The import of {} ignored 'expires', first on line {}: counters always use their bucket's expiry",
-                    file.path(),
-                    validation.firstCounterExpiryLine);
-        }
-    }
-
-    /** Validates the entire file, so that even an error on the last line is found before anything is written. */
-    private FileValidation validate(TextFormat textFormat, BucketOptions options, ValueLimit limit) throws IOException {
-        KeyHashSet seen = new KeyHashSet();
-        FileValidation validation = new FileValidation();
-        Consumer<EntryReader.ParsedEntry> validator = parsed -> {
-            BackupEntry entry = parsed.entry();
-            limit.rejectionReason(entry).ifPresent(reason -> {
-                throw file.errorAt(parsed.line(), reason);
-            });
-            if (options.conflicts() == Conflicts.LAST_WRITE_WINS
-                    && entry.values().stream()
-                            .anyMatch(value ->
-                                    !Arrays.equals(value, entry.values().get(0)))) {
-                throw file.errorAt(
-                        parsed.line(),
-                        "this key has " + entry.values().size()
-                                + " values, but the bucket keeps only the last write. Delete all but one of them");
-            }
-            if (options.counters() && entry.expiry() > 0 && validation.firstCounterExpiryLine == 0) {
-                validation.firstCounterExpiryLine = parsed.line();
-            }
-            if (!options.counters() && entry.hasExpired() && validation.firstExpiredLine == 0) {
-                validation.firstExpiredLine = parsed.line();
-            }
-            if (!seen.add(KeyHash.of(parsed.entry().key()))) {
-                throw file.errorAt(
-                        parsed.line(),
-                        "this key already appears earlier in the file. Delete one of the two entries, or put all its"
-                                + " values "
-                                + (textFormat == TextFormat.CSV
-                                        ? "in consecutive rows"
-                                        : "in the array 'values' of one object"));
-            }
-        };
-        validation.keys = read(textFormat, options, validator, new EntryBatcher(entries -> validation.batches++));
-        return validation;
-    }
-
-    /** Passes every entry to the validator and the batcher, and returns the number of keys. */
-    private long read(
-            TextFormat textFormat,
-            BucketOptions options,
-            Consumer<EntryReader.ParsedEntry> validator,
-            EntryBatcher batcher)
-            throws IOException {
-        long keys = 0;
-        try (EntryReader entries =
-                textFormat == TextFormat.CSV ? new CsvReader(file, options) : new JsonReader(file, options)) {
-            for (EntryReader.ParsedEntry next = entries.next(); next != null; next = entries.next()) {
-                validator.accept(next);
-                batcher.accept(next.entry());
-                keys++;
-            }
-        }
-        batcher.flush();
-        return keys;
     }
 }

@@ -16,10 +16,10 @@ public enum TextFormat {
      * Returns the format that the file's extension implies.
      *
      * @throws BackupException if the extension is not {@code .csv}, {@code .tsv}, {@code .jsonl}, {@code .ndjson} or
-     *     {@code .json}
+     *     {@code .json}, each optionally followed by {@code .gz}
      */
     public static TextFormat of(Path file) {
-        String name = file.toString().toLowerCase(Locale.ROOT);
+        String name = uncompressedName(file);
         if (name.endsWith(".csv") || name.endsWith(".tsv")) {
             return CSV;
         }
@@ -27,11 +27,29 @@ public enum TextFormat {
             return JSON_LINES;
         }
         throw new BackupException(
-                "the format of " + file + " is unknown: use the extension .jsonl or .csv, or specify the format");
+                "the format of " + file + " is unknown: use the extension .jsonl or .csv, or specify the format"
+                        + " with format(…), or --format in an import");
     }
 
     /** Returns the separator of cells that the file's extension implies: a tab for {@code .tsv}, otherwise a comma. */
     static String separatorOf(Path file) {
-        return file.toString().toLowerCase(Locale.ROOT).endsWith(".tsv") ? "\t" : ",";
+        return uncompressedName(file).endsWith(".tsv") ? "\t" : ",";
+    }
+
+    /** Returns true if the file has an extension other than {@code .gz}. */
+    static boolean hasExtension(Path file) {
+        return uncompressedName(file).contains(".");
+    }
+
+    static boolean isCompressed(Path file) {
+        return name(file).endsWith(".gz");
+    }
+
+    private static String uncompressedName(Path file) {
+        return name(file).replaceFirst("\\.gz$", "");
+    }
+
+    private static String name(Path file) {
+        return String.valueOf(file.getFileName()).toLowerCase(Locale.ROOT);
     }
 }

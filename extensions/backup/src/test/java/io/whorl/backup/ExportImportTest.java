@@ -96,6 +96,8 @@ class ExportImportTest {
                 "=1+1",
                 "+49 30",
                 "-5",
+                "'-5",
+                "-5+1",
                 "@me",
                 "'=1+1",
                 "'",
@@ -180,14 +182,39 @@ class ExportImportTest {
     }
 
     @Test
+    void negative_numbers_are_exported_as_numbers_and_read_with_or_without_an_apostrophe() throws IOException {
+        bucket.putAll(Map.of("-1", "-2.5e3", "b", "-2+3"));
+        Path file = directory.resolve("numbers.csv");
+        Export.of(node).bucket(name, file);
+        assertThat(Files.readAllLines(file)).contains("-1,-2.5e3,\"\"", "b,'-2+3,\"\"");
+
+        Import.from(file("x.csv", "key,value\n'-1,'-5\n".getBytes(UTF_8))).into(node, name);
+        assertThat(bucket.get("-1")).contains("-5");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"x.csv.gz", "x.tsv.gz", "x.jsonl.GZ"})
+    void a_compressed_export_can_be_imported(String fileName) throws IOException {
+        bucket.put("alice", "book");
+        Path file = directory.resolve(fileName);
+        Export.of(node).bucket(name, file);
+        bucket.delete("alice");
+
+        Import.from(file).into(node, name);
+
+        assertThat(Files.readAllBytes(file)).startsWith(0x1f, 0x8b);
+        assertThat(bucket.get("alice")).contains("book");
+    }
+
+    @Test
     void accepts_common_csv_dialects_and_encodings() throws IOException {
         assertImported(CLEAN.getBytes(UTF_8));
         assertImported(("\ufeff" + CLEAN).getBytes(UTF_8));
         assertImported(CLEAN.getBytes(UTF_16));
         assertImported(("\ufeff" + CLEAN).getBytes(UTF_16LE));
         assertImported(CLEAN.getBytes(UTF_16LE));
-        assertImported(CLEAN.replace("\n", "\r\n").getBytes(UTF_8));
-        assertImported(CLEAN.replace("\n", "\r").getBytes(UTF_8));
+        assertImported(CLEAN.replaceAll("\n(?!two)", "\r\n").getBytes(UTF_8));
+        assertImported(CLEAN.replaceAll("\n(?!two)", "\r").getBytes(UTF_8));
         assertImported(CLEAN.strip().getBytes(UTF_8));
         for (char separator : new char[] {';', '\t', '|'}) {
             assertImported(rows(separator).getBytes(UTF_8));

@@ -137,7 +137,7 @@ class ImportedRowsTest {
     }
 
     @Test
-    void input_that_cannot_be_read_twice_is_rejected() {
+    void a_directory_is_rejected() {
         assertThatThrownBy(() -> Import.from(directory).format(TextFormat.CSV).into(node, "carts"))
                 .hasMessageContaining("not a regular file");
     }

@@ -20,6 +20,8 @@ public record BackupEntry(byte[] key, long expiry, List<byte[]> values) {
      */
     public static final int MAX_TOTAL_VALUE_BYTES = 16 << 20;
 
+    private static final int MAX_QUOTED_CHARACTERS = 77;
+
     public boolean hasExpired() {
         return expiry > 0 && expiry <= System.currentTimeMillis();
     }
@@ -28,8 +30,14 @@ public record BackupEntry(byte[] key, long expiry, List<byte[]> values) {
     public String keyForMessage() {
         String text = new String(key, StandardCharsets.UTF_8);
         return text.chars().anyMatch(character -> character == '\uFFFD' || Character.isISOControl(character))
-                ? "0x" + HexFormat.of().formatHex(key)
-                : "'" + text + "'";
+                ? "0x" + shorten(HexFormat.of().formatHex(key))
+                : "'" + shorten(text) + "'";
+    }
+
+    private static String shorten(String text) {
+        return text.codePointCount(0, text.length()) <= MAX_QUOTED_CHARACTERS
+                ? text
+                : text.substring(0, text.offsetByCodePoints(0, MAX_QUOTED_CHARACTERS)) + "…";
     }
 
     /** Returns the newest values whose total size is within {@link #MAX_TOTAL_VALUE_BYTES}. */

@@ -4,45 +4,37 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Collects the text of a CSV cell in chunks. After a stray quote, a cell grows until it reaches the length limit, and a
+ * Collects the bytes of a cell in chunks. After a stray quote, a cell grows until it reaches the length limit, and a
  * single array that doubles in size would need three times that much heap.
  */
-final class CellBuffer {
-    private static final int CHUNK_LENGTH = 1 << 16;
+public final class CellBuffer {
+    private static final int CHUNK_BYTES = 1 << 16;
 
-    private final List<String> chunks = new ArrayList<>();
-    private final StringBuilder currentChunk = new StringBuilder();
+    private final List<byte[]> fullChunks = new ArrayList<>();
+    private final byte[] currentChunk = new byte[CHUNK_BYTES];
+    private int position;
 
-    void clear() {
-        chunks.clear();
-        currentChunk.setLength(0);
-    }
-
-    void append(char next) {
-        if (currentChunk.length() == CHUNK_LENGTH) {
-            chunks.add(currentChunk.toString());
-            currentChunk.setLength(0);
+    public void append(int next) {
+        if (position == CHUNK_BYTES) {
+            fullChunks.add(currentChunk.clone());
+            position = 0;
         }
-        currentChunk.append(next);
+        currentChunk[position++] = (byte) next;
     }
 
-    void append(String text) {
-        for (int i = 0; i < text.length(); i++) {
-            append(text.charAt(i));
+    public int length() {
+        return fullChunks.size() * CHUNK_BYTES + position;
+    }
+
+    /** Returns the collected bytes, and empties the buffer. */
+    public byte[] take() {
+        byte[] bytes = new byte[length()];
+        for (int i = 0; i < fullChunks.size(); i++) {
+            System.arraycopy(fullChunks.get(i), 0, bytes, i * CHUNK_BYTES, CHUNK_BYTES);
         }
-    }
-
-    int length() {
-        return chunks.size() * CHUNK_LENGTH + currentChunk.length();
-    }
-
-    @Override
-    public String toString() {
-        if (chunks.isEmpty()) {
-            return currentChunk.toString();
-        }
-        List<CharSequence> allChunks = new ArrayList<>(chunks);
-        allChunks.add(currentChunk);
-        return String.join("", allChunks);
+        System.arraycopy(currentChunk, 0, bytes, bytes.length - position, position);
+        fullChunks.clear();
+        position = 0;
+        return bytes;
     }
 }

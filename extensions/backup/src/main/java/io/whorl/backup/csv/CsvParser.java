@@ -1,45 +1,42 @@
 package io.whorl.backup.csv;
 
-import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Parses the rows of a CSV file (RFC 4180), with any separator and any line endings.
- *
- * <p>An editor that converts a file's line endings also converts those inside quoted cells. A line break in a cell that
- * matches the line ending between rows is therefore read as {@code \n}, which is what the export wrote.
+ * Parses the rows of a CSV file (RFC 4180) in UTF-8, with any ASCII separator and any line endings. The bytes within
+ * quotes stay as they are, including line breaks.
  */
 public final class CsvParser {
+    /** Above the 16,384 columns of a spreadsheet. */
+    public static final int MAX_CELLS = 20_000;
+
     private static final int QUOTE = '"';
     private static final int END = -1;
-    /** Enough for the largest value (8 MiB) in Base64, plus surrounding spaces. */
-    private static final int MAX_CELL_LENGTH = 11 << 20;
 
-    private final BufferedReader in;
-    private final char separator;
-    private final boolean skipSpaceAfterSeparator;
+    private final InputStream in;
+    private final Dialect dialect;
+    private final int separator;
+    private final int maxRowBytes;
+    private final byte[] buffer = new byte[1 << 14];
     private final CellBuffer cell = new CellBuffer();
-    private String rowEnd;
+    private int position;
+    private int limit;
+    private int remainingRowBytes;
     private long line = 1;
     private int next;
     private boolean started;
 
     /**
-     * A parsed row.
+     * How the cells of a row are separated.
      *
-     * @param line the line on which the row starts
-     * @param quoted true if any of its cells is quoted
+     * @param padded true if spaces after a separator are part of the separator
      */
-    public record CsvRow(List<String> cells, long line, boolean quoted) {
-        /** Returns true for a blank row, such as spreadsheets leave below a table and people insert between rows. */
-        public boolean isEmpty() {
-            return !quoted && cells.stream().allMatch(String::isBlank);
-        }
-    }
+    public record Dialect(char separator, boolean padded) {}
 
-    /** Thrown if a row is not valid CSV. */
+    /** Thrown if a row is not valid CSV, or is too large. */
     public static final class MalformedRowException extends IOException {
         private static final long serialVersionUID = 1;
         public final long line;
@@ -53,107 +50,116 @@ public final class CsvParser {
     /**
      * Creates a parser.
      *
-     * @param skipSpaceAfterSeparator true if a space after a separator is part of the separator
+     * @param maxRowBytes the maximum total size of the cells of a row
      */
-    public CsvParser(BufferedReader in, char separator, boolean skipSpaceAfterSeparator) {
+    public CsvParser(InputStream in, Dialect dialect, int maxRowBytes) {
         this.in = in;
-        this.separator = separator;
-        this.skipSpaceAfterSeparator = skipSpaceAfterSeparator;
+        this.dialect = dialect;
+        this.separator = dialect.separator();
+        this.maxRowBytes = maxRowBytes;
     }
 
     /** Returns the next row, or null at the end of the file. */
     public CsvRow next() throws IOException {
         if (!started) {
             started = true;
-            next = in.read();
+            advance();
         }
         if (next == END) {
             return null;
         }
         long first = line;
-        List<String> cells = new ArrayList<>();
+        remainingRowBytes = maxRowBytes;
+        List<byte[]> cells = new ArrayList<>();
         boolean quoted = false;
-        while (true) {
+        while (cells.size() < MAX_CELLS) {
             boolean inQuotes = next == QUOTE;
             quoted |= inQuotes;
             cells.add(inQuotes ? readQuoted() : readUnquoted());
             if (next != separator) {
-                endRow();
+                skipLineEnd();
                 return new CsvRow(cells, first, quoted);
             }
-            next = in.read();
-            if (skipSpaceAfterSeparator && next == ' ') {
-                next = in.read();
-            }
+            do {
+                advance();
+            } while (dialect.padded() && next == ' ');
         }
+        throw new MalformedRowException(
+                first, "the row has more than " + MAX_CELLS + " cells; check that the file has line breaks");
     }
 
-    private String readUnquoted() throws IOException {
-        cell.clear();
-        while (next != END && next != separator && next != '\n' && next != '\r') {
-            if (cell.length() >= MAX_CELL_LENGTH) {
+    private byte[] readUnquoted() throws IOException {
+        while (!isAtEndOfCell()) {
+            if (--remainingRowBytes < 0) {
                 throw new MalformedRowException(
                         line,
-                        "a cell has more than " + MAX_CELL_LENGTH
-                                + " characters, which exceeds the maximum value size");
+                        "the row has more than " + maxRowBytes + " bytes, which exceeds the limit;"
+                                + " check that the file has line breaks, or split the value");
             }
-            cell.append((char) next);
-            next = in.read();
+            cell.append(next);
+            advance();
         }
-        return cell.toString();
+        return cell.take();
     }
 
-    private String readQuoted() throws IOException {
+    private byte[] readQuoted() throws IOException {
         long first = line;
-        cell.clear();
-        next = in.read();
+        int previous = QUOTE;
+        advance();
         while (true) {
             if (next == END) {
                 throw new MalformedRowException(first, "a quote is opened here and never closed");
             }
-            if (cell.length() >= MAX_CELL_LENGTH) {
-                throw new MalformedRowException(
-                        first, "a quote is opened here and not closed within " + MAX_CELL_LENGTH + " characters");
-            }
             if (next == QUOTE) {
-                next = in.read();
+                advance();
                 if (next != QUOTE) {
                     break;
                 }
-                cell.append('"');
-                next = in.read();
-            } else if (next == '\n' || next == '\r') {
-                String end = readLineEnd();
-                cell.append(end.equals(rowEnd) ? "\n" : end);
-            } else {
-                cell.append((char) next);
-                next = in.read();
             }
+            if (--remainingRowBytes < 0) {
+                throw new MalformedRowException(
+                        first,
+                        "a quote is opened here and not closed within " + maxRowBytes
+                                + " bytes. Either the quote is stray, or the row exceeds the maximum value size");
+            }
+            line += next == '\r' || next == '\n' && previous != '\r' ? 1 : 0;
+            cell.append(next);
+            previous = next;
+            advance();
         }
         while (next == ' ' && separator != ' ') {
-            next = in.read();
+            advance();
         }
-        if (next != separator && next != '\n' && next != '\r' && next != END) {
+        if (!isAtEndOfCell()) {
             throw new MalformedRowException(
-                    line, "unexpected text after a closing quote; a quote inside a quoted cell must be doubled");
+                    first,
+                    line == first
+                            ? "unexpected text after a closing quote; a quote inside a quoted cell must be doubled"
+                            : "a quote is opened here, and there is unexpected text after a closing quote on line "
+                                    + line + ". Close the quote, or double the quotes inside the cell");
         }
-        return cell.toString();
+        return cell.take();
     }
 
-    private void endRow() throws IOException {
-        if (next != END) {
-            rowEnd = readLineEnd();
-        }
+    private boolean isAtEndOfCell() {
+        return next == separator || next == '\n' || next == '\r' || next == END;
     }
 
-    private String readLineEnd() throws IOException {
+    private void skipLineEnd() throws IOException {
         line++;
-        int first = next;
-        next = in.read();
-        if (first == '\r' && next == '\n') {
-            next = in.read();
-            return "\r\n";
+        if (next == '\r') {
+            advance();
         }
-        return first == '\r' ? "\r" : "\n";
+        if (next == '\n') {
+            advance();
+        }
+    }
+
+    private void advance() throws IOException {
+        if (position == limit) {
+            position = 0;
+            limit = in.readNBytes(buffer, 0, buffer.length);
+        }
+        next = limit == 0 ? END : buffer[position++] & 0xff;
     }
 }

@@ -4,6 +4,6 @@
  *
  * <p>Entry class: {@link io.whorl.backup.csv.CsvParser}. Imports only the JDK.
  *
- * <p>Invariant: the length of a cell is bounded, so an unclosed quote cannot exhaust the heap.
+ * <p>Invariant: the size of a row is bounded, so an unclosed quote cannot exhaust the heap.
  */
 package io.whorl.backup.csv;

@@ -12,7 +12,8 @@ import picocli.CommandLine.Parameters;
 /** Exports a bucket to a text file. */
 @Command(
         name = "export",
-        description = "Exports a bucket to a new file: .jsonl for JSON Lines, .csv for spreadsheets.",
+        description =
+                "Exports a bucket to a new file: .jsonl for JSON Lines, .csv for spreadsheets; add .gz to compress.",
         footer = {"", "Example:", "  whorl export carts carts.csv"})
 public final class ExportCommand extends ClusterCommand {
     @Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket name.")

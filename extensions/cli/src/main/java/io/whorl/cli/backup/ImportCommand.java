@@ -2,10 +2,12 @@ package io.whorl.cli.backup;
 
 import io.whorl.WhorlClient;
 import io.whorl.backup.Import;
-import io.whorl.cli.backup.RestoreCommand.TransferSummary;
+import io.whorl.backup.ImportReport;
+import io.whorl.backup.TextFormat;
 import io.whorl.cli.command.ClusterCommand;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
+import java.util.OptionalLong;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -19,17 +21,59 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  whorl import carts carts.csv",
+            "  whorl import users users.csv --key id",
+            "  whorl import emails users.jsonl.gz --key id --value email",
+            "  cat users.tsv | whorl import users - --key id",
             "  whorl import carts old.csv --charset windows-1252"
         })
 public final class ImportCommand extends ClusterCommand {
+    /** The result for {@code --json}. The counts of what was left out are omitted if they are 0. */
+    public record ImportSummary(
+            String bucket, long keys, OptionalLong expired, OptionalLong kept, OptionalLong titleRows) {}
+
+    /** The values of {@code --format}. */
+    enum FormatName {
+        CSV(TextFormat.CSV),
+        TSV(TextFormat.CSV),
+        JSON(TextFormat.JSON_LINES),
+        JSONL(TextFormat.JSON_LINES);
+
+        private final TextFormat textFormat;
+
+        FormatName(TextFormat textFormat) {
+            this.textFormat = textFormat;
+        }
+    }
+
     @Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket name.")
     private String bucket;
 
     @Parameters(
             index = "1",
             paramLabel = "FILE",
-            description = "A CSV or JSON file from export, a spreadsheet or an editor.")
+            description = "A CSV, TSV or JSON file, which may be compressed with gzip; - for standard input.")
     private Path file;
+
+    @Option(
+            names = "--key",
+            paramLabel = "COLUMN",
+            description = "The column or field with the key. Each row is stored as a JSON object.")
+    private String key;
+
+    @Option(names = "--value", paramLabel = "COLUMN", description = "Store only this column or field.")
+    private String value;
+
+    @Option(names = "--part", paramLabel = "COLUMN", description = "The column or field with the partition key.")
+    private String part;
+
+    @Option(names = "--ignore-expires", description = "Do not take the expiry from a column named expires.")
+    private boolean ignoreExpires;
+
+    @Option(
+            names = "--format",
+            paramLabel = "FORMAT",
+            description = "csv, tsv, json or jsonl. Default: by the extension, or detected if there is none.")
+    private FormatName format;
 
     @Option(names = "--keep-existing", description = "Skip keys that already have a value.")
     private boolean keepExisting;
@@ -46,14 +90,38 @@ public final class ImportCommand extends ClusterCommand {
 
     @Override
     protected int run(WhorlClient client) {
-        Import source = Import.from(file);
+        ImportReport report;
+        try (ProgressBar progress = new ProgressBar(this)) {
+            report = source().progress(writes.start(progress)).run(client, bucket);
+        }
+        print(
+                bucket + ": " + report.written() + " keys imported" + leftOut(report.expired(), "expired")
+                        + leftOut(report.kept(), "existing"),
+                new ImportSummary(
+                        bucket,
+                        report.written(),
+                        unlessZero(report.expired()),
+                        unlessZero(report.kept()),
+                        unlessZero(report.titleRows())));
+        return 0;
+    }
+
+    private Import source() {
+        Import source = file.toString().equals("-") ? Import.from(System.in) : Import.from(file);
+        source = key != null ? source.key(key) : source;
+        source = value != null ? source.value(value) : source;
+        source = part != null ? source.part(part) : source;
+        source = ignoreExpires ? source.ignoreExpires() : source;
         source = keepExisting ? source.keepExisting() : source;
         source = charset != null ? source.charset(charset) : source;
-        long keys;
-        try (ProgressBar progress = new ProgressBar(this)) {
-            keys = source.progress(writes.start(progress)).into(client, bucket);
-        }
-        print(bucket + ": " + keys + " keys imported", new TransferSummary(bucket, keys));
-        return 0;
+        return format != null ? source.format(format.textFormat) : source;
+    }
+
+    private static String leftOut(long keys, String adjective) {
+        return keys == 0 ? "" : ", " + keys + " " + adjective + " keys left out";
+    }
+
+    private static OptionalLong unlessZero(long count) {
+        return count == 0 ? OptionalLong.empty() : OptionalLong.of(count);
     }
 }

@@ -1,4 +1,4 @@
-package io.whorl.backup;
+package io.whorl.backup.text;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
@@ -12,20 +12,18 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** Writes entries to a text file. */
-interface EntryWriter {
+public interface EntryWriter {
     /**
      * Writes one entry.
      *
      * @throws UncheckedIOException if the file cannot be written
+     * @throws TextLayout.NotTextException if the entry needs Base64
      */
     void write(BackupEntry entry);
 
-    /** Returns a writer for a format. Only CSV uses the separator. */
-    static EntryWriter of(TextFormat format, String separator, Writer out, TextLayout layout) throws IOException {
-        return switch (format) {
-            case JSON_LINES -> entry -> writeLine(out, toJson(layout, layout.toText(entry)));
-            case CSV -> csvWriter(out, separator, layout);
-        };
+    /** Returns a writer of JSON Lines. */
+    static EntryWriter ofJson(Writer out, TextLayout layout) {
+        return entry -> writeLine(out, toJson(layout, layout.toText(entry)));
     }
 
     private static void writeLine(Writer out, String text) {
@@ -70,7 +68,7 @@ interface EntryWriter {
      * Writes the header and returns a CSV writer. The file starts with a byte-order mark, without which Excel would
      * read UTF-8 as the system's default encoding.
      */
-    private static EntryWriter csvWriter(Writer out, String separator, TextLayout layout) throws IOException {
+    static EntryWriter ofCsv(Writer out, String separator, TextLayout layout) throws IOException {
         String suffix = layout.base64() ? TextLayout.BASE64 : "";
         out.write('\ufeff');
         writeLine(

@@ -1,0 +1,193 @@
+package io.whorl.backup;
+
+import io.whorl.BucketOperations;
+import io.whorl.api.BucketOptions;
+import io.whorl.api.Conflicts;
+import io.whorl.backup.bucket.BackupEntry;
+import io.whorl.backup.bucket.BucketWriter;
+import io.whorl.backup.bucket.EntryBatcher;
+import io.whorl.backup.bucket.ValueLimit;
+import io.whorl.backup.text.ColumnChoice;
+import io.whorl.backup.text.EntryReader;
+import io.whorl.backup.text.EntryReader.ParsedEntry;
+import io.whorl.backup.text.InvalidTextException;
+import io.whorl.backup.text.RepeatedHashFinder;
+import io.whorl.backup.text.TextFile;
+import io.whorl.core.ring.KeyHash;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One run of an {@link Import}. It reads the file twice: the first pass validates every entry, so that even an error on
+ * the last line is found before anything is written, and the second pass writes.
+ */
+final class ImportJob {
+    private static final Logger LOG = LoggerFactory.getLogger(Import.class);
+
+    private final String name;
+    private final TextFile file;
+    private final boolean isJson;
+    private final BucketOptions options;
+    private final ColumnChoice columns;
+
+    // The results of the first pass. A line number is 0 if there is no such line.
+    private long keys;
+    private int batches;
+    private int titleRows;
+    private long firstExpiredLine;
+    private long firstCounterExpiryLine;
+
+    // The results of the second pass.
+    private int batchesDone;
+    private long written;
+    private long expired;
+    private long kept;
+
+    private interface EntryVisitor {
+        void visit(ParsedEntry parsed) throws IOException;
+    }
+
+    /** Identifies a key by two unrelated hashes, because the keys themselves may not fit in the heap. */
+    private record KeyFingerprint(long hash, int secondHash) {}
+
+    ImportJob(String name, TextFile file, boolean isJson, BucketOptions options, ColumnChoice columns) {
+        this.name = name;
+        this.file = file;
+        this.isJson = isJson;
+        this.options = options;
+        this.columns = columns;
+    }
+
+    ImportReport run(BucketOperations cluster, String bucket, boolean keepsExisting, Consumer<Progress> listener)
+            throws IOException {
+        Set<Long> repeatedHashes = validate(ValueLimit.of(cluster, options));
+        if (!repeatedHashes.isEmpty()) {
+            rejectRepeatedKey(repeatedHashes);
+        }
+        BucketWriter writer = BucketWriter.of(cluster, bucket, options, keepsExisting);
+        EntryBatcher batcher = new EntryBatcher(entries -> {
+            write(entries, writer, keepsExisting);
+            listener.accept(new Progress(bucket, ++batchesDone, batches, written));
+        });
+        long keysRead = read(parsed -> batcher.accept(parsed.entry()));
+        batcher.flush();
+        if (keysRead != keys) {
+            throw new BackupException(name + " changed during the import: it had " + keys + " keys, then " + keysRead
+                    + ". Import it again when it is complete");
+        }
+        warnOfSkipped(keepsExisting);
+        return new ImportReport(written, expired, kept, titleRows);
+    }
+
+    /** Validates each entry, and returns the hashes that several keys have. */
+    private Set<Long> validate(ValueLimit limit) throws IOException {
+        EntryBatcher batcher = new EntryBatcher(entries -> batches++);
+        try (RepeatedHashFinder hashes = new RepeatedHashFinder()) {
+            keys = read(parsed -> {
+                validate(parsed.entry(), parsed.line(), limit);
+                hashes.add(KeyHash.of(parsed.entry().key()));
+                batcher.accept(parsed.entry());
+            });
+            batcher.flush();
+            return hashes.finish();
+        }
+    }
+
+    private void validate(BackupEntry entry, long line, ValueLimit limit) {
+        limit.rejectionReason(entry).ifPresent(reason -> {
+            throw new InvalidTextException(line, reason);
+        });
+        List<byte[]> values = entry.values();
+        if (options.conflicts() == Conflicts.LAST_WRITE_WINS
+                && values.stream().anyMatch(value -> !Arrays.equals(value, values.get(0)))) {
+            throw new InvalidTextException(
+                    line,
+                    "this key has " + values.size()
+                            + " values, but the bucket keeps only the last write. Delete all but one of them");
+        }
+        if (options.counters() && entry.expiry() > 0 && firstCounterExpiryLine == 0) {
+            firstCounterExpiryLine = line;
+        }
+        if (hasExpired(entry) && firstExpiredLine == 0) {
+            firstExpiredLine = line;
+        }
+    }
+
+    /** Reads the file again to find the lines of a repeated key. Returns if only the hashes of different keys collide. */
+    private void rejectRepeatedKey(Set<Long> repeatedHashes) throws IOException {
+        Map<KeyFingerprint, Long> firstLines = new HashMap<>();
+        read(parsed -> {
+            byte[] key = parsed.entry().key();
+            long hash = KeyHash.of(key);
+            Long firstLine = repeatedHashes.contains(hash)
+                    ? firstLines.putIfAbsent(new KeyFingerprint(hash, Arrays.hashCode(key)), parsed.line())
+                    : null;
+            if (firstLine != null) {
+                String remedy = columns.isTable()
+                        ? "choose a column whose values are unique"
+                        : "put all its values "
+                                + (isJson ? "in the array 'values' of one object" : "in consecutive rows");
+                throw new InvalidTextException(
+                        parsed.line(),
+                        "this key already appears earlier in the file. Delete one of the two entries, or " + remedy
+                                + ". The key is " + parsed.entry().keyForMessage() + ", first on line " + firstLine);
+            }
+        });
+    }
+
+    private void write(List<BackupEntry> entries, BucketWriter writer, boolean keepsExisting) {
+        List<BackupEntry> live =
+                entries.stream().filter(entry -> !hasExpired(entry)).toList();
+        int count = live.isEmpty() ? 0 : writer.write(live);
+        int keptCount = keepsExisting ? live.size() - count : 0;
+        written += count;
+        kept += keptCount;
+        expired += entries.size() - count - keptCount;
+    }
+
+    private boolean hasExpired(BackupEntry entry) {
+        return !options.counters() && entry.hasExpired();
+    }
+
+    /** Passes every entry to the visitor, and returns the number of entries. */
+    private long read(EntryVisitor visitor) throws IOException {
+        long count = 0;
+        try (EntryReader entries =
+                isJson ? EntryReader.ofJson(file, options, columns) : EntryReader.ofCsv(file, options, columns)) {
+            for (ParsedEntry next = entries.next(); next != null; next = entries.next()) {
+                visitor.visit(next);
+                count++;
+            }
+            titleRows = entries.titleRows();
+        }
+        return count;
+    }
+
+    private void warnOfSkipped(boolean keepsExisting) {
+        if (written < keys) {
+            LOG.warn(
+                    "The import of {} skipped {} of {} keys that {}{}",
+                    name,
+                    keys - written,
+                    keys,
+                    keepsExisting ? "already have a value or have expired" : "have expired",
+                    firstExpiredLine == 0 ? "" : "; the first expired one is on line " + firstExpiredLine);
+        }
+        if (titleRows > 0) {
+            LOG.warn("The import of {} skipped {} rows above the header as a title", name, titleRows);
+        }
+        if (firstCounterExpiryLine > 0) {
+            LOG.warn(
+                    "The import of {} ignored 'expires', first on line {}: counters always use their bucket's expiry",
+                    name,
+                    firstCounterExpiryLine);
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package io.whorl.backup.text;
+
+import io.whorl.api.BucketOptions;
+import io.whorl.backup.csv.CsvRow;
+import io.whorl.backup.csv.FormulaEscaper;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/** Reads CSV in the export layout. Consecutive rows with the same key become the siblings of that key. */
+final class CsvExportReader extends CsvReader {
+    private final List<String> names;
+    private final TextLayout layout;
+    private final int part;
+    private final int key;
+    private final int value;
+    private final int expires;
+    private CsvRow lookahead;
+
+    CsvExportReader(TextFile file, CsvHeader header, BucketOptions options, ColumnChoice columns) {
+        super(file, header, columns);
+        names = header.names().stream().map(ColumnChoice::normalize).toList();
+        layout = TextLayout.of(options, names.stream().anyMatch(name -> name.endsWith(TextLayout.BASE64)));
+        String suffix = layout.base64() ? TextLayout.BASE64 : "";
+        String valueName = layout.counters() ? TextLayout.COUNT : TextLayout.VALUE + suffix;
+        try {
+            part = layout.composite() ? ColumnChoice.indexOf(names, TextLayout.PART + suffix) : -1;
+            key = ColumnChoice.indexOf(names, TextLayout.KEY + suffix);
+            value = ColumnChoice.indexOf(names, valueName);
+            expires = ColumnChoice.indexOf(names, TextLayout.EXPIRES);
+        } catch (IllegalArgumentException e) {
+            throw new InvalidTextException(header.row().line(), e.getMessage());
+        }
+        List<String> expected = new ArrayList<>(List.of(TextLayout.KEY + suffix, valueName));
+        if (layout.composite()) {
+            expected.add(0, TextLayout.PART + suffix);
+        }
+        requireColumns(expected, header);
+        header.requireNoDataAbove(List.of(key, value));
+    }
+
+    private void requireColumns(List<String> expected, CsvHeader header) {
+        List<String> found =
+                names.stream().filter(name -> !name.isEmpty()).sorted().toList();
+        if (!found.containsAll(expected) || found.size() > expected.size() + (expires < 0 ? 0 : 1)) {
+            throw new InvalidTextException(
+                    header.row().line(),
+                    "the columns are [" + Excerpt.list(found, Excerpt::of) + "], but an export of this bucket has "
+                            + expected + " and optionally '" + TextLayout.EXPIRES + "'. " + ColumnChoice.ADVICE);
+        }
+    }
+
+    @Override
+    TextLayout layout() {
+        return layout;
+    }
+
+    @Override
+    public ParsedEntry next() throws IOException {
+        CsvRow first = lookahead != null ? lookahead : nextCheckedRow();
+        if (first == null) {
+            return null;
+        }
+        long expiry = expiry(first, expires);
+        try {
+            SiblingList values = new SiblingList(layout);
+            values.add(cell(first, value));
+            for (lookahead = nextCheckedRow(); hasKeyOf(first); lookahead = nextCheckedRow()) {
+                if (expiry != expiry(lookahead, expires)) {
+                    throw new InvalidTextException(
+                            lookahead.line(),
+                            "this row has the same key as line " + first.line() + " and a different '"
+                                    + TextLayout.EXPIRES + "', but the values of one key expire together. Delete one"
+                                    + " of the rows, or give them the same time");
+                }
+                values.add(cell(lookahead, value));
+            }
+            byte[] keyBytes = layout.parseKey(part < 0 ? null : cell(first, part), cell(first, key));
+            return new ParsedEntry(values.toEntry(keyBytes, expiry), first.line());
+        } catch (IllegalArgumentException e) {
+            throw new InvalidTextException(first.line(), e.getMessage());
+        }
+    }
+
+    private boolean hasKeyOf(CsvRow first) {
+        return lookahead != null
+                && Arrays.equals(cell(first, key), cell(lookahead, key))
+                && (part < 0 || Arrays.equals(cell(first, part), cell(lookahead, part)));
+    }
+
+    private CsvRow nextCheckedRow() throws IOException {
+        CsvRow row = nextRow();
+        for (int i = 0; row != null && i < row.size(); i++) {
+            if (i != part && i != key && i != value && i != expires && !row.isBlank(i)) {
+                throw tooManyCells(row);
+            }
+        }
+        return row;
+    }
+
+    private byte[] cell(CsvRow row, int column) {
+        if (column >= row.size()) {
+            throw missingCell(row, names.get(column));
+        }
+        return FormulaEscaper.unescape(row.cells().get(column));
+    }
+}

@@ -1,0 +1,87 @@
+package io.whorl.backup.text;
+
+import io.whorl.backup.bucket.BackupEntry;
+import io.whorl.backup.csv.CsvParser;
+import io.whorl.backup.csv.CsvRow;
+import java.io.IOException;
+import java.io.InputStream;
+
+/** The base of the readers of CSV. It supplies the rows below the header. */
+abstract class CsvReader implements EntryReader {
+    /** Room for a key and an expiry next to the largest value. */
+    private static final int MAX_OTHER_CELLS_BYTES = 128 << 10;
+
+    private final TextFile file;
+    private final CsvHeader header;
+    private final ColumnChoice columns;
+    private InputStream in;
+    private CsvParser parser;
+
+    CsvReader(TextFile file, CsvHeader header, ColumnChoice columns) {
+        this.file = file;
+        this.header = header;
+        this.columns = columns;
+    }
+
+    /** Returns the layout of keys and values. */
+    abstract TextLayout layout();
+
+    /** Returns the next row that is not empty, or null at the end of the file. */
+    final CsvRow nextRow() throws IOException {
+        if (parser == null) {
+            in = file.open();
+            int maxValueBytes = layout().base64() ? TextLayout.MAX_BASE64_BYTES : TextLayout.MAX_VALUE_BYTES;
+            parser = new CsvParser(in, header.dialect(), maxValueBytes + MAX_OTHER_CELLS_BYTES);
+        }
+        try {
+            CsvRow row = parser.next();
+            while (row != null && (row.line() <= header.row().line() || isEmpty(row))) {
+                row = parser.next();
+            }
+            return row;
+        } catch (CsvParser.MalformedRowException e) {
+            throw new InvalidTextException(e.line, e.getMessage());
+        }
+    }
+
+    /** In an export, a key can consist of spaces, and is then quoted. */
+    private boolean isEmpty(CsvRow row) {
+        return row.isBlank()
+                && (!row.quoted() || columns.isTable() || row.cells().stream().allMatch(cell -> cell.length == 0));
+    }
+
+    /** Returns the expiry of a row. The column is -1 if there is none, and the row may end before it. */
+    final long expiry(CsvRow row, int column) {
+        try {
+            return column < 0 || columns.ignoresExpires() || row.isBlank(column)
+                    ? BackupEntry.BUCKET_DEFAULT_EXPIRY
+                    : columns.parseExpiry(row.cells().get(column));
+        } catch (IllegalArgumentException e) {
+            throw new InvalidTextException(row.line(), e.getMessage());
+        }
+    }
+
+    static InvalidTextException tooManyCells(CsvRow row) {
+        return new InvalidTextException(
+                row.line(), "there are more cells than columns; text that contains the separator must be quoted");
+    }
+
+    static InvalidTextException missingCell(CsvRow row, String column) {
+        return new InvalidTextException(
+                row.line(),
+                "the row has no cell for column " + Excerpt.quoted(column)
+                        + "; add a separator for each empty cell, and quote text that has line breaks");
+    }
+
+    @Override
+    public final int titleRows() {
+        return header.title().size();
+    }
+
+    @Override
+    public final void close() throws IOException {
+        if (in != null) {
+            in.close();
+        }
+    }
+}

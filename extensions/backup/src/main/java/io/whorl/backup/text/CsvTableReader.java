@@ -1,0 +1,126 @@
+package io.whorl.backup.text;
+
+import io.whorl.api.BucketOptions;
+import io.whorl.backup.bucket.BackupEntry;
+import io.whorl.backup.csv.CsvRow;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Reads a table with any columns, one entry per row. The value is one cell, or the whole row as a JSON object of
+ * strings. Types are not guessed, because that would turn the postal code {@code 01234} into a different number.
+ */
+final class CsvTableReader extends CsvReader {
+    private final ValueBuffer object = new ValueBuffer(TextLayout.MAX_VALUE_BYTES);
+    private final CsvHeader header;
+    private final List<String> names;
+    private final List<byte[]> encodedNames;
+    private final TextLayout layout;
+    private final int part;
+    private final int key;
+    /** -1 if the whole row is the value. */
+    private final int value;
+
+    private final int expires;
+
+    CsvTableReader(TextFile file, CsvHeader header, BucketOptions options, ColumnChoice columns) {
+        super(file, header, columns);
+        this.header = header;
+        names = header.names();
+        encodedNames = names.stream()
+                .map(name -> name.getBytes(StandardCharsets.UTF_8))
+                .toList();
+        layout = TextLayout.of(options, false);
+        try {
+            key = require(columns.keyName(), columns);
+            part = layout.composite() ? require(columns.partName(), columns) : -1;
+            value = columns.valueName(layout.counters())
+                    .map(name -> require(name, columns))
+                    .orElse(-1);
+            expires = columns.ignoresExpires() ? -1 : ColumnChoice.indexOf(names, TextLayout.EXPIRES);
+            Set<String> distinct = new HashSet<>();
+            for (String name : names) {
+                if (value < 0 && !name.isEmpty() && !distinct.add(name)) {
+                    throw ColumnChoice.duplicate(name);
+                }
+            }
+        } catch (IllegalArgumentException e) {
+            throw new InvalidTextException(header.row().line(), e.getMessage());
+        }
+        header.requireNoDataAbove(List.of(0, key, names.size() - 1));
+    }
+
+    private int require(String name, ColumnChoice columns) {
+        int index = ColumnChoice.indexOf(names, name);
+        if (index < 0) {
+            throw CsvHeader.missingColumn(header.row().line(), name, names, columns);
+        }
+        return index;
+    }
+
+    @Override
+    TextLayout layout() {
+        return layout;
+    }
+
+    @Override
+    public ParsedEntry next() throws IOException {
+        CsvRow row = nextRow();
+        if (row == null) {
+            return null;
+        }
+        requireShapeOfHeader(row);
+        try {
+            if (row.isBlank(key)) {
+                throw TextLayout.emptyKey();
+            }
+            List<byte[]> cells = row.cells();
+            byte[] keyBytes = layout.parseKey(part < 0 ? null : cells.get(part), cells.get(key));
+            byte[] valueBytes = layout.parseValue(value < 0 ? toObject(row) : cells.get(value));
+            return new ParsedEntry(new BackupEntry(keyBytes, expiry(row, expires), List.of(valueBytes)), row.line());
+        } catch (IllegalArgumentException e) {
+            throw new InvalidTextException(row.line(), e.getMessage());
+        }
+    }
+
+    /** A row with fewer or more cells than the header may have its text in the wrong columns. */
+    private void requireShapeOfHeader(CsvRow row) {
+        if (row.size() < names.size()) {
+            throw missingCell(row, names.get(row.size()));
+        }
+        if (row.width() > names.size()) {
+            throw tooManyCells(row);
+        }
+        if (names.size() > 1 && isName(row, 0) && isName(row, key) && isName(row, names.size() - 1)) {
+            throw new InvalidTextException(
+                    row.line(), "this row repeats the header, as in files that were joined. Delete the row");
+        }
+    }
+
+    private boolean isName(CsvRow row, int column) {
+        int maxPaddingBytes = 16;
+        return row.cells().get(column).length <= encodedNames.get(column).length + maxPaddingBytes
+                && ColumnChoice.strip(row.text(column)).equals(names.get(column));
+    }
+
+    private byte[] toObject(CsvRow row) {
+        char before = '{';
+        for (int i = 0; i < names.size(); i++) {
+            if (!names.get(i).isEmpty()) {
+                object.write(before);
+                object.writeJsonString(encodedNames.get(i));
+                object.write(':');
+                object.writeJsonString(row.cells().get(i));
+                before = ',';
+            } else if (!row.isBlank(i)) {
+                throw new IllegalArgumentException("column " + (i + 1) + " has text, but no name in the header on line "
+                        + header.row().line() + ". Name the column, or delete it");
+            }
+        }
+        object.write('}');
+        return object.take();
+    }
+}

@@ -1,0 +1,45 @@
+package io.whorl.backup.text;
+
+import io.whorl.api.BucketOptions;
+import io.whorl.backup.bucket.BackupEntry;
+import java.io.IOException;
+
+/** Reads the entries of a text file sequentially. */
+public interface EntryReader extends AutoCloseable {
+    /**
+     * An entry with its position in the file.
+     *
+     * @param line the line on which the entry starts, counting from 1
+     */
+    record ParsedEntry(BackupEntry entry, long line) {}
+
+    /** Returns a reader of CSV with any separator. */
+    static EntryReader ofCsv(TextFile file, BucketOptions options, ColumnChoice columns) throws IOException {
+        CsvHeader header = CsvHeader.find(file, options, columns);
+        return columns.isTable()
+                ? new CsvTableReader(file, header, options, columns)
+                : new CsvExportReader(file, header, options, columns);
+    }
+
+    /** Returns a reader of JSON objects. Line breaks are insignificant, and the objects may be in a top-level array. */
+    static EntryReader ofJson(TextFile file, BucketOptions options, ColumnChoice columns) throws IOException {
+        return columns.isTable()
+                ? new JsonTableReader(file, options, columns)
+                : new JsonExportReader(file, options, columns);
+    }
+
+    /**
+     * Returns the next entry, or null at the end of the file.
+     *
+     * @throws InvalidTextException if the input is malformed
+     */
+    ParsedEntry next() throws IOException;
+
+    /** Returns the number of rows above the header that have text, and that the reader skips. */
+    default int titleRows() {
+        return 0;
+    }
+
+    @Override
+    void close() throws IOException;
+}

@@ -1,0 +1,115 @@
+package io.whorl.backup.text;
+
+import com.fasterxml.jackson.core.JsonToken;
+import io.whorl.api.BucketOptions;
+import io.whorl.backup.bucket.BackupEntry;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Reads JSON objects in the export layout. */
+final class JsonExportReader extends JsonReader {
+    private final BucketOptions options;
+    private final ColumnChoice columns;
+
+    JsonExportReader(TextFile file, BucketOptions options, ColumnChoice columns) throws IOException {
+        super(file);
+        this.options = options;
+        this.columns = columns;
+    }
+
+    @Override
+    BackupEntry readObject() throws IOException {
+        byte[] part = null;
+        byte[] key = null;
+        long expiry = BackupEntry.BUCKET_DEFAULT_EXPIRY;
+        SiblingList values = null;
+        boolean base64 = false;
+        boolean plain = false;
+        Map<String, String> fields = new HashMap<>();
+        for (String field = nextField(); field != null; field = nextField()) {
+            base64 |= field.endsWith(TextLayout.BASE64);
+            plain |= !field.endsWith(TextLayout.BASE64)
+                    && !field.equals(TextLayout.EXPIRES)
+                    && !field.equals(TextLayout.COUNT);
+            String previousField = fields.put(canonicalName(field), field);
+            if (previousField != null) {
+                throw new InvalidTextException(
+                        tokenLine(),
+                        "'" + field + "' would replace the '" + previousField
+                                + "' of the same object. Write one object for each key, with all its values in the"
+                                + " array 'values'");
+            }
+            switch (field) {
+                case "part", "part64" -> part = readKey(field);
+                case "key", "key64" -> key = readKey(field);
+                case "value", "value64", "values", "values64", "count" -> values = readValues(field);
+                case "expires" -> {
+                    byte[] text = readValue();
+                    expiry = columns.ignoresExpires() ? expiry : columns.parseExpiry(text);
+                }
+                default -> throw unknownField(field);
+            }
+        }
+        if (base64 && plain) {
+            throw new IllegalArgumentException(
+                    "an entry must use Base64 (key64, values64) for all of its fields or for none");
+        }
+        if (key == null || values == null || values.isEmpty() || options.partitionKeys() != (part != null)) {
+            throw new IllegalArgumentException("a field is missing or unexpected; an entry of this bucket must have "
+                    + (options.partitionKeys() ? "part, " : "") + "key and "
+                    + (options.counters() ? "count" : "at least one value") + ", but this one has "
+                    + (names.isEmpty() ? "no fields" : Excerpt.list(names)) + ". " + ColumnChoice.ADVICE);
+        }
+        return values.toEntry(TextLayout.of(options, base64).parseKey(part, key), expiry);
+    }
+
+    /** Returns the same name for all fields that set the same property, such as {@code key} and {@code key64}. */
+    private static String canonicalName(String field) {
+        return switch (field) {
+            case "part64" -> TextLayout.PART;
+            case "key64" -> TextLayout.KEY;
+            case "value64", "values", "values64", "count" -> TextLayout.VALUE;
+            default -> field;
+        };
+    }
+
+    /** Reads the rest of the object, so that the message can list all of its fields. */
+    private InvalidTextException unknownField(String field) throws IOException {
+        long line = tokenLine();
+        do {
+            parser.skipChildren();
+        } while (nextField() != null);
+        return new InvalidTextException(
+                line,
+                "unknown field " + Excerpt.quoted(field)
+                        + "; an export has key, values and expires, but the fields are " + Excerpt.list(names) + ". "
+                        + ColumnChoice.ADVICE);
+    }
+
+    private byte[] readKey(String field) throws IOException {
+        requireKeyToken(parser.currentToken(), field);
+        return readValue();
+    }
+
+    private SiblingList readValues(String field) throws IOException {
+        SiblingList values = new SiblingList(TextLayout.of(options, field.endsWith(TextLayout.BASE64)));
+        if (field.startsWith("values") && parser.currentToken() == JsonToken.START_ARRAY) {
+            while (parser.nextToken() != JsonToken.END_ARRAY) {
+                values.add(readText(field));
+            }
+        } else {
+            boolean isCount = field.equals(TextLayout.COUNT) && parser.currentToken() == JsonToken.VALUE_NUMBER_INT;
+            values.add(isCount ? readValue() : readText(field));
+        }
+        return values;
+    }
+
+    private byte[] readText(String field) throws IOException {
+        if (parser.currentToken() != JsonToken.VALUE_STRING) {
+            throw new InvalidTextException(
+                    tokenLine(), "'" + field + "' must be a JSON string in an export. " + ColumnChoice.ADVICE);
+        }
+        return readValue();
+    }
+}

@@ -1,0 +1,265 @@
+package io.whorl.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.whorl.Whorl;
+import io.whorl.api.Bucket;
+import io.whorl.api.Codec;
+import io.whorl.api.CompositeKey;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.SequenceInputStream;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Imports tables and JSON objects that no export wrote. */
+class TableImportTest {
+    private static final String CLEAN = "id,name\n1,Zoë\n02,\"Bo, Jr.\"\n";
+    private static final Map<String, String> OBJECTS =
+            Map.of("1", "{\"id\":\"1\",\"name\":\"Zoë\"}", "02", "{\"id\":\"02\",\"name\":\"Bo, Jr.\"}");
+
+    private static Whorl node;
+    private static int bucketCount;
+
+    private String name;
+    private Bucket<String, String> bucket;
+
+    @BeforeAll
+    static void start() {
+        node = Whorl.builder().partitions(1).start();
+    }
+
+    @AfterAll
+    static void close() {
+        node.close();
+    }
+
+    @BeforeEach
+    void create() {
+        name = "bucket-" + bucketCount++;
+        bucket = node.bucket(name, Codec.utf8(), Codec.utf8());
+    }
+
+    private static Import of(String text) {
+        return of(text.getBytes(UTF_8));
+    }
+
+    private static Import of(byte[] bytes) {
+        return Import.from(new ByteArrayInputStream(bytes));
+    }
+
+    private Map<String, String> contents() {
+        return bucket.scan().stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    }
+
+    private void assertRejected(Import source, String... parts) {
+        assertThatThrownBy(() -> source.into(node, name))
+                .isInstanceOf(BackupException.class)
+                .hasMessageContainingAll(parts)
+                .message()
+                .doesNotContain("x".repeat(81), "`")
+                .hasSizeLessThan(600);
+        assertThat(contents()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                CLEAN,
+                "\ufeff\"id\",\"name\"\r\n\"1\",\"Zoë\"\r\n\"02\",\"Bo, Jr.\"\r\n\"\",\"\"\r\n",
+                "id;name;;\r1;Zoë;;\r;;;\r02;Bo, Jr.;;\r;;;",
+                "id\tname\n1\tZoë\n02\tBo, Jr.",
+                "sep=:\nid:name\n1:Zoë\n02:Bo, Jr.\n",
+                "\"id\", \"name\"\n1,   Zoë\n02, \"Bo, Jr.\"\n",
+                " id ,,name \n1,,Zoë\n02,,\"Bo, Jr.\"\n",
+                "Users, as of Monday\n" + CLEAN,
+                "[{\"id\": \"1\", \"name\": \"Zo\\u00eb\"},\n {\"id\": \"02\",\n \"name\": \"Bo, Jr.\"}]"
+            })
+    void every_dialect_gives_the_same_objects(String text) {
+        for (Charset charset : List.of(UTF_8, UTF_16, Charset.forName("X-UTF-32LE-BOM"))) {
+            String withOneMark = charset == UTF_8 ? text : text.replace("\ufeff", "");
+            assertThat(of(withOneMark.getBytes(charset)).key("ID").into(node, name))
+                    .isEqualTo(2);
+            assertThat(contents()).isEqualTo(OBJECTS);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\n", "\r\n", "\r"})
+    void cells_stay_as_they_are(String lineEnd) {
+        String cell = "'=1\r\n\n\r\t\u0001\\ \"";
+        String table = "id,text" + lineEnd + "1,\"" + cell.replace("\"", "\"\"") + "\"" + lineEnd;
+        of(table).key("id").value("text").into(node, name);
+        assertThat(bucket.get("1")).contains(cell);
+        of(table).key("id").into(node, name);
+        assertThat(bucket.get("1")).contains("{\"id\":\"1\",\"text\":\"'=1\\r\\n\\n\\r\\t\\u0001\\\\ \\\"\"}");
+    }
+
+    @Test
+    void json_keeps_its_structure_and_its_digits() {
+        String id = "12345678901234567890";
+        String nested = "{\"id\":[1.10,{},[],null,true,\"\\\"\"],\"b\":1e400}";
+        String object = "{\"a\":" + nested + ",\"id\":" + id + ",\"long\":\"" + "🍐é".repeat(40_000) + "\"}";
+        of(object.replace(",", " ,\n")).key("id").into(node, name);
+        assertThat(bucket.get(id)).contains(object);
+        of(object).key("id").value("a").into(node, name);
+        assertThat(bucket.get(id)).contains(nested);
+        of("{\"key\":7,\"value\":\"seven\",\"expires\":null}").into(node, name);
+        assertThat(bucket.get("7")).contains("seven");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "id,name,email\n1,Ann,a@example.org\n",
+                "Users, Monday\n\nid;name;email\n1;Ann;a@example.org\n",
+                "[{\"id\":1,\"name\":{\"first\":\"Ann\"},\"email\":null}]"
+            })
+    void the_error_for_a_missing_choice_lists_the_columns(String text) {
+        assertRejected(of(text), "'id', 'name', 'email'", "--key", "--value");
+        assertRejected(of(text).key("user"), "'user'", "'id', 'name', 'email'", "--key");
+        assertRejected(of(text).key("id").value("mail"), "'mail'", "'id', 'name', 'email'", "--value");
+    }
+
+    @Test
+    void rows_that_could_be_misread_are_rejected_with_their_line() {
+        Map.of(
+                        CLEAN + "3\n",
+                        "line 4: the row has no cell for column 'name'",
+                        CLEAN + "3,Cy,Jr.\n",
+                        "line 4: there are more cells",
+                        CLEAN + "02,Cy\n",
+                        "The key is '02', first on line 3",
+                        CLEAN + " ,Cy\n",
+                        "line 4: the key is empty",
+                        CLEAN + "\ufeff" + CLEAN,
+                        "line 4: this row repeats the header",
+                        CLEAN + "3,\"Cy\n4,\"Di\"\n",
+                        "line 4: a quote is opened here",
+                        "Users\n3,Cy\n" + CLEAN,
+                        "line 2: this row looks like data",
+                        "id,name,name\n1,a,b\n",
+                        "line 1: two columns are named 'name'",
+                        ",id\n0,1\n",
+                        "line 2: column 1 has text, but no name",
+                        "id,expires\n1,12/27\n",
+                        "--ignore-expires")
+                .forEach((text, message) -> assertRejected(of(text).key("id"), message));
+        Map.of(
+                        "{\"id\":1}\n{\"id\":\"1\"}", "line 2: this key already appears",
+                        "{\"id\":1}\n{\"id\":null}", "line 2: 'id' must be a JSON string or a number",
+                        "{\"id\":1,\n\"a\":1,\"a\":2}", "line 2: the object has two fields named 'a'",
+                        "{\"id\":1,\"a\":\"\\ud800\"}", "line 1: the text contains an unpaired surrogate",
+                        "{\"id\":1,\"a\":NaN}", "line 1: invalid JSON",
+                        "[{\"id\":1},\n{\"id\":2}", "line 2: invalid JSON",
+                        "PK\3\4", "line 1: this is a workbook")
+                .forEach((text, message) -> assertRejected(of(text).key("id"), message));
+    }
+
+    @Test
+    void messages_quote_only_the_start_of_long_text() {
+        String text = "x".repeat(5_000);
+        assertRejected(of(text), "line 1");
+        assertRejected(of((text + ",").repeat(20)), "more");
+        assertRejected(of("key,value,expires\na,b," + text), "line 2");
+        assertRejected(of("key64,value64\nAA==,!" + text), "line 2");
+        assertRejected(of("id\n" + text + "\n" + text).key("id"), "line 3");
+        assertRejected(of("{\"" + text + "\":1}"), "line 1");
+        assertRejected(of("{\"key\":" + text + "}"), "line 1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"id,a\n1,|x", "id,a\n1,\"|x\n", "id,a\n1|,", "\n{\"id\":1,\"a\":[|1,", "\n{\"id\":1,\"a\":\"|x"})
+    void an_endless_row_is_rejected(String startAndRepetition) {
+        String[] parts = startAndRepetition.split("\\|");
+        InputStream endless = new InputStream() {
+            private int position;
+
+            @Override
+            public int read() {
+                return parts[1].charAt(position++ % parts[1].length());
+            }
+        };
+        InputStream start = new ByteArrayInputStream(parts[0].getBytes(UTF_8));
+        assertRejected(Import.from(new SequenceInputStream(start, endless)).key("id"), "line 2");
+    }
+
+    @Test
+    void all_members_of_a_gzip_stream_are_read_and_a_truncated_one_is_rejected() throws IOException {
+        byte[] first = gzip("id,name\n1,Zoë\n");
+        assertRejected(of(Arrays.copyOf(first, first.length - 5)).key("id"), "gzip data is damaged");
+
+        InputStream pipe = new SequenceInputStream(
+                new ByteArrayInputStream(first), new ByteArrayInputStream(gzip("02,\"Bo, Jr.\"\n")));
+        Import.from(pipe).key("id").into(node, name);
+        assertThat(contents()).isEqualTo(OBJECTS);
+    }
+
+    private static byte[] gzip(String text) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (OutputStream out = new GZIPOutputStream(bytes)) {
+            out.write(text.getBytes(UTF_8));
+        }
+        return bytes.toByteArray();
+    }
+
+    @Test
+    void the_report_counts_what_was_left_out() {
+        String table = "Coupons\nid,Expires\n1,2020-01-01\n2,4102444800\n3,null\n";
+        bucket.put("3", "mine");
+
+        assertThat(of(table).key("id").keepExisting().run(node, name)).isEqualTo(new ImportReport(1, 1, 1, 1));
+        assertThat(bucket.fetch("2").expiry()).isPresent();
+        assertThat(of(table).key("id").ignoreExpires().run(node, name)).isEqualTo(new ImportReport(3, 0, 0, 1));
+        assertThat(bucket.fetch("2").expiry()).isEmpty();
+    }
+
+    @Test
+    void columns_can_be_counts_and_partition_keys() {
+        var stock = node.counters("stock", Codec.utf8());
+        var orders = node.bucket("orders", Codec.composite(Codec.utf8(), Codec.utf8()), Codec.utf8());
+        String table = "shop,item,amount\nnorth,lamp,-5\n";
+
+        of(table).key("item").value("amount").into(node, "stock");
+        of(table).part("shop").key("item").value("amount").into(node, "orders");
+
+        assertThat(stock.get("lamp")).isEqualTo(-5);
+        assertThat(orders.get(CompositeKey.of("north", "lamp"))).contains("-5");
+        assertRejected(of(table).part("shop").key("item"), "only one part");
+    }
+
+    @Test
+    void the_documented_calls_work(@TempDir Path directory) throws IOException {
+        Bucket<String, String> users = node.bucket("users", Codec.utf8(), Codec.utf8());
+        Bucket<String, String> emails = node.bucket("emails", Codec.utf8(), Codec.utf8());
+        Files.writeString(directory.resolve("users.csv"), "id,name\n7,Ann\n");
+        InputStream stream = new ByteArrayInputStream("{\"id\":7,\"email\":\"ann@example.org\"}".getBytes(UTF_8));
+
+        Import.from(directory.resolve("users.csv")).key("id").into(node, "users");
+        ImportReport report = Import.from(stream).key("id").value("email").run(node, "emails");
+
+        assertThat(report.written()).isOne();
+        assertThat(users.get("7")).contains("{\"id\":\"7\",\"name\":\"Ann\"}");
+        assertThat(emails.get("7")).contains("ann@example.org");
+    }
+}

@@ -1,0 +1,108 @@
+package io.whorl.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.Whorl;
+import io.whorl.api.Bucket;
+import io.whorl.api.Codec;
+import io.whorl.cli.CommandRunner.Printed;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ImportCommandTest {
+    private static Whorl node;
+    private static Bucket<String, String> users;
+    private static Path config;
+    private static CommandRunner whorl;
+
+    @TempDir
+    private static Path directory;
+
+    @BeforeAll
+    static void start() throws IOException {
+        node = Whorl.builder().partitions(1).listen("127.0.0.1", 0).start();
+        users = node.bucket("users", Codec.utf8(), Codec.utf8());
+        config = Files.writeString(directory.resolve("whorl.properties"), "at=" + node.address() + "\n");
+        whorl = CommandRunner.with("--config", config.toString());
+    }
+
+    @AfterAll
+    static void close() {
+        node.close();
+    }
+
+    @Test
+    void names_the_columns_and_the_flags_and_counts_expired_rows() throws IOException {
+        String file = Files.writeString(directory.resolve("users.txt"), "id,name,expires\n1,Ann,\n2,Bo,2020-01-01\n")
+                .toString();
+
+        Printed rejected = whorl.run("import", "users", file, "--format", "csv");
+        assertThat(rejected.code()).isEqualTo(4);
+        assertThat(rejected.err()).contains("'id', 'name'", "--key", "--value").doesNotContain("(…)");
+
+        assertThat(whorl.out("import", "users", file, "--format", "csv", "--key", "id"))
+                .isEqualToIgnoringNewLines("users: 1 keys imported, 1 expired keys left out");
+        assertThat(whorl.out("import", "users", file, "--format", "csv", "--key", "id", "--value", "name", "--json"))
+                .isEqualToIgnoringNewLines("{\"bucket\":\"users\",\"keys\":1,\"expired\":1}");
+        assertThat(users.get("1")).contains("Ann");
+    }
+
+    @Test
+    void reads_standard_input() {
+        InputStream before = System.in;
+        System.setIn(new ByteArrayInputStream("{\"id\": 9}".getBytes(StandardCharsets.UTF_8)));
+        try {
+            whorl.out("import", "users", "-", "--key", "id");
+        } finally {
+            System.setIn(before);
+        }
+        assertThat(users.get("9")).contains("{\"id\":9}");
+    }
+
+    @Test
+    @Tag("slow")
+    void finds_a_repeated_key_among_two_million_in_a_small_heap() throws IOException, InterruptedException {
+        Path file = directory.resolve("large.csv");
+        try (Writer out = Files.newBufferedWriter(file)) {
+            out.write("id,name\n");
+            for (int id = 0; id < 2_000_000; id++) {
+                out.write(id + ",Ann\n");
+            }
+            out.write("5,Bo\n");
+        }
+        Path output = directory.resolve("output");
+        Process process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Xmx64m",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Main.class.getName(),
+                        "import",
+                        "users",
+                        "-",
+                        "--key=id",
+                        "--config=" + config)
+                .redirectInput(file.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        try {
+            assertThat(process.waitFor(2, TimeUnit.MINUTES)).isTrue();
+        } finally {
+            process.destroyForcibly();
+        }
+        assertThat(Files.readString(output)).contains("standard input, line 2000002", "first on line 7");
+        assertThat(process.exitValue()).isEqualTo(4);
+    }
+}
