@@ -12,7 +12,7 @@ import java.util.Optional;
  * them with {@link CountsSuite}. Each bound is the value that the check measures plus some slack.
  */
 final class AllocationBounds {
-    static final int MAX_PUT_BYTES = 13_000;
+    static final int MAX_PUT_BYTES = 6_000;
     static final int MAX_GET_BYTES = 2_800;
 
     private static final Map<String, Integer> BY_CELL = Map.of("put100x16", MAX_PUT_BYTES, "get100x16", MAX_GET_BYTES);
