@@ -17,6 +17,7 @@ import io.whorl.core.message.FollowMessage.FollowResult.FollowStatus;
 import io.whorl.core.message.FollowMessage.FollowSource;
 import io.whorl.core.message.RejectionReason;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaRegistry;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.Member;
@@ -26,6 +27,7 @@ import io.whorl.core.spi.Lane;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.RetiredIncarnations;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -39,7 +41,11 @@ import java.util.function.LongSupplier;
  * {@link #submit}.
  */
 public final class FollowRouter {
+    /** How long dots stay logged while a bucket has a follower: enough for a fail-over or a quick restart. */
+    private static final long FOLLOWED_RETENTION_NANOS = 30_000_000_000L;
+
     private final ShardContext shard;
+    private final ReplicaRegistry replicas;
     private final FollowedBuckets followed;
     private final FollowService service;
     private final RemoteReplicas remote;
@@ -53,6 +59,7 @@ public final class FollowRouter {
             LongSupplier requestIds,
             Runnable onQuarantine) {
         this.shard = shard;
+        this.replicas = replicas;
         this.followed = followed;
         this.service = new FollowService(shard, replicas, incarnation, onQuarantine);
         this.remote = new RemoteReplicas(shard, requestIds);
@@ -317,5 +324,27 @@ public final class FollowRouter {
     /** Called when replicas may have been moved, dropped or quarantined. */
     public void recheckParked() {
         service.recheckAll();
+    }
+
+    /** Tells each replica for how long to keep its dot log. Called in every round, before the logs are pruned. */
+    public void retainLogs() {
+        long now = shard.now();
+        long bucket = 0;
+        long periodNanos = 0;
+        for (Replica replica : replicas.openReplicas()) {
+            if (replica.id().bucket() != bucket) {
+                bucket = replica.id().bucket();
+                periodNanos = retentionNanos(bucket, now);
+            }
+            replica.maintenance().retainLog(periodNanos, now);
+        }
+    }
+
+    private long retentionNanos(long bucket, long now) {
+        Duration configured = shard.state()
+                .bucket(bucket)
+                .flatMap(definition -> definition.options().keepChanges())
+                .orElse(Duration.ZERO);
+        return Math.max(configured.toNanos(), followed.isFollowed(bucket, now) ? FOLLOWED_RETENTION_NANOS : 0);
     }
 }

@@ -7,6 +7,7 @@ import io.whorl.core.message.FollowMessage.FollowResult;
 import io.whorl.core.message.FollowMessage.FollowResult.FollowStatus;
 import io.whorl.core.message.FollowMessage.FollowSource;
 import io.whorl.core.message.RejectionReason;
+import io.whorl.core.meter.Counter;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaRegistry;
 import io.whorl.core.ring.BucketDefinition;
@@ -97,6 +98,7 @@ final class FollowService {
                     park(pending);
                 } else {
                     unpark(pending);
+                    shard.meters().add(Counter.CHANGES_SENT, result.entries().size());
                     pending.responder.onResult(result);
                 }
             }

@@ -144,6 +144,10 @@ public enum Counter {
      * missing the dots.
      */
     DOT_LOG_OVERFLOWS,
+    /** Keys that replicas on this node have sent to followers. */
+    CHANGES_SENT,
+    /** Partitions that followers on this node had to list, because changes may have been missed. */
+    CHANGES_MISSED,
     /** Keys that this node evicted from bounded buckets. The other replica nodes merge the delete without counting it. */
     EVICTIONS,
     /** Times that the disk became too full for writes. */

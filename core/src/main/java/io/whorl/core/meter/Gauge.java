@@ -21,4 +21,6 @@ public enum Gauge {
     EVENTS_BEHIND,
     /** Replicas that are being streamed from another replica node. */
     STREAMS,
+    /** Dots that all replicas have, and that stay in the dot logs only for change streams. */
+    DOTS_KEPT,
 }

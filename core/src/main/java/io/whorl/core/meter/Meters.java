@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 public final class Meters {
     private final AtomicLongArray counts = new AtomicLongArray(Counter.values().length);
     private final RequestMeters requests = new RequestMeters();
+    private final FollowerMeters followers = new FollowerMeters();
     private final List<Gauges> lanes;
 
     /** Creates the meters of a node with one lane. */
@@ -45,6 +46,11 @@ public final class Meters {
     /** Returns the metrics of the application's requests. */
     public RequestMeters requests() {
         return requests;
+    }
+
+    /** Returns the metrics of the followers in this process. */
+    public FollowerMeters followers() {
+        return followers;
     }
 
     /** Returns the gauges of one lane. */

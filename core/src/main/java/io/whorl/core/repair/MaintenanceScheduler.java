@@ -43,8 +43,8 @@ final class MaintenanceScheduler {
         if (!local.isRepairable()) {
             return false;
         }
-        // A logged dot is one that a peer may lack or has not reported as durable, so it needs further rounds.
-        boolean busy = local.startRound() | !replica.logged().isEmpty();
+        // An owed dot is one that a peer may lack or has not reported as durable, so it needs further rounds.
+        boolean busy = local.startRound() | !replica.owed().isEmpty();
         if (replica.repair().isUnsettled()) {
             if (settling.add(local)) {
                 settle(local);

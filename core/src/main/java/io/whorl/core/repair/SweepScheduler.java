@@ -103,7 +103,10 @@ final class SweepScheduler {
             return;
         }
         if (!replica.bucket().expiresAsWholeRecord()
-                || (hasSwept && local.isRepairable() && !replica.maintenance().isLogging() && isComplete(replica))) {
+                || (hasSwept
+                        && local.isRepairable()
+                        && replica.maintenance().owed().isEmpty()
+                        && isComplete(replica))) {
             sweep(local, 0);
         }
     }

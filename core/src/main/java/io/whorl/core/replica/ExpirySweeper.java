@@ -22,7 +22,7 @@ import java.util.TreeMap;
  * on disk. To other replicas the removal looks like a delete that has seen the removed value.
  *
  * <p>In last-write-wins buckets and for counters, the whole record expires with its newest sibling; otherwise an older
- * value would reappear. Such a record is removed in one step, and only after its siblings have left the dot log and
+ * value would reappear. Such a record is removed in one step, and only after every replica has its siblings and
  * this replica has seen everything that its peers are known to have seen, because an older value may still be in
  * flight. If one of the siblings has not expired itself, the removal is an ordinary delete with its own dot, because
  * other replicas may keep that sibling.
@@ -39,13 +39,16 @@ final class ExpirySweeper {
     private final BucketDefinition bucket;
     private final ExpiryIndex index;
     private final ReplicaStore store;
+    private final LogRetention retention;
     private final KeyWriter writer;
     private final PlantedBugs bugs;
 
-    ExpirySweeper(BucketDefinition bucket, ReplicaStore store, KeyWriter writer, PlantedBugs bugs) {
+    ExpirySweeper(
+            BucketDefinition bucket, ReplicaStore store, LogRetention retention, KeyWriter writer, PlantedBugs bugs) {
         this.bucket = bucket;
         this.index = store.expiryIndex();
         this.store = store;
+        this.retention = retention;
         this.writer = writer;
         this.bugs = bugs;
     }
@@ -117,7 +120,7 @@ final class ExpirySweeper {
         }
         Record stored = store.records().get(key);
         if (isWholeDue(stored, now)
-                && !isLogged(stored)
+                && !isOwed(stored)
                 && !stored.siblings().stream().allMatch(sibling -> isDue(sibling, now))) {
             writer.write(key, new Mutation(null, null, 0), 0, Long.MAX_VALUE);
         }
@@ -127,8 +130,11 @@ final class ExpirySweeper {
         return !stored.siblings().isEmpty() && isDue(stored.newestFirst().get(0), now);
     }
 
-    private boolean isLogged(Record stored) {
-        return !store.log().dots().intersect(stored.siblingDots()).isEmpty();
+    private boolean isOwed(Record stored) {
+        return !retention
+                .owed(store.log().dots())
+                .intersect(stored.siblingDots())
+                .isEmpty();
     }
 
     private void sweepWhole(byte[] key, Record stored, long now, boolean complete, WriteBatch batch) {
@@ -143,7 +149,7 @@ final class ExpirySweeper {
                     batch);
             return;
         }
-        if (!complete || isLogged(stored)) {
+        if (!complete || isOwed(stored)) {
             long waited = (now - stored.newestFirst().get(0).expiry()) / MINUTE_MILLIS;
             int nextCheckMinute = (int) (now / MINUTE_MILLIS + Math.max(1, Math.min(MAX_POSTPONE_MINUTES, waited / 2)));
             index.schedule(key, nextCheckMinute, batch);

@@ -77,8 +77,9 @@ public final class Replica implements SyncScheduler.Participant {
         this.steps = new StepRunner(store, dots);
         this.merger = new RecordMerger(id, storage, store, dots, bugs);
         this.repair = new ReplicaRepair(store, steps, merger);
-        this.maintenance =
-                new ReplicaMaintenance(store, steps, dots, merger, new ExpirySweeper(bucket, store, keyWriter, bugs));
+        LogRetention retention = new LogRetention();
+        this.maintenance = new ReplicaMaintenance(
+                store, steps, dots, merger, retention, new ExpirySweeper(bucket, store, retention, keyWriter, bugs));
     }
 
     /**
@@ -197,6 +198,12 @@ public final class Replica implements SyncScheduler.Participant {
     public DotSet logged() {
         steps.flush();
         return store.log().dots();
+    }
+
+    /** Returns the logged dots that another replica may lack. The other logged dots are kept only for followers. */
+    public DotSet owed() {
+        steps.flush();
+        return maintenance.owed();
     }
 
     public ReplicaHealth health() {

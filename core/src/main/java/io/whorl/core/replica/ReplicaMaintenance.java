@@ -24,15 +24,22 @@ public final class ReplicaMaintenance {
     private final StepRunner steps;
     private final DotGenerator dots;
     private final RecordMerger merger;
+    private final LogRetention retention;
     private final ExpirySweeper sweeper;
 
     ReplicaMaintenance(
-            ReplicaStore store, StepRunner steps, DotGenerator dots, RecordMerger merger, ExpirySweeper sweeper) {
+            ReplicaStore store,
+            StepRunner steps,
+            DotGenerator dots,
+            RecordMerger merger,
+            LogRetention retention,
+            ExpirySweeper sweeper) {
         this.store = store;
         this.healthTracker = store.healthTracker();
         this.steps = steps;
         this.dots = dots;
         this.merger = merger;
+        this.retention = retention;
         this.sweeper = sweeper;
     }
 
@@ -158,15 +165,31 @@ public final class ReplicaMaintenance {
         return !store.log().dots().isEmpty();
     }
 
+    /** Returns the logged dots that another replica may lack, including staged ones. */
+    public DotSet owed() {
+        return retention.owed(store.log().dots());
+    }
+
     /**
-     * Removes from the dot log the dots that are known to be durable on all replicas. If the log still exceeds its
+     * Sets for how long dots stay in the log for followers. Called in every round, before the log is pruned.
+     *
+     * @param periodNanos 0 to keep no dots
+     */
+    public void retainLog(long periodNanos, long now) {
+        retention.update(store.log().dots(), periodNanos, now);
+    }
+
+    /**
+     * Removes from the dot log the dots that are known to be durable on all replicas, unless they are kept for
+     * followers. If the log still exceeds its
      * limit, also removes the first of the remaining dots; a peer that lacks those needs a stream.
      *
      * @param peers for each peer, the dots that are known to be durable there
      * @return the removed dots
      */
     public PruneResult prune(Collection<DotSet> peers, long limit) {
-        PruneResult pruned = store.log().prunable(store.durable(), peers, limit);
+        PruneResult unneeded = store.log().prunable(store.durable(), peers, limit);
+        PruneResult pruned = retention.restrict(unneeded, store.log().dots(), limit);
         return pruned.dots().isEmpty() ? pruned : steps.stage(() -> store.prune(pruned));
     }
 

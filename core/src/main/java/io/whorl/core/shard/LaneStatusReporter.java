@@ -60,14 +60,17 @@ final class LaneStatusReporter {
     void publish() {
         long quarantined = 0;
         long logged = 0;
+        long owed = 0;
         for (Replica replica : replicas.openReplicas()) {
             quarantined += replica.quarantineReason().isPresent() ? 1 : 0;
             logged += replica.logged().size();
+            owed += replica.owed().size();
         }
         gauges.set(Gauge.REPLICAS, replicas.size());
         gauges.set(Gauge.REPLICAS_IN_DOUBT, quarantined);
         gauges.set(Gauge.REPLICAS_CATCHING_UP, catchingUp());
-        gauges.set(Gauge.DOTS_LOGGED, logged);
+        gauges.set(Gauge.DOTS_LOGGED, owed);
+        gauges.set(Gauge.DOTS_KEPT, logged - owed);
         if (rounds++ % ROUNDS_PER_LAG_UPDATE == 0) {
             publishLag();
         }

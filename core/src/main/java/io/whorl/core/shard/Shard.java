@@ -441,6 +441,7 @@ public final class Shard {
     }
 
     private boolean runRepairRound() {
+        followers.retainLogs();
         boolean busy = retirement.retryUnfinished(context.hasSpace()) | antiEntropy.runRound() | recovery.runRound();
         if (requests.size() == 0) {
             roster.idleEmptyReplicas();

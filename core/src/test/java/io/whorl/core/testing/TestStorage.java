@@ -47,6 +47,9 @@ public final class TestStorage implements StorageEngine {
     /** Runs at the start of every {@link #apply}. */
     public Runnable onApply = () -> {};
 
+    /** True once the node has allowed a journal. */
+    public boolean journalAllowed;
+
     public TestStorage() {
         for (Space space : Space.values()) {
             spaces.put(space, new TreeMap<>());
@@ -113,6 +116,11 @@ public final class TestStorage implements StorageEngine {
     @Override
     public void acknowledgePreviousShutdown() {
         opened = PreviousShutdown.PROCESS_DIED;
+    }
+
+    @Override
+    public void allowJournal() {
+        journalAllowed = true;
     }
 
     @Override

@@ -78,7 +78,11 @@ public enum Checker {
     /** P9: a node keeps running after a disk error. */
     SERVED_AFTER_ERROR("P9"),
     /** P3: a node of a settled cluster stores more of a bounded bucket than its bound. */
-    OVER_BOUND("P3");
+    OVER_BOUND("P3"),
+    /** P4: a follower's map or a near cache differs from its bucket after the cluster has settled. */
+    FOLLOWER_DIVERGED("P4"),
+    /** P3: a follower receives an older state of a key than before, without an announcement. */
+    FOLLOWER_WENT_BACK("P3");
 
     private final String promise;
 

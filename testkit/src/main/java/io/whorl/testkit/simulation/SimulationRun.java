@@ -1,6 +1,7 @@
 package io.whorl.testkit.simulation;
 
 import io.whorl.api.BucketOptions;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.config.Config;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
@@ -16,6 +17,7 @@ import io.whorl.testkit.simulation.clients.BatchingClients;
 import io.whorl.testkit.simulation.clients.CachingClients;
 import io.whorl.testkit.simulation.clients.CountingClients;
 import io.whorl.testkit.simulation.clients.ExpiringClients;
+import io.whorl.testkit.simulation.clients.FollowingClients;
 import io.whorl.testkit.simulation.clients.RegisterClients;
 import io.whorl.testkit.simulation.clients.ResizeReadClient;
 import io.whorl.testkit.simulation.clients.ScanningClients;
@@ -42,6 +44,7 @@ final class SimulationRun {
     private static final double EXPIRY_PROBABILITY = 0.3;
     private static final double BOUND_PROBABILITY = 0.25;
     private static final double REGISTERS_PROBABILITY = 0.2;
+    private static final double FOLLOWERS_PROBABILITY = 0.4;
     /** The fraction of runs with a rolling upgrade, among those whose buckets the first release supports. */
     private static final double UPGRADE_PROBABILITY = 0.3;
     /** The fraction of runs in which faults may destroy enough copies of a write to void guarantee P1. */
@@ -64,6 +67,7 @@ final class SimulationRun {
     private final ExpiringClients expiringClients;
     private final CachingClients cachingClients;
     private final RegisterClients registerClients;
+    private final FollowingClients followingClients;
     private final FaultInjector injector;
     private final List<BucketDefinition> buckets = new ArrayList<>();
     private final ConvergencePhase convergence;
@@ -111,6 +115,14 @@ final class SimulationRun {
                 new BatchingClients(kernel, options, history, outcomes, violations, buckets, random.fork("batching"));
         this.expiringClients = new ExpiringClients(kernel, options, history, outcomes, random.fork("expiring"));
         this.cachingClients = new CachingClients(kernel, options, history, outcomes, random.fork("caching"));
+        this.followingClients = new FollowingClients(
+                kernel,
+                options,
+                history,
+                violations,
+                clients,
+                PlantedBugs.of(simulation.plantedBug()),
+                random.fork("following"));
         this.registerClients = new RegisterClients(kernel, options, hostRegistry, violations, random.fork("registers"));
         MemberFaults memberFaults =
                 new MemberFaults(kernel, hostRegistry, history, options, buckets, this::joiningConfig);
@@ -203,9 +215,11 @@ final class SimulationRun {
             expiringClients.stop();
             cachingClients.stop();
             registerClients.stop();
+            followingClients.stop();
             // A message sent before the healing may still arrive, however late, and be executed.
             kernel.runUntil(Math.max(network.lastArrival(), kernel.now() + options.timeout()));
             if (convergence.settle("after the faults")
+                    && followingClients.check()
                     && registerClients.check(convergence::isLossAccepted)
                     && batchingClients.readAfterHealing()
                     && appendingClients.appendAfterHealing()
@@ -327,6 +341,9 @@ final class SimulationRun {
         expiringClients.begin();
         cachingClients.begin();
         registerClients.begin();
+        if (random.fork("followers").chance(FOLLOWERS_PROBABILITY)) {
+            followingClients.begin(buckets);
+        }
         injector.begin();
         new RollingUpgrade(kernel, hostRegistry, index -> options.nodeConfig(index, simulation.plantedBug()))
                 .begin(simulation.duration().toNanos(), random.fork("upgrade"));
@@ -336,6 +353,7 @@ final class SimulationRun {
     }
 
     private boolean restart() {
+        followingClients.end();
         SplitMixRandom phaseRandom = random.fork("restart");
         for (SimulatedHost host : hostRegistry.surviving()) {
             if (!host.isRunning()) {

@@ -19,6 +19,7 @@ import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.FollowMessage.FollowQuery;
 import io.whorl.core.message.FollowMessage.FollowQuery.FollowMode;
 import io.whorl.core.message.FollowMessage.FollowResult;
+import io.whorl.core.meter.Counter;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.version.RetiredIncarnations;
@@ -36,6 +37,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,6 +67,7 @@ public final class ChangeFeed implements AutoCloseable {
     private final FeedThread thread;
     private final Follower follower;
     private final Runnable onNodeStop = this::onNodeStop;
+    private final LongSupplier lagNanos = () -> lag().toNanos();
     private final Set<CompletableFuture<Optional<Failure>>> waiters = ConcurrentHashMap.newKeySet();
 
     /** Why the feed has ended; null while it runs. */
@@ -136,6 +139,7 @@ public final class ChangeFeed implements AutoCloseable {
         if (requests.isClosed()) {
             throw requests.closedException();
         }
+        requests.node().meters().followers().add(lagNanos);
         requests.addStopListener(onNodeStop);
         try {
             await("subscribe", bucket.reading().timeoutNanos(), this::probe);
@@ -332,6 +336,7 @@ public final class ChangeFeed implements AutoCloseable {
         }
         follower.stop();
         requests.removeStopListener(onNodeStop);
+        requests.node().meters().followers().remove(lagNanos);
         waiters.forEach(waiter -> waiter.complete(Optional.of(failure)));
         return true;
     }
@@ -350,6 +355,9 @@ public final class ChangeFeed implements AutoCloseable {
 
         @Override
         public void onListingEnd(int partition, ListingCause cause) {
+            if (cause != ListingCause.INITIAL) {
+                requests.node().meters().add(Counter.CHANGES_MISSED);
+            }
             listener.onListingEnd(partition, cause);
         }
 

@@ -64,6 +64,8 @@ public record MetricsCollector(NodeMonitor node, NodeResources resources, Option
                 others.stream()
                         .filter(member -> member.status() == PeerStatus.DEAD)
                         .count());
+        gauges.put("followers", meters.followers().count());
+        gauges.put("follower_lag_millis", meters.followers().maxLagMillis());
         gauges.put("storage_full", node.isStorageFull() ? 1L : 0L);
         StorageMemory storage = resources.storage().memory();
         gauges.put("storage_memory_bytes", storage.bytes());

@@ -118,10 +118,12 @@ public final class ConvergenceCheck {
                         "node " + node + (replica == null ? " lacks" : " has quarantined") + " replica " + id);
                 return;
             }
-            if (complete && !replica.logged().isEmpty()) {
+            // Dots that all replicas have may stay only while the bucket has followers.
+            DotSet left = history.followedBuckets().contains(id.bucket()) ? replica.owed() : replica.logged();
+            if (complete && !left.isEmpty()) {
                 addDifference(
                         Checker.LOG_LEFT,
-                        "node " + node + " still has log entries " + replica.logged() + " of replica " + id + "; seen "
+                        "node " + node + " still has log entries " + left + " of replica " + id + "; seen "
                                 + replica.seen() + ", durable " + replica.durable() + "; durable elsewhere "
                                 + durableElsewhere(id, surviving, node));
             }
