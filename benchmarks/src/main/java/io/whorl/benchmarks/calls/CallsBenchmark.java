@@ -18,8 +18,11 @@ public final class CallsBenchmark {
     private static final int NODES = 3;
     private static final int PAIRS = 7;
 
-    private static final List<CallComparison> COMPARISONS =
-            List.of(new AddAndGetComparison(), new BoundedPutComparison(), new WithoutValuesComparison());
+    private static final List<CallComparison> COMPARISONS = List.of(
+            new AddAndGetComparison(),
+            new BoundedPutComparison(),
+            new ImportComparison(),
+            new WithoutValuesComparison());
 
     private CallsBenchmark() {}
 

@@ -1,0 +1,75 @@
+package io.whorl.benchmarks.calls;
+
+import io.whorl.Whorl;
+import io.whorl.api.Bucket;
+import io.whorl.api.Codec;
+import io.whorl.backup.Import;
+import io.whorl.benchmarks.many.PairedComparison;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Compares the import of a CSV table by its key with {@code putAll} calls of 10,000 entries that store the same JSON
+ * objects. The system property {@code rows} sets the size of the table (default 1,000,000).
+ */
+final class ImportComparison implements CallComparison {
+    private static final int ROWS = Integer.getInteger("rows", 1_000_000);
+    private static final int ENTRIES_PER_PUT_ALL = 10_000;
+
+    @Override
+    public String name() {
+        return "import";
+    }
+
+    @Override
+    public void run(List<Whorl> nodes, PairedComparison comparison) throws InterruptedException {
+        Whorl node = nodes.get(0);
+        node.bucket("imported", Codec.utf8(), Codec.utf8());
+        Bucket<String, String> put = node.bucket("put", Codec.utf8(), Codec.utf8());
+        try {
+            Path file = Files.createTempFile("whorl-users", ".csv");
+            try {
+                writeTable(file);
+                comparison.compare(
+                        ROWS + " rows: import",
+                        ROWS,
+                        () -> Import.from(file).key("id").into(node, "imported"),
+                        "putAll",
+                        ROWS,
+                        () -> putAll(put));
+            } finally {
+                Files.delete(file);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static void writeTable(Path file) throws IOException {
+        try (Writer out = Files.newBufferedWriter(file)) {
+            out.write("id,name,email\n");
+            for (int id = 0; id < ROWS; id++) {
+                out.write(id + ",User " + id + ",user" + id + "@example.org\n");
+            }
+        }
+    }
+
+    private static void putAll(Bucket<String, String> bucket) {
+        Map<String, String> entries = new LinkedHashMap<>();
+        for (int id = 0; id < ROWS; id++) {
+            entries.put(
+                    Integer.toString(id),
+                    "{\"id\":\"" + id + "\",\"name\":\"User " + id + "\",\"email\":\"user" + id + "@example.org\"}");
+            if (entries.size() == ENTRIES_PER_PUT_ALL || id == ROWS - 1) {
+                bucket.putAll(entries);
+                entries.clear();
+            }
+        }
+    }
+}
