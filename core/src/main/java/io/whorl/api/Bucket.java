@@ -263,6 +263,37 @@ public interface Bucket<K, V> {
     }
 
     /**
+     * Loads all of this bucket into this process, and returns a live copy of it. Short for {@code changes().view()}; see
+     * {@link Changes#view()} for the memory bound and the failures.
+     */
+    default View<K, V> view() {
+        return changes().view();
+    }
+
+    /**
+     * Returns a handle with a near cache, which keeps the results of recent reads in this process and evicts a key when it
+     * changes. {@link #get}, {@link #containsKey}, {@link #getAll} and {@link #computeIfAbsent} send no request for a key
+     * that is cached. All other calls ask the cluster, as does a {@code getAll} of keys with one partition part.
+     *
+     * <p>The handle reads its own writes, and those of the handles derived from it, which share its cache. Any other write
+     * evicts the key shortly after it is stored. An expired value is never returned. A handle that is {@link #strict}, or
+     * has a higher read quorum than its bucket, always asks the cluster. Callers never share a mutable value: only texts,
+     * numbers, times, enums and records of these are decoded once, and any other value for each call.
+     *
+     * <p>The cache needs no closing; it ends once its handles have been garbage collected. Calls with the same
+     * {@code entries} on one node or client may share a cache. The first call for a bucket blocks until it is followed.
+     *
+     * @param entries the maximum number of cached keys, including keys that were found absent
+     * @param atMost for how long the result of a read is used. This bounds the staleness while changes cannot arrive
+     * @throws IllegalArgumentException if {@code entries} or {@code atMost} is not positive
+     * @throws ChangeRefusedException if a member runs a version without change streams
+     * @throws AccessDeniedException if a client lacks the right {@code read}
+     */
+    default Bucket<K, V> cached(int entries, Duration atMost) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not support near caches");
+    }
+
+    /**
      * Reports which node has which versions of a key, and which nodes store hints for it. The report never contains
      * values. Use it to find out why a read does not return what was written; its {@code toString} prints a table.
      *

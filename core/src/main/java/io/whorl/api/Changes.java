@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 
 /**
  * The changes of a bucket, from {@link Bucket#changes()}. Immutable and thread-safe: each method returns a new instance,
- * and nothing happens before {@link #subscribe}.
+ * and nothing happens before {@link #subscribe} or {@link #view}.
  *
  * <p>Once faults have ended, a subscriber has received the present state of every key that was written since it began,
  * or a {@link KeyEvent.Missed} that concerns the key. Within one subscription a key never goes back to an older state,
@@ -61,4 +61,27 @@ public interface Changes<K, V> {
      * @throws NodeClosedException if the node or client is closed
      */
     Subscription subscribe(Consumer<? super KeyEvent<K, V>> subscriber);
+
+    /** Like {@link #view(long)}, with half of the JVM's maximum heap as the bound. */
+    default View<K, V> view() {
+        return view(Runtime.getRuntime().maxMemory() / 2);
+    }
+
+    /**
+     * Loads these keys into this process, and returns a live copy of them once it is {@linkplain View#awaitCurrent
+     * current}. A view always starts with all keys that exist, so {@link #after} has no effect on it. The handle's read
+     * timeout applies to each step of the loading, not to all of it.
+     *
+     * @param maxBytes the bound on the view's memory, which is estimated: 240 bytes for each key, 240 more for each index,
+     *     and the sizes of the key and the value. Objects other than texts and byte arrays count with four times their
+     *     encoded size
+     * @throws ViewTooLargeException if the keys do not fit in the bound
+     * @throws CodecException if the bucket has keys, but the handle's codecs can decode none of them
+     * @throws RequestTimedOutException if some partition has no read quorum
+     * @throws ChangeRefusedException if a member runs a version without change streams
+     * @throws AccessDeniedException if a client lacks the right {@code read}
+     * @throws NodeClosedException if the node or client is closed
+     * @throws IllegalArgumentException if {@code maxBytes} is not positive
+     */
+    View<K, V> view(long maxBytes);
 }

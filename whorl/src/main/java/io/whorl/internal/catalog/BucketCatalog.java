@@ -13,6 +13,7 @@ import io.whorl.api.WhorlException;
 import io.whorl.api.WriteOptions;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.state.ClusterState;
+import io.whorl.internal.changes.NearCaches;
 import io.whorl.internal.handle.BucketHandle;
 import io.whorl.internal.handle.BucketView;
 import io.whorl.internal.handle.CountersHandle;
@@ -41,6 +42,7 @@ public final class BucketCatalog {
 
     private final RequestDispatcher requests;
     private final LocalLocks localLocks;
+    private final NearCaches nearCaches = new NearCaches();
     private final Duration requestTimeout;
     private final int maxValueSize;
     private final CompletableFuture<ClusterState> admitted;
@@ -130,7 +132,9 @@ public final class BucketCatalog {
                 ReadOptions.defaults(),
                 WriteOptions.defaults(),
                 false,
-                requestTimeout.toNanos());
+                requestTimeout.toNanos(),
+                nearCaches,
+                null);
     }
 
     public void create(String name, BucketOptions options) {

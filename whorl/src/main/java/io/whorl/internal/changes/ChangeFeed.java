@@ -58,8 +58,6 @@ public final class ChangeFeed implements AutoCloseable {
     /** Keeps sums of timeouts from overflowing. */
     private static final Duration MAX_TIMEOUT = Duration.ofDays(3_650);
 
-    private static final long NANOS_PER_MILLI = 1_000_000;
-
     private final FollowedBucket<?, ?> bucket;
     private final RequestDispatcher requests;
     private final FollowScope scope;
@@ -75,8 +73,7 @@ public final class ChangeFeed implements AutoCloseable {
 
     private final AtomicLong listedPages = new AtomicLong();
 
-    /** The cluster's time minus this process's monotonic time, in milliseconds, as of the latest result. */
-    private volatile long clockOffsetMillis;
+    private final FeedClock clock;
 
     /** Creates a feed, which does nothing until one of its start methods is called. */
     public ChangeFeed(FollowedBucket<?, ?> bucket, FollowScope scope, ChangeListener listener) {
@@ -87,7 +84,7 @@ public final class ChangeFeed implements AutoCloseable {
         this.thread = new FeedThread("whorl-changes-" + bucket.definition().name(), this::onTaskFailure);
         this.follower = new Follower(
                 thread, this::send, scope, bucket.definition().options(), new EndingListener(), PlantedBugs.NONE);
-        setClock(requests.node().clock().lower());
+        this.clock = new FeedClock(requests.node().clock());
     }
 
     /** Starts after the writes that exist, and returns once every partition has its position. */
@@ -172,10 +169,11 @@ public final class ChangeFeed implements AutoCloseable {
         CoordinatorOptions options = query.mode() == FollowMode.SURVEY
                 ? reading
                 : new CoordinatorOptions(reading.quorum(), reading.quorums(), Follower.QUERY_TIMEOUT_NANOS);
+        long skippedAtSend = clock.skippedMillis();
         requests.node().follow(bucket.definition(), partition, query, options, new Callback<>() {
             @Override
             public void onSuccess(FollowResult result) {
-                setClock(result.clusterMillis());
+                clock.recordSample(result.clusterMillis(), skippedAtSend);
                 if (query.mode() == FollowMode.LIST) {
                     listedPages.incrementAndGet();
                 }
@@ -189,13 +187,13 @@ public final class ChangeFeed implements AutoCloseable {
         });
     }
 
-    private void setClock(long clusterMillis) {
-        clockOffsetMillis = clusterMillis - System.nanoTime() / NANOS_PER_MILLI;
+    FeedClock clock() {
+        return clock;
     }
 
     /** Returns the cluster's time, with which expiries are compared. A client learns it from the members. */
     public long clusterMillis() {
-        return System.nanoTime() / NANOS_PER_MILLI + clockOffsetMillis;
+        return clock.clusterMillis();
     }
 
     /**
@@ -236,9 +234,7 @@ public final class ChangeFeed implements AutoCloseable {
         CompletableFuture<Optional<Failure>> outcome = new CompletableFuture<>();
         waiters.add(outcome);
         try {
-            if (ended.get() != null) {
-                throw FailureTranslator.exception(ended.get());
-            }
+            requireRunning();
             thread.execute(() -> step.accept(completing(outcome)));
             Optional<Failure> failure = outcome.get(timeoutNanos + GRACE_NANOS, TimeUnit.NANOSECONDS);
             if (failure.isPresent()) {
@@ -294,6 +290,13 @@ public final class ChangeFeed implements AutoCloseable {
     /** Returns false once the feed has been closed or has ended. */
     public boolean isRunning() {
         return ended.get() == null;
+    }
+
+    /** Throws the reason if the feed has ended. */
+    void requireRunning() {
+        if (!isRunning()) {
+            throw FailureTranslator.exception(ended.get());
+        }
     }
 
     /** Stops the feed without notifying the listener, which may still be running when this method returns. */

@@ -3,6 +3,7 @@ package io.whorl.internal.changes;
 import io.whorl.api.Changes;
 import io.whorl.api.KeyEvent;
 import io.whorl.api.Subscription;
+import io.whorl.api.View;
 import io.whorl.core.changes.ChangeToken;
 import io.whorl.core.changes.FollowScope;
 import java.util.ArrayList;
@@ -105,6 +106,14 @@ public record ChangesHandle<K, V>(FollowedBucket<K, V> bucket, FollowScope scope
         }
         stream.startCheckpoints();
         return stream;
+    }
+
+    @Override
+    public View<K, V> view(long maxBytes) {
+        if (maxBytes < 1) {
+            throw new IllegalArgumentException("maxBytes must be positive, but was " + maxBytes);
+        }
+        return LiveView.load(bucket, scope, maxBytes);
     }
 
     @Override

@@ -47,13 +47,13 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
 
     private static final long MIN_RETRY_NANOS = 100_000_000L;
     private static final long MAX_RETRY_NANOS = 5_000_000_000L;
-    private static final long WARN_INTERVAL_NANOS = 10_000_000_000L;
     private static final long MAX_FAILED_BYTES = 4 << 20;
     private static final int BYTES_PER_CHANGE = 256;
 
     private final FollowedBucket<K, V> bucket;
     private final FollowScope scope;
     private final Consumer<? super KeyEvent<K, V>> subscriber;
+    private final ThrottledWarning subscriberFailure;
     private final ChangeFeed feed;
     private final CountDownLatch closed = new CountDownLatch(1);
 
@@ -69,7 +69,6 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
     private long failedBytes;
     private long retryNanos = MIN_RETRY_NANOS;
     private boolean retryScheduled;
-    private long warnedAt = System.nanoTime() - WARN_INTERVAL_NANOS;
 
     private String token;
     private int checkpointsSinceToken;
@@ -89,6 +88,10 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
         this.bucket = bucket;
         this.scope = scope;
         this.subscriber = subscriber;
+        this.subscriberFailure = new ThrottledWarning(
+                LOG,
+                "A subscriber to the changes of bucket '" + bucket.definition().name()
+                        + "' threw an exception; the event will be delivered again");
         this.delivered = new FollowPosition[scope.partitions()];
         Arrays.fill(delivered, FollowPosition.UNKNOWN);
         this.handled = delivered.clone();
@@ -279,14 +282,7 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
             subscriber.accept(event.get());
             return true;
         } catch (Throwable e) { // Other languages of the JVM throw checked exceptions through a Consumer.
-            long now = System.nanoTime();
-            if (now - warnedAt >= WARN_INTERVAL_NANOS) {
-                warnedAt = now;
-                LOG.warn(
-                        "A subscriber to the changes of bucket '{}' threw an exception; the event will be delivered again",
-                        bucket.definition().name(),
-                        e);
-            }
+            subscriberFailure.log(e);
             return false;
         }
     }

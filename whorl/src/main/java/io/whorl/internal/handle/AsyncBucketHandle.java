@@ -26,12 +26,18 @@ final class AsyncBucketHandle<K, V> implements AsyncBucket<K, V> {
 
     @Override
     public CompletableFuture<Optional<V>> get(K key) {
-        return ops.get(key).start();
+        Optional<V> cached = ops.getCached(key);
+        return cached != null
+                ? CompletableFuture.completedFuture(cached)
+                : ops.get(key).start();
     }
 
     @Override
     public CompletableFuture<Boolean> containsKey(K key) {
-        return ops.containsKey(key).start();
+        Boolean cached = ops.containsCached(key);
+        return cached != null
+                ? CompletableFuture.completedFuture(cached)
+                : ops.containsKey(key).start();
     }
 
     @Override
@@ -76,7 +82,10 @@ final class AsyncBucketHandle<K, V> implements AsyncBucket<K, V> {
 
     @Override
     public CompletableFuture<V> computeIfAbsent(K key, Function<? super K, ? extends V> function) {
-        return ops.computeIfAbsent(key, function).start();
+        V cached = ops.presentCached(key, function);
+        return cached != null
+                ? CompletableFuture.completedFuture(cached)
+                : ops.computeIfAbsent(key, function).start();
     }
 
     @Override

@@ -49,12 +49,14 @@ public final class BucketHandle<K, V> implements Bucket<K, V> {
 
     @Override
     public Optional<V> get(K key) {
-        return ops.get(key).await();
+        Optional<V> cached = ops.getCached(key);
+        return cached != null ? cached : ops.get(key).await();
     }
 
     @Override
     public boolean containsKey(K key) {
-        return ops.containsKey(key).await();
+        Boolean cached = ops.containsCached(key);
+        return cached != null ? cached : ops.containsKey(key).await();
     }
 
     @Override
@@ -99,7 +101,8 @@ public final class BucketHandle<K, V> implements Bucket<K, V> {
 
     @Override
     public V computeIfAbsent(K key, Function<? super K, ? extends V> function) {
-        return ops.computeIfAbsent(key, function).await();
+        V cached = ops.presentCached(key, function);
+        return cached != null ? cached : ops.computeIfAbsent(key, function).await();
     }
 
     @Override
@@ -145,6 +148,11 @@ public final class BucketHandle<K, V> implements Bucket<K, V> {
     @Override
     public Changes<K, V> changes() {
         return ChangesHandle.of(view.followed());
+    }
+
+    @Override
+    public Bucket<K, V> cached(int entries, Duration atMost) {
+        return new BucketHandle<>(view.cached(entries, atMost));
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.whorl.core.message.Mutation;
 import io.whorl.core.request.KeyRequest.ExplainRequest;
 import io.whorl.core.request.KeyRequest.ReadRequest;
 import io.whorl.core.request.KeyRequest.WriteRequest;
+import io.whorl.internal.changes.CachedAccess;
 import io.whorl.internal.request.Op;
 import io.whorl.internal.request.PreparedOp;
 import java.time.Duration;
@@ -35,11 +36,51 @@ final class BucketOps<K, V> {
 
     private final CoordinatorOptions writeOptions;
 
+    /** The near cache, if reads may use it; otherwise null. */
+    private final CachedAccess<K, V> cache;
+
     BucketOps(BucketView<K, V> view) {
         this.view = view;
         this.resolve = view::resolve;
         this.readOptions = view.reading(view.readNanos());
         this.writeOptions = view.writing(view.writeNanos());
+        this.cache = view.cacheForReads();
+    }
+
+    /**
+     * Returns what {@link #get} would if the near cache has the key, and otherwise null. A hit is not a request, and is not
+     * counted as one.
+     */
+    Optional<V> getCached(K key) {
+        if (cache == null || key == null) {
+            return null;
+        }
+        try {
+            return cache.get(key, resolve);
+        } catch (RuntimeException e) {
+            // The request fails in the same way, and is counted and reported like any other.
+            return null;
+        }
+    }
+
+    /** Returns what {@link #containsKey} would if the near cache has the key, and otherwise null. */
+    Boolean containsCached(K key) {
+        if (cache == null || key == null) {
+            return null;
+        }
+        try {
+            ReadResult cached = cache.find(key);
+            return cached == null ? null : !cached.siblings().isEmpty();
+        } catch (RuntimeException e) {
+            // As in getCached, the request reports the failure.
+            return null;
+        }
+    }
+
+    /** Returns what {@link #computeIfAbsent} would if the near cache has a value for the key, and otherwise null. */
+    V presentCached(K key, Function<? super K, ? extends V> function) {
+        Optional<V> cached = function == null ? null : getCached(key);
+        return cached == null ? null : cached.orElse(null);
     }
 
     Op<Optional<V>> get(K key) {

@@ -3,19 +3,24 @@ package io.whorl.internal.handle;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.CausalContext;
 import io.whorl.api.Holder;
+import io.whorl.api.Quorums;
 import io.whorl.api.ReadOptions;
 import io.whorl.api.Resolver;
 import io.whorl.api.UnresolvedSiblingsException;
 import io.whorl.api.WriteOptions;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.ReadResult;
+import io.whorl.core.message.Callback;
 import io.whorl.core.message.Mutation;
+import io.whorl.core.request.Gateway;
 import io.whorl.core.request.KeyRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.DotSet.DotSetBuilder;
 import io.whorl.core.version.Sibling;
+import io.whorl.internal.changes.CachedAccess;
 import io.whorl.internal.changes.FollowedBucket;
+import io.whorl.internal.changes.NearCaches;
 import io.whorl.internal.request.Encoding;
 import io.whorl.internal.request.PreparedOp;
 import io.whorl.internal.request.ReplicaLocator;
@@ -39,6 +44,8 @@ import java.util.function.Function;
  * @param resolver the handle's resolver, if it has one
  * @param keepsExpiry whether updates and adds leave the expiry of an existing value as it is
  * @param defaultTimeoutNanos the node's request timeout
+ * @param nearCaches the near caches of the node or client
+ * @param cache the handle's near cache; null if it has none
  */
 public record BucketView<K, V>(
         RequestDispatcher requests,
@@ -49,7 +56,9 @@ public record BucketView<K, V>(
         ReadOptions reading,
         WriteOptions writing,
         boolean keepsExpiry,
-        long defaultTimeoutNanos) {
+        long defaultTimeoutNanos,
+        NearCaches nearCaches,
+        CachedAccess<K, V> cache) {
 
     /** Returns the bucket's current options, which may have changed since the handle was opened. */
     BucketOptions options() {
@@ -66,7 +75,9 @@ public record BucketView<K, V>(
                 reading,
                 writing,
                 keepsExpiry,
-                defaultTimeoutNanos);
+                defaultTimeoutNanos,
+                nearCaches,
+                cache);
     }
 
     BucketView<K, V> with(ReadOptions other) {
@@ -94,9 +105,44 @@ public record BucketView<K, V>(
         return withOptions(reading, writing, true);
     }
 
+    BucketView<K, V> cached(int entries, Duration atMost) {
+        return new BucketView<>(
+                requests,
+                cluster,
+                definition,
+                encoding,
+                resolver,
+                reading,
+                writing,
+                keepsExpiry,
+                defaultTimeoutNanos,
+                nearCaches,
+                CachedAccess.open(nearCaches, this::followed, entries, atMost));
+    }
+
+    /** Returns the near cache if reads may use it, or null. A handle that asks for more consistency does not. */
+    CachedAccess<K, V> cacheForReads() {
+        if (cache == null) {
+            return null;
+        }
+        boolean isStricter = reading.quorums().equals(Optional.of(Quorums.STRICT))
+                || reading.quorum().orElse(0) > options().readQuorum();
+        return isStricter ? null : cache;
+    }
+
     private BucketView<K, V> withOptions(ReadOptions reads, WriteOptions writes, boolean keeps) {
         return new BucketView<>(
-                requests, cluster, definition, encoding, resolver, reads, writes, keeps, defaultTimeoutNanos);
+                requests,
+                cluster,
+                definition,
+                encoding,
+                resolver,
+                reads,
+                writes,
+                keeps,
+                defaultTimeoutNanos,
+                nearCaches,
+                cache);
     }
 
     /** Returns the request options for a read with the given timeout. */
@@ -115,7 +161,12 @@ public record BucketView<K, V>(
 
     /** Returns a sender that submits the request to this bucket. */
     <T> RequestSender<T> sender(KeyRequest<T> request, CoordinatorOptions options) {
-        return (gateway, callback) -> gateway.submit(definition, request, options, callback);
+        return (gateway, callback) -> submit(gateway, request, options, callback);
+    }
+
+    /** Submits a request to this bucket. Every write goes through here, so that the near cache learns of it. */
+    <T> void submit(Gateway gateway, KeyRequest<T> request, CoordinatorOptions options, Callback<T> callback) {
+        gateway.submit(definition, request, options, cache == null ? callback : cache.observe(request, callback));
     }
 
     /** Returns an operation that sends one request with this handle's read options. */

@@ -10,10 +10,12 @@ import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.request.KeyRequest.ReadRequest;
 import io.whorl.core.request.KeyRequest.WriteRequest;
+import io.whorl.internal.changes.CachedAccess;
 import io.whorl.internal.request.BulkSender;
 import io.whorl.internal.request.OpCompletion;
 import io.whorl.internal.request.PreparedOp;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -65,14 +67,38 @@ final class BulkOps<K, V> {
     }
 
     private PreparedOp<Map<K, V>> getEach(KeyList<K> list, long timeoutNanos) {
-        BulkSender<ReadResult> reads = new BulkSender<>(
+        CachedAccess<K, V> cache = view.cacheForReads();
+        if (cache != null) {
+            return getUncached(list, cache, timeoutNanos);
+        }
+        BulkSender<ReadResult> reads = reads(list.requestCount(), list::bytes, timeoutNanos);
+        return new PerKeyOp<>(reads, () -> collectValues(list, reads::outcome));
+    }
+
+    /** Sends requests only for the keys that the near cache lacks. */
+    private PreparedOp<Map<K, V>> getUncached(KeyList<K> list, CachedAccess<K, V> cache, long timeoutNanos) {
+        Object[] outcomes = new Object[list.requestCount()];
+        Arrays.setAll(outcomes, index -> cache.findEncoded(list.bytes(index)));
+        int[] misses = IntStream.range(0, outcomes.length)
+                .filter(index -> outcomes[index] == null)
+                .toArray();
+        BulkSender<ReadResult> reads = reads(misses.length, miss -> list.bytes(misses[miss]), timeoutNanos);
+        return new PerKeyOp<>(reads, () -> {
+            for (int miss = 0; miss < misses.length; miss++) {
+                outcomes[misses[miss]] = reads.outcome(miss);
+            }
+            return collectValues(list, index -> outcomes[index]);
+        });
+    }
+
+    private BulkSender<ReadResult> reads(int count, IntFunction<byte[]> keys, long timeoutNanos) {
+        return new BulkSender<>(
                 view.requests(),
                 RequestKind.GET,
-                list.requestCount(),
+                count,
                 timeoutNanos,
-                (node, index, nanos, callback) -> node.submit(
-                        view.definition(), new ReadRequest(list.bytes(index)), view.reading(nanos), callback));
-        return new PerKeyOp<>(reads, () -> collectValues(list, reads::outcome));
+                (node, index, nanos, callback) ->
+                        view.submit(node, new ReadRequest(keys.apply(index)), view.reading(nanos), callback));
     }
 
     /** If several keys encode to the same bytes, the last entry wins, as it would with sequential puts. */
@@ -108,8 +134,8 @@ final class BulkOps<K, V> {
                 kind,
                 list.requestCount(),
                 timeout(list.requestCount(), view.writing().timeout().isPresent(), view.writeNanos()),
-                (node, index, nanos, callback) -> node.submit(
-                        view.definition(),
+                (node, index, nanos, callback) -> view.submit(
+                        node,
                         new WriteRequest(list.bytes(index), mutations.get(index)),
                         view.writing(nanos),
                         callback));

@@ -88,8 +88,8 @@ final class ClearOp implements PreparedOp<Void> {
                 RequestKind.DELETE,
                 keys,
                 BulkOps.timeout(keys, view.writing().timeout().isPresent(), view.writeNanos()),
-                (node, index, nanos, callback) -> node.submit(
-                        view.definition(),
+                (node, index, nanos, callback) -> view.submit(
+                        node,
                         new WriteRequest(page.entries().get(index).key(), view.delete()),
                         view.writing(nanos),
                         callback));

@@ -23,7 +23,7 @@ record KeyRequestOp<T, R>(
 
     @Override
     public void send(Gateway gateway, Callback<T> callback) {
-        gateway.submit(view.definition(), request, options, callback);
+        view.submit(gateway, request, options, callback);
     }
 
     @Override

@@ -1,0 +1,328 @@
+package io.whorl.product;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.whorl.api.Bucket;
+import io.whorl.api.BucketMismatchException;
+import io.whorl.api.BucketOptions;
+import io.whorl.api.CausalContext;
+import io.whorl.api.Codec;
+import io.whorl.api.CodecException;
+import io.whorl.api.CompositeKey;
+import io.whorl.api.Conflicts;
+import io.whorl.api.Difference;
+import io.whorl.api.NodeClosedException;
+import io.whorl.api.RequestTimedOutException;
+import io.whorl.api.View;
+import io.whorl.api.ViewTooLargeException;
+import io.whorl.testkit.TestCluster;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tries views as an application does, on nodes and through a client. */
+class ViewTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration HOUR = Duration.ofHours(1);
+
+    private final TestCluster cluster = TestCluster.builder(3).partitions(16).start();
+    private final List<Difference<String, String>> differences = new CopyOnWriteArrayList<>();
+
+    @AfterEach
+    void closeCluster() {
+        cluster.close();
+    }
+
+    private Bucket<String, String> on(int node) {
+        return cluster.node(node).bucket("cities", Codec.utf8(), Codec.utf8());
+    }
+
+    private Bucket<String, String> follower(boolean client) {
+        on(0);
+        return client ? cluster.client().bucket("cities", Codec.utf8(), Codec.utf8()) : on(1);
+    }
+
+    private static Map<String, String> entries(String prefix, int count, String value) {
+        return IntStream.range(0, count).boxed().collect(Collectors.toMap(i -> prefix + i, i -> value));
+    }
+
+    private static Difference<String, String> changed(String key, String before, String after) {
+        return new Difference<>(key, Optional.ofNullable(before), Optional.ofNullable(after), false);
+    }
+
+    private static Difference<String, String> expired(String key, String before) {
+        return new Difference<>(key, Optional.of(before), Optional.empty(), true);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void the_map_the_indexes_and_the_subscribers_follow_the_bucket(boolean client) {
+        on(0).putAll(Map.of("alice", "Oslo", "bob", "Oslo", "carol", "Rome"));
+        View<String, String> view = follower(client).view();
+        Function<String, Map<String, String>> byCity = view.indexedBy(city -> city);
+        Map<String, String> inOslo = byCity.apply("Oslo");
+        view.subscribe(differences::add);
+        assertThat(inOslo).containsOnlyKeys("alice", "bob");
+
+        on(2).put("alice", "Rome");
+        on(2).delete("bob");
+        on(2).put("carol", "Rome");
+        on(2).touch("carol", HOUR);
+        on(2).put("dave", "Oslo");
+        view.awaitCurrent(TIMEOUT);
+
+        assertThat(view.asMap()).isEqualTo(Map.of("alice", "Rome", "carol", "Rome", "dave", "Oslo"));
+        assertThat(inOslo).containsOnlyKeys("dave");
+        assertThat(byCity.apply("Rome").keySet().stream()).containsExactlyInAnyOrder("alice", "carol");
+        assertThat(byCity.apply("Lima")).isEmpty();
+        assertThat(differences)
+                .containsExactlyInAnyOrder(
+                        changed("alice", "Oslo", "Rome"), changed("bob", "Oslo", null), changed("dave", null, "Oslo"));
+        assertThatThrownBy(() -> view.asMap().remove("erin")).isInstanceOf(UnsupportedOperationException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_value_is_hidden_at_its_expiry_and_the_event_follows(boolean client) throws Exception {
+        on(0).put("early", "Oslo", HOUR);
+        on(0).put("late", "Oslo", HOUR);
+        on(0).touch("late", HOUR.multipliedBy(3));
+        View<String, String> view = follower(client).view();
+        Map<String, String> inOslo = view.<String>indexedBy(city -> city).apply("Oslo");
+        BlockingQueue<Difference<String, String>> events = new LinkedBlockingQueue<>();
+        view.subscribe(events::add);
+
+        cluster.advance(HOUR.multipliedBy(2));
+        assertThat(view.asMap().get("early")).isNull();
+        assertThat(view.asMap()).hasSize(1).containsOnlyKeys("late");
+        assertThat(inOslo).hasSize(1).containsOnlyKeys("late");
+        assertThat(events.poll(60, TimeUnit.SECONDS)).isEqualTo(expired("early", "Oslo"));
+
+        cluster.advance(HOUR.multipliedBy(2));
+        on(0).put("late", "Rome");
+        view.awaitCurrent(TIMEOUT);
+        assertThat(events).containsExactly(expired("late", "Oslo"), changed("late", null, "Rome"));
+    }
+
+    @Test
+    void siblings_are_resolved_and_expire_one_by_one() {
+        cluster.node(0)
+                .createBucket(
+                        "cities",
+                        BucketOptions.builder().conflicts(Conflicts.SIBLINGS).build());
+        CausalContext absent = on(0).fetch("alice").context();
+        on(0).put("alice", "Oslo", absent);
+        on(0).expireAfter(HOUR).put("alice", "Rome", absent);
+        View<String, String> view = on(1).resolvedBy(
+                        cities -> cities.stream().sorted().collect(Collectors.joining("+")))
+                .view();
+        view.subscribe(differences::add);
+        assertThat(view.asMap()).containsEntry("alice", "Oslo+Rome");
+
+        cluster.advance(HOUR.multipliedBy(2));
+
+        assertThat(view.asMap()).containsEntry("alice", "Oslo");
+        view.awaitCurrent(TIMEOUT);
+        assertThat(differences).containsExactly(changed("alice", "Oslo+Rome", "Oslo"));
+    }
+
+    @Test
+    void a_stuck_subscriber_holds_up_nothing_and_then_receives_one_difference_for_each_key() throws Exception {
+        View<String, String> view = on(1).view();
+        CompletableFuture<Void> entered = new CompletableFuture<>();
+        CompletableFuture<Void> release = new CompletableFuture<>();
+        view.subscribe(difference -> {
+            entered.complete(null);
+            release.join();
+            differences.add(difference);
+        });
+        CompletableFuture<Void> otherSawLast = new CompletableFuture<>();
+        view.subscribe(difference -> {
+            if (difference.after().equals(Optional.of("last"))) {
+                otherSawLast.complete(null);
+            }
+        });
+        on(0).put("alice", "first");
+        entered.get(60, TimeUnit.SECONDS);
+
+        for (int round = 0; round < 20; round++) {
+            on(0).putAll(Map.of("alice", "v" + round, "passing" + round, "v"));
+            on(0).delete("passing" + round);
+        }
+        on(0).put("alice", "last");
+        otherSawLast.get(60, TimeUnit.SECONDS);
+        view.awaitCurrent(Duration.ofMillis(1_500));
+        assertThat(view.asMap()).isEqualTo(Map.of("alice", "last"));
+
+        release.complete(null);
+        view.awaitCurrent(TIMEOUT);
+        assertThat(differences).containsExactly(changed("alice", null, "first"), changed("alice", "first", "last"));
+    }
+
+    @Test
+    void a_subscriber_that_throws_is_called_again_and_may_wait_for_the_view() {
+        View<String, String> view = on(1).view();
+        AtomicInteger calls = new AtomicInteger();
+        view.subscribe(difference -> {
+            if (calls.incrementAndGet() <= 2) {
+                throw new IllegalStateException("expected by the test");
+            }
+            view.awaitCurrent(TIMEOUT);
+            differences.add(difference);
+        });
+
+        on(0).put("alice", "Oslo");
+        view.awaitCurrent(TIMEOUT);
+
+        assertThat(differences).containsExactly(changed("alice", null, "Oslo"));
+    }
+
+    @Test
+    void keys_and_terms_without_value_equality_are_compared_by_content() {
+        Bucket<CompositeKey<String, byte[]>, byte[]> files =
+                cluster.node(0).bucket("files", Codec.composite(Codec.utf8(), Codec.bytes()), Codec.bytes());
+        files.put(CompositeKey.of("alice", new byte[] {1}), new byte[] {1});
+        files.put(CompositeKey.of("alice", new byte[] {2}), new byte[] {2});
+        files.put(CompositeKey.of("bob", new byte[] {1}), new byte[] {3});
+        View<CompositeKey<String, byte[]>, byte[]> view =
+                files.changes().prefix(CompositeKey.of("alice")).view();
+        Function<byte[], Map<CompositeKey<String, byte[]>, byte[]>> byContent = view.indexedBy(content -> content);
+
+        files.put(CompositeKey.of("alice", new byte[] {1}), new byte[] {3});
+        files.delete(CompositeKey.of("alice", new byte[] {2}));
+        view.awaitCurrent(TIMEOUT);
+
+        assertThat(view.asMap()).hasSize(1);
+        assertThat(view.asMap().get(CompositeKey.of("alice", new byte[] {1}))).containsExactly(3);
+        assertThat(view.asMap().get(CompositeKey.of("alice"))).isNull();
+        assertThat(byContent.apply(new byte[] {3})).hasSize(1);
+        assertThat(byContent.apply(new byte[] {1})).isEmpty();
+    }
+
+    @Test
+    void a_value_that_cannot_be_decoded_or_indexed_affects_only_its_key() {
+        Bucket<String, Long> numbers = cluster.node(1).bucket("cities", Codec.utf8(), Codec.int64());
+        on(0).put("text", "Oslo");
+        assertThatThrownBy(numbers::view).isInstanceOf(CodecException.class);
+
+        numbers.putAll(Map.of("zero", 0L, "two", 2L));
+        View<String, Long> view = numbers.view();
+
+        assertThat(view.asMap()).containsOnlyKeys("zero", "two");
+        assertThat(view.<Long>indexedBy(number -> 10 / number).apply(5L)).containsOnlyKeys("two");
+    }
+
+    @Test
+    void a_view_that_outgrows_its_bound_fails_with_a_clear_error() {
+        on(0).putAll(entries("k", 30, "v"));
+        assertThatThrownBy(() -> on(1).changes().view(1_000))
+                .isInstanceOf(ViewTooLargeException.class)
+                .hasMessageContainingAll("'cities'", "1000 bytes", "view(maxBytes)");
+
+        View<String, String> view = on(1).changes().view(10_000);
+        assertThatThrownBy(() -> view.indexedBy(city -> city)).isInstanceOf(ViewTooLargeException.class);
+        for (int round = 0; round < 3; round++) {
+            on(0).putAll(entries("k", 30, "v" + round));
+            view.awaitCurrent(TIMEOUT);
+        }
+        on(0).put("large", "v".repeat(10_000));
+
+        assertThatThrownBy(() -> view.awaitCurrent(TIMEOUT)).isInstanceOf(ViewTooLargeException.class);
+        assertThatThrownBy(() -> view.asMap().get("k0")).isInstanceOf(ViewTooLargeException.class);
+        assertThatThrownBy(() -> view.asMap().size()).isInstanceOf(ViewTooLargeException.class);
+    }
+
+    @Test
+    void a_view_keeps_its_contents_when_it_or_its_node_is_closed() {
+        on(0).put("alice", "Oslo");
+        View<String, String> closed = on(0).view();
+        View<String, String> stopped = on(1).view();
+
+        closed.close();
+        cluster.stop(1);
+        on(0).put("alice", "Rome");
+
+        assertThat(closed.asMap()).isEqualTo(stopped.asMap()).isEqualTo(Map.of("alice", "Oslo"));
+        assertThatThrownBy(() -> closed.awaitCurrent(TIMEOUT)).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> stopped.awaitCurrent(TIMEOUT)).isInstanceOf(NodeClosedException.class);
+        assertThatThrownBy(() -> stopped.subscribe(differences::add)).isInstanceOf(NodeClosedException.class);
+    }
+
+    @Test
+    void the_view_of_a_dropped_bucket_becomes_empty() throws Exception {
+        on(0).put("alice", "Oslo");
+        View<String, String> view = on(1).view();
+        CompletableFuture<Difference<String, String>> removal = new CompletableFuture<>();
+        view.subscribe(removal::complete);
+
+        cluster.node(0).dropBucket("cities");
+
+        assertThat(removal.get(60, TimeUnit.SECONDS)).isEqualTo(changed("alice", "Oslo", null));
+        assertThat(view.asMap()).isEmpty();
+        assertThatThrownBy(() -> view.awaitCurrent(TIMEOUT)).isInstanceOf(BucketMismatchException.class);
+    }
+
+    @Test
+    @Tag("slow")
+    void a_view_that_is_cut_off_does_not_claim_to_be_current_and_catches_up() {
+        on(0).putAll(entries("old", 30, "v"));
+        View<String, String> view = on(1).view();
+
+        cluster.isolate(1);
+        on(0).deleteAll(entries("old", 30, "v").keySet());
+        on(0).putAll(entries("new", 30, "v"));
+        assertThatThrownBy(() -> view.awaitCurrent(Duration.ofMillis(300)))
+                .isInstanceOf(RequestTimedOutException.class);
+        assertThat(view.asMap()).isEqualTo(entries("old", 30, "v"));
+        cluster.heal();
+        view.awaitCurrent(TIMEOUT);
+
+        assertThat(view.asMap()).isEqualTo(entries("new", 30, "v"));
+    }
+
+    @Test
+    @Tag("slow")
+    void the_differences_add_up_to_the_bucket_through_crashes_of_every_source() {
+        View<String, String> view = follower(true).view();
+        view.subscribe(differences::add);
+
+        for (int node = 0; node < 3; node++) {
+            cluster.crash(node);
+            Bucket<String, String> survivor = on((node + 1) % 3);
+            survivor.putAll(entries("k", 60, "v" + node));
+            survivor.deleteAll(entries("k", 10 * (node + 1), "v").keySet());
+            cluster.restart(node);
+            cluster.awaitConvergence();
+        }
+        view.awaitCurrent(TIMEOUT);
+
+        Map<String, String> replayed = new HashMap<>();
+        for (Difference<String, String> difference : differences) {
+            assertThat(difference.before())
+                    .isEqualTo(Optional.ofNullable(replayed.remove(difference.key())))
+                    .isNotEqualTo(difference.after());
+            difference.after().ifPresent(value -> replayed.put(difference.key(), value));
+        }
+        assertThat(replayed)
+                .hasSize(30)
+                .isEqualTo(view.asMap())
+                .isEqualTo(on(0).getAll(entries("k", 60, "v").keySet()));
+    }
+}

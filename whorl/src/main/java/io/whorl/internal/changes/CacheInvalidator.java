@@ -1,0 +1,165 @@
+package io.whorl.internal.changes;
+
+import io.whorl.api.Codec;
+import io.whorl.api.QuorumUnavailableException;
+import io.whorl.api.RequestTimedOutException;
+import io.whorl.core.changes.ChangeListener;
+import io.whorl.core.changes.FollowScope;
+import io.whorl.core.changes.FollowScope.ListingContent;
+import io.whorl.core.changes.KeyChange;
+import io.whorl.core.changes.ListingCause;
+import io.whorl.core.coordinate.ReadResult;
+import io.whorl.core.message.Failure;
+import java.lang.ref.WeakReference;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.Consumer;
+
+/**
+ * Evicts keys from the near caches of one bucket: those that its feed delivers, and those that a cached handle writes.
+ *
+ * <p><b>Own writes.</b> A write evicts its key before it is sent. A read that overlaps the write may return the old value,
+ * so it must not be kept. Each key therefore has a stamp, shared with other keys, which counts the writes in flight and
+ * those that have ended. A read is kept only if no write was in flight at its start and the stamp has not changed.
+ *
+ * <p><b>Lifetime.</b> Only handles refer strongly to a cache. Once all caches have been garbage collected, the invalidator
+ * closes its feed.
+ */
+final class CacheInvalidator implements ChangeListener {
+    private static final int STAMPS = 1024;
+
+    /** The lower half of a stamp counts the writes in flight, the upper half those that have ended. */
+    private static final long ONE_ENDED = 1L << Integer.SIZE;
+
+    private static final long UNUSED_CHECK_NANOS = 1_000_000_000L;
+
+    /** Handles with the same shape share a cache, so that calling {@code cached} for each request is harmless. */
+    private record CacheShape(int capacity, Codec<?> scalarKeys) {}
+
+    private final Consumer<CacheInvalidator> onEnd;
+    private final Map<CacheShape, WeakReference<NearCache>> caches = new ConcurrentHashMap<>();
+    private final AtomicLongArray stamps = new AtomicLongArray(STAMPS);
+
+    // Set under this object's monitor, before the first cache exists.
+    private ChangeFeed feed;
+    private FollowedBucket<?, ?> bucket;
+
+    private boolean ended;
+
+    /** @param onEnd called when the invalidator stops opening caches */
+    CacheInvalidator(Consumer<CacheInvalidator> onEnd) {
+        this.onEnd = onEnd;
+    }
+
+    /** Returns a cache, or null if this invalidator has ended. The first call blocks until the feed has started. */
+    synchronized NearCache open(FollowedBucket<?, ?> followed, int capacity) {
+        if (ended || (feed != null && !feed.isRunning())) {
+            end();
+            return null;
+        }
+        if (feed == null) {
+            feed = startFeed(followed);
+            bucket = followed;
+            feed.schedule(UNUSED_CHECK_NANOS, this::closeIfUnused);
+        }
+        Codec<?> keys = followed.encoding().keys();
+        CacheShape shape = new CacheShape(capacity, ImmutableTypes.isScalar(keys) ? keys : null);
+        WeakReference<NearCache> existing = caches.get(shape);
+        NearCache cache = existing == null ? null : existing.get();
+        if (cache == null) {
+            cache = new NearCache(this, feed, capacity, shape.scalarKeys);
+            caches.put(shape, new WeakReference<>(cache));
+        }
+        return cache;
+    }
+
+    private ChangeFeed startFeed(FollowedBucket<?, ?> followed) {
+        FollowScope scope = followed.allKeys().with(false, ListingContent.NONE);
+        try {
+            ChangeFeed positioned = new ChangeFeed(followed, scope, this);
+            positioned.startFromNow();
+            return positioned;
+        } catch (QuorumUnavailableException | RequestTimedOutException unreachable) {
+            // Each partition takes its position when it can be reached. Until then, its keys are not cached.
+            ChangeFeed catchingUp = new ChangeFeed(followed, scope, this);
+            catchingUp.startFromBeginning();
+            return catchingUp;
+        }
+    }
+
+    private synchronized void closeIfUnused() {
+        caches.values().removeIf(cache -> cache.refersTo(null));
+        if (caches.isEmpty()) {
+            end();
+        } else {
+            feed.schedule(UNUSED_CHECK_NANOS, this::closeIfUnused);
+        }
+    }
+
+    private synchronized void end() {
+        ended = true;
+        if (feed != null) {
+            feed.close();
+        }
+        onEnd.accept(this);
+    }
+
+    // ---- reads and own writes, on any thread
+
+    int partitionOf(byte[] key) {
+        return bucket.partitionOf(key);
+    }
+
+    /** Returns the stamp of a key, which a read takes before it is sent. */
+    long stamp(byte[] key) {
+        return stamps.get(stampIndex(key));
+    }
+
+    /** Returns true if a cache may keep the result of a read. The caller holds the lock that evictions take. */
+    boolean admits(byte[] key, long stampAtStart, ReadResult read) {
+        return stampAtStart % ONE_ENDED == 0 && stamp(key) == stampAtStart && feed.admits(key, read);
+    }
+
+    void beginWrite(byte[] key) {
+        stamps.incrementAndGet(stampIndex(key));
+        forEachCache(cache -> cache.evict(key));
+    }
+
+    void endWrite(byte[] key) {
+        stamps.addAndGet(stampIndex(key), ONE_ENDED - 1);
+    }
+
+    private static int stampIndex(byte[] key) {
+        return Math.floorMod(Arrays.hashCode(key), STAMPS);
+    }
+
+    // ---- the feed
+
+    @Override
+    public void onChanges(int partition, List<KeyChange> changes) {
+        forEachCache(cache -> changes.forEach(change -> cache.evict(change.key())));
+    }
+
+    @Override
+    public void onListingEnd(int partition, ListingCause cause) {
+        forEachCache(cache -> cache.evictPartition(partition));
+    }
+
+    @Override
+    public void onEnd(Failure failure) {
+        forEachCache(NearCache::clear);
+        end();
+    }
+
+    private void forEachCache(Consumer<NearCache> action) {
+        for (WeakReference<NearCache> reference : caches.values()) {
+            NearCache cache = reference.get();
+            if (cache != null) {
+                action.accept(cache);
+            }
+        }
+    }
+}

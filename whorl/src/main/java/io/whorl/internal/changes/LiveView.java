@@ -1,0 +1,247 @@
+package io.whorl.internal.changes;
+
+import io.whorl.api.Difference;
+import io.whorl.api.RequestInterruptedException;
+import io.whorl.api.RequestTimedOutException;
+import io.whorl.api.Subscription;
+import io.whorl.api.View;
+import io.whorl.api.ViewTooLargeException;
+import io.whorl.core.changes.ChangeListener;
+import io.whorl.core.changes.FollowScope;
+import io.whorl.core.changes.FollowScope.ListingContent;
+import io.whorl.core.changes.KeyChange;
+import io.whorl.core.changes.ListingCause;
+import io.whorl.core.message.Failure;
+import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.spi.Lane;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A view: applies what a feed delivers to its {@link ViewContents}, removes values when they expire, and passes the
+ * differences to its subscriptions.
+ *
+ * <p>The feed's thread changes the contents, as do callers of {@link #indexedBy} and {@link #awaitCurrent}. One lock
+ * serializes them. Readers and subscribers never take it.
+ */
+final class LiveView<K, V> implements View<K, V> {
+    private static final Logger LOG = LoggerFactory.getLogger(LiveView.class);
+
+    /** The expiry timer checks the clock at least this often, because the cluster's time can jump. */
+    private static final long MAX_TIMER_MILLIS = 1_000;
+
+    private static final long MAX_TIMER_MILLIS_IN_TESTS = 20;
+
+    /** Keeps deadlines from overflowing. */
+    private static final long MAX_TIMEOUT_NANOS = Long.MAX_VALUE / 4;
+
+    private final FollowedBucket<K, V> bucket;
+    private final ChangeFeed feed;
+    private final ViewContents<K, V> contents;
+    private final Map<K, V> map;
+    private final ReentrantLock lock = new ReentrantLock();
+    private final List<ViewSubscription<K, V>> subscriptions = new CopyOnWriteArrayList<>();
+
+    private Lane.Timer expiryTimer;
+    private long timerDeadline = ViewEntry.NEVER;
+    private volatile boolean closed;
+
+    private LiveView(FollowedBucket<K, V> bucket, FollowScope scope, long maxBytes) {
+        this.bucket = bucket;
+        this.feed = new ChangeFeed(bucket, scope.with(true, ListingContent.ALL), new FeedListener());
+        this.contents = new ViewContents<>(bucket, scope, feed.clock(), maxBytes, this::publish);
+        this.map = contents.asMap();
+    }
+
+    /** Returns a view that is loaded and current. */
+    static <K, V> View<K, V> load(FollowedBucket<K, V> bucket, FollowScope scope, long maxBytes) {
+        LiveView<K, V> view = new LiveView<>(bucket, scope, maxBytes);
+        try {
+            view.feed.startFromBeginning();
+            view.feed.awaitLoaded();
+            view.contents.requireMatchingCodecs();
+            return view;
+        } catch (RuntimeException e) {
+            view.close();
+            view.contents.requireIntact();
+            throw e;
+        }
+    }
+
+    @Override
+    public Map<K, V> asMap() {
+        return map;
+    }
+
+    @Override
+    public <T> Function<T, Map<K, V>> indexedBy(Function<? super V, ? extends T> term) {
+        Objects.requireNonNull(term, "term");
+        lock.lock();
+        try {
+            requireOpen();
+            return contents.indexBy(term)::lookUp;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
+    public Subscription subscribe(Consumer<? super Difference<K, V>> subscriber) {
+        Objects.requireNonNull(subscriber, "subscriber");
+        requireOpen();
+        ViewSubscription<K, V> subscription = new ViewSubscription<>(bucket, subscriber, subscriptions::remove);
+        subscriptions.add(subscription);
+        subscription.start();
+        if (!feed.isRunning()) {
+            subscription.close();
+            requireOpen();
+            feed.requireRunning();
+        }
+        return subscription;
+    }
+
+    private void publish(Object identity, K key, V before, V after, boolean expired) {
+        if (!subscriptions.isEmpty()) {
+            PendingDifference<K, V> difference = new PendingDifference<>(identity, key, before, expired, after, 0);
+            for (ViewSubscription<K, V> subscription : subscriptions) {
+                subscription.offer(difference);
+            }
+        }
+    }
+
+    @Override
+    public void awaitCurrent(Duration timeout) {
+        Objects.requireNonNull(timeout, "timeout");
+        long deadline = System.nanoTime() + Math.min(MAX_TIMEOUT_NANOS, TimeUnit.NANOSECONDS.convert(timeout));
+        try {
+            feed.awaitCurrent(timeout);
+            removeExpired(deadline);
+            for (ViewSubscription<K, V> subscription : subscriptions) {
+                subscription.awaitHandled(deadline);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new RequestInterruptedException("awaitCurrent: the calling thread was interrupted");
+        } catch (RuntimeException e) {
+            requireOpen();
+            throw e;
+        }
+        contents.requireIntact();
+    }
+
+    private void removeExpired(long deadline) throws InterruptedException {
+        if (!contents.hasExpiredEntries()) {
+            return;
+        }
+        if (!lock.tryLock(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+            throw new RequestTimedOutException(
+                    0, 1, "awaitCurrent timed out for " + this + ": a codec or the function of an index is still busy");
+        }
+        try {
+            change(contents::removeExpired);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void requireOpen() {
+        contents.requireIntact();
+        if (closed) {
+            throw new IllegalStateException(
+                    "the view of bucket '" + bucket.definition().name() + "' is closed");
+        }
+    }
+
+    /** Changes the contents under the lock. If that fails, they are incomplete, so the view fails. */
+    private void change(Runnable step) {
+        lock.lock();
+        try {
+            if (!closed) {
+                step.run();
+                scheduleExpiry();
+            }
+        } catch (RuntimeException | Error e) {
+            fail(e);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void scheduleExpiry() {
+        long deadline = contents.nextDeadline();
+        if (deadline >= timerDeadline) {
+            return;
+        }
+        if (expiryTimer != null) {
+            expiryTimer.cancel();
+        }
+        timerDeadline = deadline;
+        long millis = Math.min(
+                deadline - feed.clusterMillis(), feed.clock().maySkip() ? MAX_TIMER_MILLIS_IN_TESTS : MAX_TIMER_MILLIS);
+        expiryTimer = feed.schedule(
+                TimeUnit.MILLISECONDS.toNanos(Math.max(0, millis)),
+                () -> change(() -> {
+                    timerDeadline = ViewEntry.NEVER;
+                    contents.removeExpired();
+                }));
+    }
+
+    private void fail(Throwable cause) {
+        String name = bucket.definition().name();
+        contents.discard(() -> cause instanceof ViewTooLargeException tooLarge
+                ? new ViewTooLargeException(tooLarge.maxBytes(), tooLarge.getMessage())
+                : new IllegalStateException("the view of bucket '" + name + "' has failed: " + cause, cause));
+        close();
+        LOG.error("A view of bucket '{}' has failed, and has released its contents", name, cause);
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        feed.close();
+        subscriptions.forEach(ViewSubscription::close);
+    }
+
+    @Override
+    public String toString() {
+        return "View[" + bucket.definition().name() + "]";
+    }
+
+    private final class FeedListener implements ChangeListener {
+        @Override
+        public void onChanges(int partition, List<KeyChange> changes) {
+            change(() -> contents.apply(partition, changes));
+        }
+
+        @Override
+        public void onListingStart(int partition, ListingCause cause) {
+            change(() -> contents.beginListing(partition));
+        }
+
+        @Override
+        public void onListingEnd(int partition, ListingCause cause) {
+            change(() -> contents.endListing(partition));
+        }
+
+        @Override
+        public void onEnd(Failure failure) {
+            if (failure.kind() == FailureType.BUCKET_MISMATCH) {
+                LOG.warn(
+                        "A view of bucket '{}' has ended: {}",
+                        bucket.definition().name(),
+                        failure.detail());
+                change(contents::removeAll);
+            }
+            subscriptions.forEach(ViewSubscription::finish);
+        }
+    }
+}

@@ -1,0 +1,23 @@
+package io.whorl.internal.changes;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The near caches of one node or client. All caches of a bucket share one feed. Thread-safe. */
+public final class NearCaches {
+    /** By the number of the bucket. */
+    private final Map<Long, CacheInvalidator> invalidators = new ConcurrentHashMap<>();
+
+    /** Returns the cache of a bucket for this capacity, and starts to follow the bucket if no cache does. */
+    NearCache open(FollowedBucket<?, ?> bucket, int capacity) {
+        long number = bucket.definition().number();
+        while (true) {
+            CacheInvalidator invalidator = invalidators.computeIfAbsent(
+                    number, absent -> new CacheInvalidator(ended -> invalidators.remove(number, ended)));
+            NearCache cache = invalidator.open(bucket, capacity);
+            if (cache != null) {
+                return cache;
+            }
+        }
+    }
+}

@@ -1,0 +1,346 @@
+package io.whorl.internal.changes;
+
+import io.whorl.api.ViewTooLargeException;
+import io.whorl.core.changes.FollowScope;
+import io.whorl.core.changes.KeyChange;
+import io.whorl.core.coordinate.ReadResult;
+import io.whorl.core.version.DotSet;
+import io.whorl.core.version.Sibling;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The entries of a view, with their indexes, their expiries and their estimated size. The methods for readers take no
+ * lock. All others are called with the lock of the {@link LiveView}.
+ *
+ * <p>Readers compare an entry's deadline with the clock themselves, so a value is hidden on time however late
+ * {@link #removeExpired} runs.
+ */
+final class ViewContents<K, V> {
+    private static final Logger LOG = LoggerFactory.getLogger(ViewContents.class);
+
+    /** Receives each change after the map and the indexes show it. A null value means that the key is absent. */
+    interface DifferenceSink<K, V> {
+        void onDifference(Object identity, K key, V before, V after, boolean expired);
+    }
+
+    private final FollowedBucket<K, V> bucket;
+    private final FeedClock clock;
+    private final long maxBytes;
+    private final DifferenceSink<K, V> sink;
+    private final ViewKeys<K> keys;
+    private final ThrottledWarning decodeWarning;
+
+    private final ConcurrentHashMap<Object, ViewEntry<K, V>> entries = new ConcurrentHashMap<>();
+    private final List<ViewIndex<K, V>> indexes = new ArrayList<>();
+    private final NavigableSet<ViewEntry<K, V>> byDeadline =
+            new TreeSet<>(Comparator.<ViewEntry<K, V>>comparingLong(entry -> entry.deadline)
+                    .thenComparingLong(entry -> entry.sequence));
+
+    // By partition.
+    private final List<ViewEntry<K, V>> firstEntries;
+    private final int[] listings;
+
+    private long entryBytes;
+    private long nextSequence;
+    private RuntimeException firstDecodeFailure;
+
+    /** No entry in the map or in an index has an earlier deadline. */
+    private volatile long nextDeadline = ViewEntry.NEVER;
+
+    /** Creates the exception for readers once the contents are discarded; null until then. */
+    private volatile Supplier<RuntimeException> failure;
+
+    ViewContents(
+            FollowedBucket<K, V> bucket, FollowScope scope, FeedClock clock, long maxBytes, DifferenceSink<K, V> sink) {
+        this.bucket = bucket;
+        this.clock = clock;
+        this.maxBytes = maxBytes;
+        this.sink = sink;
+        this.keys = new ViewKeys<>(bucket.encoding());
+        this.firstEntries = new ArrayList<>(Collections.nCopies(scope.endPartition(), null));
+        this.listings = new int[scope.endPartition()];
+        this.decodeWarning = new ThrottledWarning(
+                LOG,
+                "A view of bucket '" + bucket.definition().name()
+                        + "' leaves out a key, because the codec or the resolver threw an exception");
+    }
+
+    // ---- for readers
+
+    Map<K, V> asMap() {
+        return Collections.unmodifiableMap(new ViewMap<>(this) {
+            @Override
+            Map<Object, ViewEntry<K, V>> entries() {
+                return entries;
+            }
+        });
+    }
+
+    ViewKeys<K> keys() {
+        return keys;
+    }
+
+    /** Returns the value of an entry without its expired siblings, or null if none is left. */
+    V presentValue(ViewEntry<K, V> entry) {
+        if (entry.deadline == ViewEntry.NEVER) {
+            return entry.value;
+        }
+        long now = clock.clusterMillis();
+        return now < entry.deadline ? entry.value : resolve(unexpired(entry.siblings, now));
+    }
+
+    boolean hasExpiredEntries() {
+        long deadline = nextDeadline;
+        return deadline != ViewEntry.NEVER && deadline <= clock.clusterMillis();
+    }
+
+    long nextDeadline() {
+        return nextDeadline;
+    }
+
+    /** Throws if the contents were discarded. A reader calls this after it has read, so it never sees them in part. */
+    void requireIntact() {
+        Supplier<RuntimeException> thrown = failure;
+        if (thrown != null) {
+            throw thrown.get();
+        }
+    }
+
+    // ---- changes
+
+    /**
+     * Applies the states of some keys.
+     *
+     * @throws ViewTooLargeException if an entry does not fit
+     */
+    void apply(int partition, List<KeyChange> changes) {
+        long now = clock.clusterMillis();
+        removeExpired(now);
+        for (KeyChange change : changes) {
+            apply(partition, change.key(), unexpired(change.state().siblings(), now));
+        }
+        publishNextDeadline();
+    }
+
+    private void apply(int partition, byte[] keyBytes, List<Sibling> live) {
+        K key;
+        Object identity;
+        try {
+            key = bucket.encoding().decodeKey(keyBytes);
+            identity = keys.identityOf(key, keyBytes);
+        } catch (RuntimeException e) {
+            onDecodeFailure(e);
+            return;
+        }
+        ViewEntry<K, V> old = entries.get(identity);
+        if (old != null && old.hasSameWrites(live)) {
+            old.listing = listings[old.partition];
+            return;
+        }
+        V value = resolve(live);
+        if (value == null) {
+            if (old != null) {
+                remove(old, false);
+            }
+        } else if (old == null) {
+            put(null, new ViewEntry<>(identity, key, keyBytes.length, value, partition, live), listings[partition]);
+        } else {
+            // The hash maps keep their first key object, so a second one would only take memory.
+            put(
+                    old,
+                    new ViewEntry<>(old.identity, old.key, keyBytes.length, value, partition, live),
+                    listings[partition]);
+        }
+    }
+
+    private static List<Sibling> unexpired(List<Sibling> siblings, long now) {
+        for (Sibling sibling : siblings) {
+            if (sibling.hasExpired(now)) {
+                return siblings.stream().filter(any -> !any.hasExpired(now)).toList();
+            }
+        }
+        return siblings;
+    }
+
+    /** Returns null if there are no siblings, or if they cannot be decoded or resolved. */
+    private V resolve(List<Sibling> live) {
+        if (live.isEmpty()) {
+            return null;
+        }
+        try {
+            return bucket.resolve().apply(new ReadResult(live, DotSet.empty())).orElse(null);
+        } catch (RuntimeException e) {
+            onDecodeFailure(e);
+            return null;
+        }
+    }
+
+    private synchronized void onDecodeFailure(RuntimeException e) {
+        firstDecodeFailure = firstDecodeFailure == null ? e : firstDecodeFailure;
+        decodeWarning.log(e);
+    }
+
+    /** Throws the first failure to decode if no key could be decoded, which means that a codec is the wrong one. */
+    synchronized void requireMatchingCodecs() {
+        if (firstDecodeFailure != null && entries.isEmpty()) {
+            throw firstDecodeFailure;
+        }
+    }
+
+    private void put(ViewEntry<K, V> old, ViewEntry<K, V> entry, int listing) {
+        if (old != null) {
+            unlink(old);
+        }
+        requireCapacity(entryBytes + entry.bytes, entries.size() + (old == null ? 1L : 0L), indexes.size());
+        entry.listing = listing;
+        link(entry);
+        entries.put(entry.identity, entry);
+        for (ViewIndex<K, V> index : indexes) {
+            index.put(entry);
+        }
+        sink.onDifference(entry.identity, entry.key, old == null ? null : old.value, entry.value, false);
+    }
+
+    private void remove(ViewEntry<K, V> entry, boolean expired) {
+        unlink(entry);
+        entries.remove(entry.identity);
+        for (ViewIndex<K, V> index : indexes) {
+            index.remove(entry.identity);
+        }
+        sink.onDifference(entry.identity, entry.key, entry.value, null, expired);
+    }
+
+    private void link(ViewEntry<K, V> entry) {
+        entryBytes += entry.bytes;
+        entry.next = firstEntries.set(entry.partition, entry);
+        if (entry.next != null) {
+            entry.next.previous = entry;
+        }
+        if (entry.deadline != ViewEntry.NEVER) {
+            entry.sequence = nextSequence++;
+            byDeadline.add(entry);
+            nextDeadline = Math.min(nextDeadline, entry.deadline);
+        }
+    }
+
+    private void unlink(ViewEntry<K, V> entry) {
+        entryBytes -= entry.bytes;
+        if (entry.previous == null) {
+            firstEntries.set(entry.partition, entry.next);
+        } else {
+            entry.previous.next = entry.next;
+        }
+        if (entry.next != null) {
+            entry.next.previous = entry.previous;
+        }
+        entry.previous = null;
+        entry.next = null;
+        if (entry.deadline != ViewEntry.NEVER) {
+            byDeadline.remove(entry);
+        }
+    }
+
+    // ---- expiry
+
+    void removeExpired() {
+        removeExpired(clock.clusterMillis());
+        publishNextDeadline();
+    }
+
+    private void removeExpired(long now) {
+        while (!byDeadline.isEmpty() && byDeadline.first().deadline <= now) {
+            ViewEntry<K, V> due = byDeadline.first();
+            List<Sibling> live = unexpired(due.siblings, now);
+            V value = resolve(live);
+            if (value == null) {
+                remove(due, live.isEmpty());
+            } else {
+                put(due, new ViewEntry<>(due.identity, due.key, due.keyBytes, value, due.partition, live), due.listing);
+            }
+        }
+    }
+
+    private void publishNextDeadline() {
+        nextDeadline = byDeadline.isEmpty() ? ViewEntry.NEVER : byDeadline.first().deadline;
+    }
+
+    // ---- listings
+
+    void beginListing(int partition) {
+        listings[partition]++;
+    }
+
+    /** Removes the keys of the partition that have not been delivered since {@link #beginListing}. */
+    void endListing(int partition) {
+        removeExpired(clock.clusterMillis());
+        ViewEntry<K, V> entry = firstEntries.get(partition);
+        while (entry != null) {
+            ViewEntry<K, V> next = entry.next;
+            if (entry.listing != listings[partition]) {
+                remove(entry, false);
+            }
+            entry = next;
+        }
+        publishNextDeadline();
+    }
+
+    /** Removes all keys, and reports them as deleted. */
+    void removeAll() {
+        for (int partition = 0; partition < listings.length; partition++) {
+            beginListing(partition);
+            endListing(partition);
+        }
+    }
+
+    // ---- indexes and memory
+
+    /**
+     * Returns the index for a function, and builds it if there is none.
+     *
+     * @throws ViewTooLargeException if another index does not fit; nothing has changed
+     */
+    ViewIndex<K, V> indexBy(Function<? super V, ?> term) {
+        for (ViewIndex<K, V> index : indexes) {
+            if (index.isBy(term)) {
+                return index;
+            }
+        }
+        requireCapacity(entryBytes, entries.size(), indexes.size() + 1);
+        ViewIndex<K, V> index = new ViewIndex<>(this, bucket.definition().name(), term);
+        entries.values().forEach(index::put);
+        indexes.add(index);
+        return index;
+    }
+
+    private void requireCapacity(long bytes, long keyCount, int indexCount) {
+        if (bytes + keyCount * indexCount * ViewIndex.BYTES_PER_ENTRY > maxBytes) {
+            throw new ViewTooLargeException(
+                    maxBytes,
+                    "the view of bucket '" + bucket.definition().name() + "' exceeds its memory bound of " + maxBytes
+                            + " bytes at " + keyCount + " keys and " + indexCount + " indexes; raise the bound with"
+                            + " changes().view(maxBytes), view fewer keys with changes().prefix(..).view(), or use"
+                            + " cached(..)");
+        }
+    }
+
+    /** Releases all memory. From now on, readers get the given exception. */
+    void discard(Supplier<RuntimeException> reason) {
+        failure = reason;
+        entries.clear();
+        indexes.forEach(ViewIndex::clear);
+        byDeadline.clear();
+        Collections.fill(firstEntries, null);
+        nextDeadline = ViewEntry.NEVER;
+    }
+}
