@@ -17,11 +17,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tries change streams as an application does, on nodes and through a client. */
+@Tag("slow")
 class ChangesTest {
     private final TestCluster cluster = TestCluster.builder(4).partitions(16).start();
     private final RecordingSubscriber<String> subscriber = new RecordingSubscriber<>();
@@ -187,6 +189,20 @@ class ChangesTest {
         on(0).putAll(entries("k", 50, "after"));
 
         subscriber.awaitMap(entries("k", 50, "after"));
+    }
+
+    @Test
+    void metrics_count_the_followers_until_they_are_closed() throws Exception {
+        Subscription subscription = on(1).changes().subscribe(subscriber);
+        on(0).putAll(entries("k", 50, "v"));
+        subscriber.awaitMap(entries("k", 50, "v"));
+
+        assertThat(cluster.node(1).metrics().gauges())
+                .containsEntry("followers", 1L)
+                .containsKey("follower_lag_millis");
+        assertThat(cluster.node(1).metrics().counters().get("changes_sent")).isPositive();
+        subscription.close();
+        assertThat(cluster.node(1).metrics().gauges()).containsEntry("followers", 0L);
     }
 
     @Test

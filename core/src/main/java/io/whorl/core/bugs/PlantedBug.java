@@ -215,6 +215,8 @@ public enum PlantedBug {
     CLOSING_ADOPTED_UNCHECKED,
     /** A replica does not send followers the records that have changed without a dot in the log. */
     REPAIRED_DELETE_NOT_DELIVERED,
+    /** A replica sends followers a write that it has not stored, and whose dot it may use again. */
+    DELIVERED_BEFORE_STORED,
     /** A near cache keeps a read that has not seen its follower's position. */
     CACHED_BEHIND_POSITION,
 }

@@ -11,6 +11,7 @@ import io.whorl.core.message.ReplicaMessage.KeyedRecord;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.store.ByteKey;
 import io.whorl.core.store.MissingRecords;
+import io.whorl.core.store.PlantedUnstoredWrite;
 import io.whorl.core.store.RecordPage;
 import io.whorl.core.store.RecordPage.StoredRecord;
 import io.whorl.core.store.RecordRange;
@@ -49,6 +50,9 @@ final class ChangeReader {
     /** The seen-set, and everything that the examined records have seen. */
     private DotSet observed;
 
+    /** The dots that a response without a backlog covers. */
+    private DotSet complete;
+
     private long bytes;
 
     /** @param replica null if the replica is idle, and therefore empty */
@@ -61,6 +65,7 @@ final class ChangeReader {
         this.seen = replica == null ? DotSet.empty() : replica.seen();
         this.sameSource = source.equals(query.source());
         this.observed = seen;
+        this.complete = seen;
     }
 
     FollowResult read() {
@@ -100,6 +105,9 @@ final class ChangeReader {
             return without(FollowStatus.PRUNED);
         }
         missing.entries().forEach(entry -> add(entry.key(), entry.record()));
+        if (bugs.has(PlantedBug.DELIVERED_BEFORE_STORED)) {
+            addUnstoredWrite();
+        }
         long cursor = missing.more() ? contextCursor() : addOwnContexts(maxBytes);
         if (query.mode() == FollowMode.POLL && bytes > MAX_POLL_BYTES) {
             entries.clear();
@@ -110,7 +118,16 @@ final class ChangeReader {
             missing.entries().forEach(entry -> covered.join(entry.dots()));
             return served(covered.build(), cursor, true, NO_KEY);
         }
-        return served(seen, cursor, cursor < replica.repair().lastOwnContext(), NO_KEY);
+        return served(complete, cursor, cursor < replica.repair().lastOwnContext(), NO_KEY);
+    }
+
+    /** Used only by a planted bug. */
+    private void addUnstoredWrite() {
+        PlantedUnstoredWrite write = replica.repair().plantedWrite();
+        if (write != null && !seen.contains(write.dot()) && !query.position().contains(write.dot())) {
+            add(write.key(), write.record());
+            complete = seen.add(write.dot());
+        }
     }
 
     private DotSet positionAfterRetirements() {

@@ -3,6 +3,7 @@ package io.whorl.core.replica;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.store.HealthTracker;
 import io.whorl.core.store.MissingRecords;
+import io.whorl.core.store.PlantedUnstoredWrite;
 import io.whorl.core.store.RecordPage;
 import io.whorl.core.store.ReplicaHealth;
 import io.whorl.core.store.ReplicaStore;
@@ -137,5 +138,10 @@ public final class ReplicaRepair {
      */
     public void joinSeen(DotSet peerSeen) {
         steps.run(() -> merger.joinSeen(peerSeen));
+    }
+
+    /** Returns null unless a bug is planted; see {@link PlantedUnstoredWrite}. */
+    public PlantedUnstoredWrite plantedWrite() {
+        return store.plantedWrite();
     }
 }

@@ -53,6 +53,9 @@ public final class ReplicaStore {
     /** Null unless the bucket is bounded. */
     private SizeLedger ledger;
 
+    /** The latest single write, stored or not. Used only by a planted bug. */
+    private PlantedUnstoredWrite plantedWrite;
+
     private GroupCommit commits;
     private Runnable onRollback = () -> {};
     private Runnable onChange = () -> {};
@@ -276,6 +279,11 @@ public final class ReplicaStore {
         return retirementHistory;
     }
 
+    /** Returns null unless a bug is planted. */
+    public PlantedUnstoredWrite plantedWrite() {
+        return plantedWrite;
+    }
+
     public DotLog log() {
         return log;
     }
@@ -382,6 +390,9 @@ public final class ReplicaStore {
         // The record comes first: storing it may fail on a read, and the dot must not be logged without it.
         Record stripped = store(key, stored, filled, after, batch);
         log.add(dot, key, batch, seen, after);
+        if (bugs.has(PlantedBug.DELIVERED_BEFORE_STORED)) {
+            plantedWrite = new PlantedUnstoredWrite(key, stripped, dot);
+        }
         if (ownContexts.size() > 0) {
             restripInto(batch, after, List.of(new ByteKey(key)), MAX_RESTRIPPED_PER_STEP);
         }

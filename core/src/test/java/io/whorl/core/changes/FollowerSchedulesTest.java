@@ -24,6 +24,7 @@ class FollowerSchedulesTest extends FollowerFixture {
                 PlantedBug.LISTING_ENDS_AT_LAST_SEEN,
                 PlantedBug.CLOSING_ADOPTED_UNCHECKED,
                 PlantedBug.REPAIRED_DELETE_NOT_DELIVERED,
+                PlantedBug.DELIVERED_BEFORE_STORED,
                 PlantedBug.CACHED_BEHIND_POSITION);
     }
 
@@ -50,6 +51,7 @@ class FollowerSchedulesTest extends FollowerFixture {
             case LISTING_ENDS_AT_LAST_SEEN -> aKeyBehindTheCursorIsWritten();
             case CLOSING_ADOPTED_UNCHECKED -> actorsAreRetiredDuringAnAbsence();
             case REPAIRED_DELETE_NOT_DELIVERED -> aDeleteIsReadRepairedAndThenLost();
+            case DELIVERED_BEFORE_STORED -> aFullDiskRejectsAWrite();
             case CACHED_BEHIND_POSITION -> aQuorumLagsBehindTheSource();
             default -> throw new AssertionError("there is no schedule for " + rule);
         };
@@ -154,6 +156,21 @@ class FollowerSchedulesTest extends FollowerFixture {
         heal();
         assertThat(c.values(bucket, "k", 3)).isEmpty();
         return map.values.containsKey("k");
+    }
+
+    private boolean aFullDiskRejectsAWrite() {
+        start();
+        a.put(bucket, "earlier", "v");
+        follow();
+        a.storage.remainingBatches = 0;
+        writeAlone(a, "rejected", "v");
+        a.storage.remainingBatches = Integer.MAX_VALUE;
+        world.run(10_000);
+        assertThat(a.put(bucket, "stored", "v").failure).isNull();
+        heal();
+        return !map.values.containsKey("stored")
+                || map.values.containsKey("rejected")
+                        == b.values(bucket, "rejected", 3).isEmpty();
     }
 
     private boolean aQuorumLagsBehindTheSource() {
