@@ -1,5 +1,6 @@
 package io.whorl.internal.call;
 
+import io.whorl.api.BucketOptions;
 import io.whorl.core.ring.ClusterLevel;
 import java.util.Optional;
 import java.util.Set;
@@ -26,6 +27,11 @@ public sealed interface ClientCall<R> permits DataCall, NodeCall {
      */
     default int memberLevel() {
         return ClusterLevel.FIRST;
+    }
+
+    /** Returns the member level of a call with bucket options. Missing options are left for the member to reject. */
+    static int levelFor(BucketOptions options) {
+        return options == null ? ClusterLevel.FIRST : ClusterLevel.of(options);
     }
 
     /** Returns true if the call is idempotent. */

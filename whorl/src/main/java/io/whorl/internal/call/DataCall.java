@@ -396,7 +396,7 @@ public sealed interface DataCall<R> extends ClientCall<R> {
     record CreateBucketCall(String name, BucketOptions options) implements DataCall<BucketDefinition> {
         @Override
         public int memberLevel() {
-            return ClusterLevel.of(options);
+            return ClientCall.levelFor(options);
         }
 
         @Override

@@ -6,7 +6,6 @@ import io.whorl.api.BucketSize;
 import io.whorl.api.ClusterPlan;
 import io.whorl.api.Metrics;
 import io.whorl.api.NodeStatus;
-import io.whorl.core.ring.ClusterLevel;
 import java.time.Duration;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -132,7 +131,7 @@ public sealed interface NodeCall<R> extends ClientCall<R> {
     record PlanBucketCall(String name, BucketOptions options) implements MonitoringCall<ClusterPlan> {
         @Override
         public int memberLevel() {
-            return ClusterLevel.of(options);
+            return ClientCall.levelFor(options);
         }
 
         @Override
@@ -195,7 +194,7 @@ public sealed interface NodeCall<R> extends ClientCall<R> {
     record ChangeBucketCall(String name, BucketOptions options) implements AdminCall<Void> {
         @Override
         public int memberLevel() {
-            return ClusterLevel.of(options);
+            return ClientCall.levelFor(options);
         }
 
         @Override
