@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -125,6 +126,8 @@ class ConfigurationTest {
             return bytes + units.get(unit);
         } else if (value instanceof Optional<?> optional && optional.isEmpty()) {
             return "never";
+        } else if (value instanceof OptionalLong bound && bound.isEmpty()) {
+            return "no bound";
         }
         return "`" + value + "`";
     }
