@@ -140,6 +140,9 @@ final class DrivenMove {
      * Proposes to exclude an old owner that stays unreachable, so that the slot is rebuilt from the other replicas.
      * This requires enough of them to cover every acknowledged write. Otherwise the move waits, because only an
      * operator can know that the node is lost permanently.
+     *
+     * <p>Only reachable replicas count, because an exclusion cannot be undone. If an unreachable replica turned out to
+     * be lost, the excluded node would be the only one with some writes, and registers would have lost their majority.
      */
     private void excludeIfUnreachable(NodeId outgoing) {
         long now = shard.now();
@@ -158,7 +161,7 @@ final class DrivenMove {
         for (BucketDefinition bucket : shard.state().affectedBuckets(move)) {
             ReplicaSlots slots = slots(bucket);
             long others = sources(slots).stream()
-                    .filter(node -> !node.equals(without))
+                    .filter(node -> !node.equals(without) && shard.isReachable(node))
                     .count();
             if (others < slots.sourcesForRebuild(Integer.MAX_VALUE)) {
                 return false;

@@ -123,6 +123,39 @@ class StalledMoveTest {
         world.until(() -> state(nodes.get(0)).member(awayId).isEmpty());
     }
 
+    /** The other replica may never return, and the source is then the only node that has some acknowledged writes. */
+    @Test
+    void a_source_is_not_excluded_while_a_replica_that_the_rebuild_needs_is_down() {
+        bootstrap(5, strict(3));
+        WorldNode source = nodes.get(4);
+        NodeId sourceId = source.id();
+        world.loses = message -> message.is(MoveMessage.class);
+        change(nodes.get(0), new ClusterChange.Leave(sourceId));
+        world.until(() -> move(nodes.get(0), MovePhase.COPYING, sourceId).isPresent());
+        Move move = move(nodes.get(0), MovePhase.COPYING, sourceId).orElseThrow();
+        WorldNode driver = nodes.stream()
+                .filter(node -> move.incoming().orElseThrow().equals(node.id()))
+                .findFirst()
+                .orElseThrow();
+        WorldNode otherReplica = nodes.stream()
+                .filter(node -> node != source
+                        && state(source).slots(bucket, move.partition()).isReader(node.id()))
+                .findFirst()
+                .orElseThrow();
+
+        source.kill();
+        otherReplica.kill();
+        world.run(10_000);
+        assertThat(state(driver).layout().move(move.partition())).contains(move);
+
+        otherReplica.start();
+        world.until(() -> state(driver)
+                .layout()
+                .move(move.partition())
+                .filter(current -> current.phase() == MovePhase.EXCLUDED)
+                .isPresent());
+    }
+
     /**
      * No other node has the excluded node's last writes. It must open its former replicas, or it would report them as
      * dropped without handing them on.
