@@ -60,6 +60,12 @@
       </exclusions>
     </dependency>
     <dependency>
+      <!-- An application that sets whorl.console.enabled adds this module itself. -->
+      <groupId>io.whorl</groupId>
+      <artifactId>whorl-console</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>org.springframework.session</groupId>
       <artifactId>spring-session-core</artifactId>
       <version>${spring-session-3.version}</version>

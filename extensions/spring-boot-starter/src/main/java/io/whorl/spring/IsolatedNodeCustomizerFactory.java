@@ -56,6 +56,7 @@ final class IsolatedNodeCustomizerFactory implements ContextCustomizerFactory {
             Map<String, Object> overrides = new HashMap<>();
             OVERRIDDEN_PROPERTIES.forEach(property -> overrides.put(property, ""));
             overrides.put("whorl.restart-patience", "0s");
+            overrides.put("whorl.console.enabled", "false");
             MapPropertySource source = new MapPropertySource("whorlIsolatedTestNode", overrides);
             MutablePropertySources sources = context.getEnvironment().getPropertySources();
             if (sources.contains(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME)) {

@@ -1,0 +1,115 @@
+package io.whorl.spring.console;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.whorl.Whorl;
+import io.whorl.api.Codec;
+import io.whorl.console.Console;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Configuration;
+
+class WhorlConsoleAutoConfigurationTest {
+    private static final int TIMEOUT_MILLIS = 60_000;
+
+    private final ApplicationContextRunner application =
+            new ApplicationContextRunner().withUserConfiguration(ConsoleApplication.class);
+    private final ApplicationContextRunner enabled = application.withPropertyValues("whorl.console.enabled=true");
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableAutoConfiguration
+    static class ConsoleApplication {}
+
+    @Test
+    void is_off_by_default_and_when_the_starter_is_disabled() {
+        application.run(
+                context -> assertThat(context).hasSingleBean(Whorl.class).doesNotHaveBean(Console.class));
+        enabled.withPropertyValues("whorl.enabled=false")
+                .run(context -> assertThat(context).hasNotFailed().doesNotHaveBean(Console.class));
+    }
+
+    @Test
+    void serves_on_loopback_as_long_as_the_application_runs() {
+        AtomicReference<URI> uri = new AtomicReference<>();
+        enabled.run(context -> {
+            uri.set(context.getBean(Console.class).uri());
+
+            assertThat(uri.get()).hasHost("127.0.0.1");
+            assertThat(get(uri.get(), "localhost", ""))
+                    .startsWith("HTTP/1.1 200")
+                    .contains("<html");
+            assertThat(get(uri.get(), "proxy.example", "")).startsWith("HTTP/1.1 403");
+        });
+
+        assertThatThrownBy(() -> get(uri.get(), "localhost", "")).isInstanceOf(ConnectException.class);
+    }
+
+    @Test
+    void accepts_the_configured_host_names() {
+        enabled.withPropertyValues("whorl.console.host-names=other.example,proxy.example")
+                .run(context -> assertThat(get(context.getBean(Console.class).uri(), "proxy.example", ""))
+                        .startsWith("HTTP/1.1 200"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shows_values_only_on_request(boolean show) {
+        (show ? enabled.withPropertyValues("whorl.console.show-values=true") : enabled).run(context -> {
+            context.getBean(Whorl.class)
+                    .bucket("carts", Codec.utf8(), Codec.utf8())
+                    .put("alice", "telescope");
+
+            String keys = get(context.getBean(Console.class).uri(), "localhost", "api/keys?bucket=carts");
+
+            assertThat(keys).contains("alice");
+            assertThat(keys.contains("telescope")).isEqualTo(show);
+        });
+    }
+
+    @Test
+    void names_the_properties_if_the_port_is_taken() throws IOException {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+            enabled.withPropertyValues("whorl.console.port=" + taken.getLocalPort())
+                    .run(context -> assertThat(context)
+                            .getFailure()
+                            .hasMessageContainingAll("whorl.console.port", "127.0.0.1:" + taken.getLocalPort()));
+        }
+    }
+
+    @Test
+    void needs_the_module_only_if_it_is_enabled() {
+        FilteredClassLoader withoutModule = new FilteredClassLoader("io.whorl.console.");
+
+        application
+                .withClassLoader(withoutModule)
+                .run(context -> assertThat(context).hasNotFailed());
+        enabled.withClassLoader(withoutModule)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasMessageContainingAll("whorl.console.enabled", "Add the dependency io.whorl:whorl-console"));
+    }
+
+    /** Uses a socket, because the JDK's HTTP clients do not let the caller set the header Host. */
+    private static String get(URI console, String hostHeader, String path) throws IOException {
+        try (Socket socket = new Socket(console.getHost(), console.getPort())) {
+            socket.setSoTimeout(TIMEOUT_MILLIS);
+            String request = "GET " + console.getRawPath() + path + " HTTP/1.1\r\nHost: " + hostHeader
+                    + "\r\nConnection: close\r\n\r\n";
+            socket.getOutputStream().write(request.getBytes(UTF_8));
+            return new String(socket.getInputStream().readAllBytes(), UTF_8);
+        }
+    }
+}
