@@ -1,7 +1,8 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd"
+         child.project.url.inherit.append.path="false">
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>io.whorl</groupId>
@@ -19,6 +20,19 @@
       <distribution>repo</distribution>
     </license>
   </licenses>
+
+  <!-- Only a publisher knows these values. See "Publish" in CONTRIBUTING.md. -->
+  <url>${publish.url}</url>
+  <scm child.scm.url.inherit.append.path="false" child.scm.connection.inherit.append.path="false">
+    <url>${publish.scm.url}</url>
+    <connection>${publish.scm.connection}</connection>
+  </scm>
+  <developers>
+    <developer>
+      <name>${publish.developer.name}</name>
+      <email>${publish.developer.email}</email>
+    </developer>
+  </developers>
 
   <modules>
     <module>extensions/bom</module>
@@ -106,6 +120,18 @@
     <whorl.phase.benchmark>none</whorl.phase.benchmark>
     <whorl.phase.simulation>none</whorl.phase.simulation>
     <whorl.phase.simulation-check>none</whorl.phase.simulation-check>
+
+    <!-- "mvn deploy" fails until the publisher sets these. The BOM has no parent, so it repeats them. -->
+    <publish.url/>
+    <publish.scm.url/>
+    <publish.scm.connection/>
+    <publish.developer.name/>
+    <publish.developer.email/>
+    <publish.key/>
+    <publish.repository/>
+    <publish.allowed>false</publish.allowed>
+    <!-- Overridden by the modules that are not published. -->
+    <maven.deploy.skip>false</maven.deploy.skip>
   </properties>
 
   <dependencyManagement>
@@ -236,6 +262,32 @@
   </dependencyManagement>
 
   <build>
+    <!-- Every jar contains the licence, including the jars of sources and of tests. -->
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource>
+        <directory>${maven.multiModuleProjectDirectory}</directory>
+        <includes>
+          <include>LICENSE</include>
+        </includes>
+        <targetPath>META-INF</targetPath>
+      </resource>
+    </resources>
+    <testResources>
+      <testResource>
+        <directory>src/test/resources</directory>
+      </testResource>
+      <testResource>
+        <directory>${maven.multiModuleProjectDirectory}</directory>
+        <includes>
+          <include>LICENSE</include>
+        </includes>
+        <targetPath>META-INF</targetPath>
+      </testResource>
+    </testResources>
+
     <pluginManagement>
       <plugins>
         <plugin>
@@ -316,6 +368,27 @@
         <plugin>
           <artifactId>maven-deploy-plugin</artifactId>
           <version>3.1.4</version>
+          <executions>
+            <execution>
+              <!-- It would run before the files are checked and signed. The profile "release" deploys instead. -->
+              <id>default-deploy</id>
+              <phase>none</phase>
+            </execution>
+          </executions>
+        </plugin>
+        <plugin>
+          <artifactId>maven-gpg-plugin</artifactId>
+          <version>3.2.8</version>
+        </plugin>
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>flatten-maven-plugin</artifactId>
+          <version>1.8.0</version>
+        </plugin>
+        <plugin>
+          <groupId>org.cyclonedx</groupId>
+          <artifactId>cyclonedx-maven-plugin</artifactId>
+          <version>2.9.3</version>
         </plugin>
         <plugin>
           <artifactId>maven-site-plugin</artifactId>
@@ -438,6 +511,57 @@
               </rules>
             </configuration>
           </execution>
+          <execution>
+            <id>publisher</id>
+            <phase>deploy</phase>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <requireProperty>
+                  <property>publish.allowed</property>
+                  <regex>true</regex>
+                  <regexMessage>Publishing needs -Prelease. See "Publish" in CONTRIBUTING.md.</regexMessage>
+                </requireProperty>
+                <requireProperty>
+                  <property>publish.url</property>
+                  <regex>https?://\S+</regex>
+                  <regexMessage>Publishing needs -Dpublish.url: the project's home page, as an http or https URL.</regexMessage>
+                </requireProperty>
+                <requireProperty>
+                  <property>publish.scm.url</property>
+                  <regex>https?://\S+</regex>
+                  <regexMessage>Publishing needs -Dpublish.scm.url: the page that shows the sources, as an http or https URL.</regexMessage>
+                </requireProperty>
+                <requireProperty>
+                  <property>publish.scm.connection</property>
+                  <regex>scm:\w+:\S+</regex>
+                  <regexMessage>Publishing needs -Dpublish.scm.connection: the address to clone from, as scm:git:URL.</regexMessage>
+                </requireProperty>
+                <requireProperty>
+                  <property>publish.developer.name</property>
+                  <regex>\S.*</regex>
+                  <regexMessage>Publishing needs -Dpublish.developer.name: the person or team that maintains the release.</regexMessage>
+                </requireProperty>
+                <requireProperty>
+                  <property>publish.developer.email</property>
+                  <regex>\S+@\S+</regex>
+                  <regexMessage>Publishing needs -Dpublish.developer.email: the maintainer's e-mail address.</regexMessage>
+                </requireProperty>
+                <requireProperty>
+                  <property>publish.key</property>
+                  <regex>\S.*</regex>
+                  <regexMessage>Publishing needs -Dpublish.key: the fingerprint of the GnuPG key that signs the files.</regexMessage>
+                </requireProperty>
+                <requireProperty>
+                  <property>publish.repository</property>
+                  <regex>(file|https):\S+</regex>
+                  <regexMessage>Publishing needs -Dpublish.repository: the Maven repository to write to, as a file or https URL.</regexMessage>
+                </requireProperty>
+              </rules>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -557,7 +681,8 @@
       </properties>
     </profile>
 
-    <!-- mvn verify -Prelease: also builds the sources and Javadoc jars. -Dtests=all, the complete build, implies it. -->
+    <!-- mvn verify -Prelease: also builds the sources and Javadoc jars and the SBOMs. -Dtests=all, the complete build,
+         implies it. mvn deploy -Prelease signs and publishes them. -->
     <profile>
       <id>release</id>
       <activation>
@@ -570,6 +695,7 @@
         <!-- Many slow tests are CPU-bound: they need C2, and no more JVMs than cores. -->
         <whorl.test.jit.computing>${whorl.jit.frugal}</whorl.test.jit.computing>
         <whorl.test.forks>2</whorl.test.forks>
+        <publish.allowed>true</publish.allowed>
       </properties>
       <build>
         <plugins>
@@ -594,6 +720,108 @@
                 <goals>
                   <goal>jar</goal>
                 </goals>
+                <configuration>
+                  <outputDirectory>${project.build.directory}/reports</outputDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-resources-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>javadoc-license</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>copy-resources</goal>
+                </goals>
+                <configuration>
+                  <outputDirectory>${project.build.directory}/reports/apidocs</outputDirectory>
+                  <resources>
+                    <resource>
+                      <directory>${maven.multiModuleProjectDirectory}</directory>
+                      <includes>
+                        <include>LICENSE</include>
+                      </includes>
+                      <targetPath>META-INF</targetPath>
+                    </resource>
+                  </resources>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <!-- Skips the modules that are not published. -->
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>sbom</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+                <configuration>
+                  <outputFormat>json</outputFormat>
+                  <includeProvidedScope>false</includeProvidedScope>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <!-- The next three plugins run in the phase "deploy", in this order, after the check of the properties. -->
+          <plugin>
+            <!-- Writes the publisher's values into the published pom, which would otherwise contain the placeholders. -->
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>flatten-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>publish</id>
+                <phase>deploy</phase>
+                <goals>
+                  <goal>flatten</goal>
+                </goals>
+                <configuration>
+                  <skip>${maven.deploy.skip}</skip>
+                  <outputDirectory>${project.build.directory}</outputDirectory>
+                  <updatePomFile>true</updatePomFile>
+                  <defaultOperation>keep</defaultOperation>
+                  <pomElements>
+                    <url>expand</url>
+                    <scm>expand</scm>
+                    <developers>expand</developers>
+                  </pomElements>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-gpg-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>publish</id>
+                <phase>deploy</phase>
+                <goals>
+                  <goal>sign</goal>
+                </goals>
+                <configuration>
+                  <skip>${maven.deploy.skip}</skip>
+                  <keyname>${publish.key}</keyname>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-deploy-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>publish</id>
+                <phase>deploy</phase>
+                <goals>
+                  <goal>deploy</goal>
+                </goals>
+                <configuration>
+                  <altDeploymentRepository>whorl::${publish.repository}</altDeploymentRepository>
+                </configuration>
               </execution>
             </executions>
           </plugin>

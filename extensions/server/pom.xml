@@ -97,7 +97,12 @@
                   <!-- Every Netty jar has this file, with its own lines. -->
                   <resource>META-INF/io.netty.versions.properties</resource>
                 </transformer>
+                <!-- The libraries' files META-INF/LICENSE would overwrite each other. Their texts are in META-INF/licenses. -->
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheLicenseResourceTransformer"/>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/LICENSE</resource>
+                  <file>${maven.multiModuleProjectDirectory}/LICENSE</file>
+                </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <mainClass>io.whorl.server.ServerMain</mainClass>
                   <manifestEntries>

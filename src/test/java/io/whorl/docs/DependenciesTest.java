@@ -32,7 +32,7 @@ class DependenciesTest {
                     extensions/console | io.whorl:whorl io.whorl:whorl-core org.slf4j:slf4j-api com.fasterxml.jackson.core:jackson-core
                     extensions/server | io.whorl:whorl io.whorl:whorl-cli io.whorl:whorl-console info.picocli:picocli org.slf4j:slf4j-simple
                     extensions/micrometer | io.whorl:whorl io.whorl:whorl-core io.micrometer:micrometer-core
-                    extensions/spring-boot-starter | io.whorl:whorl io.whorl:whorl-core io.whorl:whorl-micrometer org.slf4j:slf4j-api org.springframework.session:spring-session-core
+                    extensions/spring-boot-starter | io.whorl:whorl io.whorl:whorl-core io.whorl:whorl-micrometer io.whorl:whorl-console org.slf4j:slf4j-api org.springframework.session:spring-session-core
                     whorl     | io.whorl:whorl-core io.whorl:whorl-storage io.whorl:whorl-transport org.slf4j:slf4j-api
                     """)
     void a_published_module_has_only_the_allowed_dependencies(String module, String allowed) throws Exception {
@@ -42,6 +42,21 @@ class DependenciesTest {
     @Test
     void core_depends_only_on_the_logging_api() throws Exception {
         assertThat(dependencies("core/pom.xml")).containsExactly("org.slf4j:slf4j-api");
+    }
+
+    /** The command line and the server are programs, which no application depends on. */
+    @Test
+    void the_bom_lists_every_published_library() throws Exception {
+        List<String> libraries = Pattern.compile("<module>([\\w/-]+)</module>")
+                .matcher(Repository.read("pom.xml"))
+                .results()
+                .map(module -> Repository.read(module.group(1) + "/pom.xml"))
+                .filter(pom -> pom.contains("</parent>") && !pom.contains("<maven.deploy.skip>true"))
+                .map(pom -> pom.replaceFirst("(?s).*?</parent>\\s*<artifactId>([^<]+)<.*", "io.whorl:$1"))
+                .filter(module -> !module.matches("io.whorl:whorl-(cli|server)"))
+                .toList();
+
+        assertThat(dependencies("extensions/bom/pom.xml")).isNotEmpty().containsExactlyInAnyOrderElementsOf(libraries);
     }
 
     @Test
