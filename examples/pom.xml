@@ -33,6 +33,7 @@
     <module>sessions</module>
     <module>orderbook</module>
     <module>devices</module>
+    <module>flags</module>
     <module>quickstart</module>
     <module>spring-boot</module>
     <module>spring-boot-3</module>

@@ -2,6 +2,7 @@ package io.whorl.product;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketMismatchException;
@@ -247,6 +248,26 @@ class ViewTest {
         assertThatThrownBy(() -> view.awaitCurrent(TIMEOUT)).isInstanceOf(ViewTooLargeException.class);
         assertThatThrownBy(() -> view.asMap().get("k0")).isInstanceOf(ViewTooLargeException.class);
         assertThatThrownBy(() -> view.asMap().size()).isInstanceOf(ViewTooLargeException.class);
+    }
+
+    @Test
+    @Tag("slow")
+    void the_evictions_of_a_bounded_bucket_reach_views_and_near_caches() {
+        cluster.node(0)
+                .createBucket(
+                        "cities",
+                        BucketOptions.builder()
+                                .conflicts(Conflicts.LAST_WRITE_WINS)
+                                .maxBytes(50_000)
+                                .build());
+        on(0).put("oldest", "v".repeat(10_000));
+        View<String, String> view = on(1).view();
+        Bucket<String, String> cached = on(1).cached(10, HOUR);
+        assertThat(cached.get("oldest")).isPresent();
+
+        entries("k", 20, "v".repeat(10_000)).forEach(on(0)::put);
+
+        await().atMost(TIMEOUT).until(() -> !view.asMap().containsKey("oldest") && !cached.containsKey("oldest"));
     }
 
     @Test

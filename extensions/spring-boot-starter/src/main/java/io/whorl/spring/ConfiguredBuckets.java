@@ -60,6 +60,9 @@ public final class ConfiguredBuckets {
         this.hasCaches = hasCaches;
         checkExpiry("whorl.cache.expire-after", hasCaches ? cache.expireAfter() : null);
         checkSize("whorl.cache.max-bytes", hasCaches ? cache.maxBytes() : null);
+        if (hasCaches) {
+            checkNearCache(cache.near());
+        }
         Map<String, WhorlProperties.Bucket> named = bindNamesWithDots(environment);
         named.putAll(properties.buckets());
         named.forEach((name, bucket) -> {
@@ -121,6 +124,17 @@ public final class ConfiguredBuckets {
         if (size != null && size.toBytes() < 1 && !size.equals(WhorlProperties.UNBOUNDED)) {
             throw new IllegalArgumentException(
                     property + " must be a positive size, such as 64MB, or -1 for no bound, but was " + size);
+        }
+    }
+
+    private static void checkNearCache(WhorlProperties.Near near) {
+        if (near.entries() < 0) {
+            throw new IllegalArgumentException(
+                    "whorl.cache.near.entries must be positive, or 0 for no near cache, but was " + near.entries());
+        }
+        if (near.atMost().isNegative() || near.atMost().isZero()) {
+            throw new IllegalArgumentException("whorl.cache.near.at-most must be a positive time, such as 1m, but was "
+                    + near.atMost().toMillis() + "ms");
         }
     }
 
@@ -225,6 +239,11 @@ public final class ConfiguredBuckets {
                 .map(WhorlProperties.Bucket::maxBytes)
                 .orElse(cache.maxBytes());
         return size.equals(WhorlProperties.UNBOUNDED) ? OptionalLong.empty() : OptionalLong.of(size.toBytes());
+    }
+
+    /** Returns the properties of the near caches. */
+    public WhorlProperties.Near nearCache() {
+        return cache.near();
     }
 
     /** Returns the name of the cache in this bucket, if the properties name that cache. */

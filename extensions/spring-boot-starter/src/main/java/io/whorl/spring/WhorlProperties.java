@@ -285,22 +285,36 @@ public record WhorlProperties(
      * @param bucketPrefix Prefix of the names of cache buckets. The name of the cache follows it.
      * @param maxBytes Size near which each node keeps each cache, by evicting the oldest entries, or -1 for no bound.
      *     The options of a cache's bucket can override it.
+     * @param near Near caches, which keep recently read entries in the memory of each instance.
      */
     public record Cache(
             @DefaultValue("true") boolean enabled,
             @DefaultValue("1h") Duration expireAfter,
             @DefaultValue("cache-") String bucketPrefix,
-            @DefaultValue("64MB") DataSize maxBytes) {
+            @DefaultValue("64MB") DataSize maxBytes,
+            @DefaultValue Near near) {
 
         /** Marks the canonical constructor as the one that Spring binds. */
         @ConstructorBinding
         public Cache {}
 
-        /** Creates the properties of caches that have the default bound. */
+        /** Creates the properties of caches that have the default bound, and no near cache. */
         public Cache(boolean enabled, Duration expireAfter, String bucketPrefix) {
-            this(enabled, expireAfter, bucketPrefix, DataSize.ofMegabytes(64));
+            this(enabled, expireAfter, bucketPrefix, DataSize.ofMegabytes(64), new Near(0, Duration.ofMinutes(1)));
         }
     }
+
+    /**
+     * The near cache of each of Spring's caches.
+     *
+     * @param entries Number of entries of each cache that an instance keeps in its own memory, or 0 for no near cache.
+     *     A change on another instance evicts an entry a moment later.
+     * @param atMost Time for which an instance uses an entry without reading it again. It bounds the staleness while
+     *     the instance is cut off from the others.
+     */
+    public record Near(
+            @DefaultValue("0") int entries,
+            @DefaultValue("1m") Duration atMost) {}
 
     /**
      * Restrictions on the objects in sessions and caches. They do not apply if the application defines its own codec.

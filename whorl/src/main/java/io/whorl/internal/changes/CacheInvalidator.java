@@ -61,8 +61,9 @@ final class CacheInvalidator implements ChangeListener {
             return null;
         }
         if (feed == null) {
-            feed = startFeed(followed);
-            bucket = followed;
+            // A codec or resolver may refer to the object that owns the handle, and would keep its cache alive.
+            bucket = followed.raw();
+            feed = startFeed(bucket);
             feed.schedule(UNUSED_CHECK_NANOS, this::closeIfUnused);
         }
         Codec<?> keys = followed.encoding().keys();

@@ -1,5 +1,6 @@
 package io.whorl.internal.changes;
 
+import io.whorl.api.Codec;
 import io.whorl.api.Versioned;
 import io.whorl.core.changes.FollowScope;
 import io.whorl.core.changes.FollowScope.ListingContent;
@@ -18,8 +19,8 @@ import java.util.function.Function;
  *
  * @param cluster the id of the cluster, to which tokens are bound
  * @param reading the handle's read quorum and timeout
- * @param versioned decodes the state of a key, as {@code fetch} does
- * @param resolve decodes the state of a key and resolves its siblings, as {@code get} does
+ * @param versioned decodes the state of a key, as {@code fetch} does; null if {@link #raw}
+ * @param resolve decodes the state of a key and resolves its siblings, as {@code get} does; null if {@link #raw}
  */
 public record FollowedBucket<K, V>(
         RequestDispatcher requests,
@@ -41,6 +42,12 @@ public record FollowedBucket<K, V>(
     /** Returns the partition of an encoded key. */
     public int partitionOf(byte[] key) {
         return KeyHash.partition(definition.hash(key), partitions());
+    }
+
+    /** Returns the same bucket with raw keys and values. It refers to none of the application's objects. */
+    FollowedBucket<byte[], byte[]> raw() {
+        Encoding<byte[], byte[]> bytes = new Encoding<>(Codec.bytes(), Codec.bytes(), encoding.maxValueSize());
+        return new FollowedBucket<>(requests, cluster, definition, bytes, reading, null, null);
     }
 
     /** Returns the scope of a plain stream of all keys. */

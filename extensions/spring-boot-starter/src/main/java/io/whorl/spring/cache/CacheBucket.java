@@ -24,6 +24,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,15 +48,24 @@ final class CacheBucket {
     private final Supplier<Bucket<Object, byte[]>> opener;
     private final Executor executor;
     private final Runnable onPut;
+    private final UnaryOperator<Bucket<Object, byte[]>> chooseHandle;
     private final AtomicBoolean warnedOfFullStorage = new AtomicBoolean();
     private volatile @Nullable CompletableFuture<Bucket<Object, byte[]>> opened;
 
     CacheBucket(Supplier<Bucket<Object, byte[]>> opener, Executor executor) {
-        this(opener, executor, () -> {});
+        this(opener, executor, () -> {}, UnaryOperator.identity());
     }
 
-    /** @param onPut called before each put; must not block */
-    CacheBucket(Supplier<Bucket<Object, byte[]>> opener, Executor executor, Runnable onPut) {
+    /**
+     * @param onPut called before each put; must not block
+     * @param chooseHandle returns the handle to use for a call, given the one that was opened; must not block
+     */
+    CacheBucket(
+            Supplier<Bucket<Object, byte[]>> opener,
+            Executor executor,
+            Runnable onPut,
+            UnaryOperator<Bucket<Object, byte[]>> chooseHandle) {
+        this.chooseHandle = chooseHandle;
         this.onPut = onPut;
         this.opener = opener;
         this.executor = executor;
@@ -64,7 +74,7 @@ final class CacheBucket {
     /** Starts opening the bucket, unless it is already open or being opened. */
     CompletableFuture<Bucket<Object, byte[]>> open() {
         CompletableFuture<Bucket<Object, byte[]>> current = opened;
-        return current == null || current.isCompletedExceptionally() ? reopen() : current;
+        return (current == null || current.isCompletedExceptionally() ? reopen() : current).thenApply(chooseHandle);
     }
 
     private synchronized CompletableFuture<Bucket<Object, byte[]>> reopen() {

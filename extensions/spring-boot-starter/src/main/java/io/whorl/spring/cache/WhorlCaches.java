@@ -118,7 +118,8 @@ public final class WhorlCaches implements CacheManager, DisposableBean {
         String bucketName = buckets.bucketOfCache(name);
         CacheBound bound = new CacheBound(
                 node, bucketName, buckets.cacheMaxBytes(bucketName), background, CacheBound.RETRY_INTERVAL);
-        CacheBucket bucket = new CacheBucket(() -> open(name, bound), background, bound::onWrite);
+        NearCacheSwitch near = new NearCacheSwitch(buckets.nearCache(), background, NearCacheSwitch.RETRY_INTERVAL);
+        CacheBucket bucket = new CacheBucket(() -> open(name, bound, near), background, bound::onWrite, near::choose);
         CacheStore store = new CacheStore(name, bucket, background);
         WhorlCache cache = new WhorlCache(name, store, valueCodec, evictOnly, WhorlCache.SHARED_LOAD_TIMEOUT);
         caches.put(name, cache);
@@ -132,7 +133,7 @@ public final class WhorlCaches implements CacheManager, DisposableBean {
         caches.values().forEach(observer);
     }
 
-    private Bucket<Object, byte[]> open(String name, CacheBound bound) {
+    private Bucket<Object, byte[]> open(String name, CacheBound bound, NearCacheSwitch near) {
         String bucketName = buckets.bucketOfCache(name);
         buckets.defineCache(node, bucketName);
         Bucket<Object, byte[]> bucket = node.bucket(bucketName, new CacheKeyCodec(), Codec.bytes());
@@ -145,9 +146,13 @@ public final class WhorlCaches implements CacheManager, DisposableBean {
                     .exceptionally(failure -> null)
                     .join();
         }
-        return buckets.cacheExpiry(bucketName)
+        Bucket<Object, byte[]> expiring = buckets.cacheExpiry(bucketName)
                 .map(expiry -> bucket.with(WriteOptions.defaults().expireAfter(expiry)))
                 .orElse(bucket);
+        if (!evictOnly) {
+            near.attempt(expiring);
+        }
+        return expiring;
     }
 
     /**
