@@ -7,6 +7,9 @@ import static org.awaitility.Awaitility.await;
 import io.whorl.Whorl;
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
+import io.whorl.api.Lock;
+import io.whorl.api.Locks;
+import io.whorl.api.Registers;
 import io.whorl.api.StorageFullException;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -49,6 +52,38 @@ class FullMemoryTest {
                     .ignoreException(StorageFullException.class)
                     .until(() -> bucket.put(keys, new byte[valueSize]) != null);
             assertThat(bucket.get(keys)).isPresent();
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void a_full_node_rejects_new_registers_and_locks_and_lets_an_owner_keep_its_lock() {
+        try (Whorl node = Whorl.builder().partitions(8).maxInMemoryBytes(LIMIT).start()) {
+            Registers<String, byte[]> seats = node.registers("seats", Codec.utf8(), Codec.bytes());
+            long version =
+                    seats.putIfAbsent("1A", new byte[1]).current().orElseThrow().version();
+            Locks jobs = node.locks("jobs");
+            Lock lock = jobs.tryAcquire("held", Duration.ofSeconds(6)).orElseThrow();
+            Registers<String, byte[]> storedLocks = node.registers("jobs", Codec.utf8(), Codec.bytes());
+            fill(node.bucket("pages", Codec.int64(), Codec.bytes()), 10_000);
+            long lockVersion = storedLocks.get("held").orElseThrow().version();
+
+            assertThatThrownBy(() -> seats.putIfAbsent("1B", new byte[20_000]))
+                    .isInstanceOf(StorageFullException.class);
+            assertThatThrownBy(() -> seats.replace("1A", version, new byte[20_000]))
+                    .isInstanceOf(StorageFullException.class);
+            assertThatThrownBy(() -> {
+                        for (int i = 0; i < LIMIT; i++) {
+                            jobs.tryAcquire("job-" + i, Duration.ofHours(1));
+                        }
+                    })
+                    .isInstanceOf(StorageFullException.class);
+
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> storedLocks.get("held").orElseThrow().version() > lockVersion);
+            assertThat(lock.lost().toCompletableFuture()).isNotDone();
+            assertThat(seats.get("1B")).isEmpty();
+            assertThat(seats.remove("1A", version).applied()).isTrue();
         }
     }
 

@@ -50,8 +50,10 @@ class SetsTest {
             assertThatIllegalArgumentException().isThrownBy(() -> tags.add("alice", ""));
             assertThat(tags.with(WriteOptions.defaults().strict()).name()).isEqualTo("tags");
             assertThat(tags.options().partitionKeys()).isTrue();
-            assertThatNullPointerException().isThrownBy(() -> tags.add("alice", null));
-            assertThatNullPointerException().isThrownBy(() -> tags.size(null));
+            assertThatNullPointerException()
+                    .isThrownBy(() -> tags.add("alice", null))
+                    .withMessage("element");
+            assertThatNullPointerException().isThrownBy(() -> tags.size(null)).withMessage("key");
             cluster.node(0).bucket("plain", Codec.utf8(), Codec.utf8());
             assertThatExceptionOfType(BucketMismatchException.class)
                     .isThrownBy(() -> cluster.node(0).sets("plain", Codec.utf8(), Codec.utf8()));

@@ -36,6 +36,11 @@ public interface RegisterContext {
     /** Returns the engine that stores the registers. */
     StorageEngine storage();
 
+    /** Returns true if there is space for a value that a writer has accepted. */
+    default boolean hasSpace() {
+        return storage().hasSpace();
+    }
+
     /** Runs the task on the lane once everything stored so far is durable. */
     void afterSync(Runnable task);
 

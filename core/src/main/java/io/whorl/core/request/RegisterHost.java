@@ -1,11 +1,13 @@
 package io.whorl.core.request;
 
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Delivery;
 import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.RegisterMessage;
+import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.register.RegisterCommand;
 import io.whorl.core.register.RegisterContext;
 import io.whorl.core.register.RegisterPage;
@@ -24,6 +26,8 @@ import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.RandomSource;
 import io.whorl.core.spi.SkippedTime;
 import io.whorl.core.spi.StorageEngine;
+import io.whorl.core.spi.StorageException;
+import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.state.ClusterState;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +41,12 @@ import java.util.function.IntPredicate;
  * lane.
  */
 public final class RegisterHost implements RegisterContext {
+    /**
+     * A register may be replaced with a value up to this size while only the engine's reserve is left. The renewal of a
+     * lock is such a change: it needs no space, and rejecting it would take the lock from its owner.
+     */
+    private static final int SMALL_VALUE_BYTES = 64;
+
     private final NodeContext context;
     private final ShardContext shard;
     private final IntPredicate ownsPartition;
@@ -103,7 +113,26 @@ public final class RegisterHost implements RegisterContext {
     }
 
     void begin(RegisterCommand command, Callback<RegisterResult> callback) {
+        try {
+            if (needsSpace(command)) {
+                shard.requireSpace(command.value().length);
+            }
+        } catch (StorageException e) {
+            callback.onFailure(RequestFailures.notStored(1, "the change of a register", StorageFailure.of(e)));
+            return;
+        }
         registers.begin(command, callback);
+    }
+
+    /**
+     * Returns true if a node that is full must reject the command before it is sent. Later, a replica can only leave the
+     * change undecided. A retry is never rejected, because its first attempt may have been applied.
+     */
+    private static boolean needsSpace(RegisterCommand command) {
+        return !command.maybeSent()
+                && command.value() != null
+                && (command.type() == RegisterOperationType.PUT_IF_ABSENT
+                        || command.value().length > SMALL_VALUE_BYTES);
     }
 
     void scan(ReplicaId id, RegisterRange range, long deadlineNanos, Callback<RegisterPage> callback) {
@@ -161,6 +190,11 @@ public final class RegisterHost implements RegisterContext {
     @Override
     public StorageEngine storage() {
         return context.ports().storage();
+    }
+
+    @Override
+    public boolean hasSpace() {
+        return storage().hasSpace() || context.diskSpace().hasReserve();
     }
 
     @Override

@@ -30,7 +30,12 @@ public final class DiskSpace {
 
     /** Returns true if there is space for data from other nodes. */
     public boolean hasSpaceForPeers() {
-        return !isFull() || (reserve != null && reserve.hasReserve());
+        return !isFull() || hasReserve();
+    }
+
+    /** Returns true if the engine keeps a {@link SpaceReserve}, and it is not used up. */
+    public boolean hasReserve() {
+        return reserve != null && reserve.hasReserve();
     }
 
     /** See {@link SpaceReserve#requireSpace}. */

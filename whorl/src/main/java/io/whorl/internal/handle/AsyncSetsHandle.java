@@ -24,7 +24,7 @@ final class AsyncSetsHandle<K, E> implements AsyncSets<K, E> {
 
     @Override
     public CompletableFuture<Void> add(K key, E element) {
-        return map(bucket.put(CompositeKey.of(key, element), SetsHandle.NOTHING), context -> null);
+        return map(bucket.put(SetsHandle.member(key, element), SetsHandle.NOTHING), context -> null);
     }
 
     @Override
@@ -34,7 +34,7 @@ final class AsyncSetsHandle<K, E> implements AsyncSets<K, E> {
 
     @Override
     public CompletableFuture<Void> remove(K key, E element) {
-        return map(bucket.delete(CompositeKey.of(key, element)), context -> null);
+        return map(bucket.delete(SetsHandle.member(key, element)), context -> null);
     }
 
     @Override
@@ -44,7 +44,7 @@ final class AsyncSetsHandle<K, E> implements AsyncSets<K, E> {
 
     @Override
     public CompletableFuture<Boolean> contains(K key, E element) {
-        return map(bucket.get(CompositeKey.of(key, element)), value -> value.isPresent());
+        return map(bucket.get(SetsHandle.member(key, element)), value -> value.isPresent());
     }
 
     /** Like {@code thenApply}, but fails with the original exception instead of wrapping it. */
@@ -98,7 +98,7 @@ final class AsyncSetsHandle<K, E> implements AsyncSets<K, E> {
     }
 
     private AsyncScan<CompositeKey<K, E>, byte[]> scan(K key) {
-        return bucket.scan().prefix(CompositeKey.of(key));
+        return bucket.scan().prefix(SetsHandle.wholeSet(key));
     }
 
     @Override

@@ -27,6 +27,16 @@ public final class SetsHandle<K, E> implements Sets<K, E> {
         this.bucket = (BucketHandle<CompositeKey<K, E>, byte[]>) bucket;
     }
 
+    /** Returns the key under which an element is stored. */
+    static <K, E> CompositeKey<K, E> member(K key, E element) {
+        return CompositeKey.of(Objects.requireNonNull(key, "key"), Objects.requireNonNull(element, "element"));
+    }
+
+    /** Returns the prefix of the keys of all elements of a set. */
+    static <K, E> CompositeKey<K, E> wholeSet(K key) {
+        return CompositeKey.of(Objects.requireNonNull(key, "key"));
+    }
+
     @Override
     public String name() {
         return bucket.name();
@@ -39,7 +49,7 @@ public final class SetsHandle<K, E> implements Sets<K, E> {
 
     @Override
     public void add(K key, E element) {
-        bucket.put(CompositeKey.of(key, element), NOTHING);
+        bucket.put(member(key, element), NOTHING);
     }
 
     @Override
@@ -50,14 +60,13 @@ public final class SetsHandle<K, E> implements Sets<K, E> {
     Op<Void> addAllOp(K key, Collection<? extends E> elements) {
         Objects.requireNonNull(key, "key");
         Map<CompositeKey<K, E>, byte[]> entries = new LinkedHashMap<>();
-        Objects.requireNonNull(elements, "elements")
-                .forEach(element -> entries.put(CompositeKey.of(key, element), NOTHING));
+        Objects.requireNonNull(elements, "elements").forEach(element -> entries.put(member(key, element), NOTHING));
         return bucket.ops().putAll(entries);
     }
 
     @Override
     public void remove(K key, E element) {
-        bucket.delete(CompositeKey.of(key, element));
+        bucket.delete(member(key, element));
     }
 
     @Override
@@ -66,12 +75,12 @@ public final class SetsHandle<K, E> implements Sets<K, E> {
     }
 
     Op<Void> clearOp(K key) {
-        return bucket.ops().clear(CompositeKey.of(key));
+        return bucket.ops().clear(wholeSet(key));
     }
 
     @Override
     public boolean contains(K key, E element) {
-        return bucket.get(CompositeKey.of(key, element)).isPresent();
+        return bucket.get(member(key, element)).isPresent();
     }
 
     @Override
@@ -85,7 +94,7 @@ public final class SetsHandle<K, E> implements Sets<K, E> {
     }
 
     private Scan<CompositeKey<K, E>, byte[]> scan(K key) {
-        return bucket.scan().prefix(CompositeKey.of(key));
+        return bucket.scan().prefix(wholeSet(key));
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.whorl.api.ReplicasFailedException;
 import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.RequestKind;
 import io.whorl.api.RequestTimedOutException;
+import io.whorl.api.StorageFullException;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.register.RegisterOperation;
@@ -269,7 +270,7 @@ final class LockAcquisition {
                     Op.counted(requests, RequestKind.PUT, () -> request).await();
             mayOwn = mayOwnBefore || result.applied();
             return result;
-        } catch (QuorumUnavailableException | OverloadedException e) {
+        } catch (QuorumUnavailableException | OverloadedException | StorageFullException e) {
             mayOwn = mayOwnBefore || mayOwn && e.outcome() != Outcome.NOT_APPLIED;
             throw e;
         }

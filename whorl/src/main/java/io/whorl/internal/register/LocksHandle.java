@@ -31,10 +31,13 @@ public final class LocksHandle implements Locks {
     public Lock acquire(String key, Duration lease, Duration wait) {
         Objects.requireNonNull(lease, "lease");
         Objects.requireNonNull(wait, "wait");
-        if (lease.compareTo(MIN_LEASE) < 0 || lease.compareTo(MAX_LEASE) > 0 || wait.isNegative()) {
-            throw new IllegalArgumentException("the lease was " + DurationText.of(lease) + " and the time to wait "
-                    + DurationText.of(wait) + "; expected a lease from " + DurationText.of(MIN_LEASE) + " to "
-                    + DurationText.of(MAX_LEASE) + ", and a wait that is not negative");
+        if (lease.compareTo(MIN_LEASE) < 0 || lease.compareTo(MAX_LEASE) > 0) {
+            throw new IllegalArgumentException("the lease was " + DurationText.of(lease) + "; expected a lease from "
+                    + DurationText.of(MIN_LEASE) + " to " + DurationText.of(MAX_LEASE));
+        }
+        if (wait.isNegative()) {
+            throw new IllegalArgumentException(
+                    "the time to wait was " + DurationText.of(wait) + "; expected zero, to try once, or more");
         }
         return new LockAcquisition(ops, locks, key, lease, wait).acquire();
     }
