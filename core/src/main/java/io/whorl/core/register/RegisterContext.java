@@ -37,7 +37,7 @@ public interface RegisterContext {
     StorageEngine storage();
 
     /** Returns true if there is space for a value that a writer has accepted. */
-    default boolean hasSpace() {
+    default boolean hasSpaceForValue() {
         return storage().hasSpace();
     }
 

@@ -171,7 +171,7 @@ final class RegisterReplica {
         if (request.task() == RegisterReplicaAction.STORE
                 && request.record() != null
                 && request.record().isNewerThan(current)) {
-            if (!request.record().isRemoved() && !context.hasSpace()) {
+            if (!request.record().isRemoved() && !context.hasSpaceForValue()) {
                 return response(request, RegisterReplicaStatus.UNABLE, null);
             }
             Term recordTerm = request.record().term(); // above the requester's term only during a RegisterSalvage

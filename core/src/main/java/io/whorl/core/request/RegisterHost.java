@@ -193,7 +193,7 @@ public final class RegisterHost implements RegisterContext {
     }
 
     @Override
-    public boolean hasSpace() {
+    public boolean hasSpaceForValue() {
         return storage().hasSpace() || context.diskSpace().hasReserve();
     }
 
