@@ -1,0 +1,131 @@
+package io.whorl.backup;
+
+import io.whorl.api.Lock;
+import io.whorl.backup.MirrorStatus.MirrorState;
+import io.whorl.backup.mirror.CheckpointStore;
+import io.whorl.backup.mirror.MirrorFailures;
+import io.whorl.backup.mirror.MirrorGuard;
+import io.whorl.backup.mirror.MirrorProgress;
+import io.whorl.backup.mirror.MirrorSession;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Mirrors one bucket on a thread of its own. The thread takes the bucket's lock in the spare, and runs a {@link
+ * MirrorSession} for as long as it holds the lock. Whatever ends a session, the next one starts with all checks and
+ * resumes from the checkpoint, exactly as a new process would.
+ */
+final class BucketMirror {
+    private static final Logger LOG = LoggerFactory.getLogger(BucketMirror.class);
+    private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
+    private static final Duration BLOCKED_PAUSE = Duration.ofSeconds(5);
+    private static final long SESSION_POLL_MILLIS = 20;
+
+    private final MirrorGuard guard;
+    private final String name;
+    private final MirrorProgress progress;
+    private final Thread thread;
+
+    private volatile MirrorSession session;
+    private volatile boolean standsBy;
+
+    BucketMirror(MirrorGuard guard, String name) {
+        this.guard = guard;
+        this.name = name;
+        this.progress = new MirrorProgress(name);
+        this.thread = new Thread(this::run, "whorl-mirror-" + name);
+        thread.setDaemon(true);
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    private void run() {
+        Duration pause;
+        do {
+            pause = RETRY_PAUSE;
+            try {
+                runSession();
+            } catch (RuntimeException e) {
+                progress.onFailure(e);
+                pause = MirrorFailures.isTransient(e) ? RETRY_PAUSE : BLOCKED_PAUSE;
+            }
+        } while (progress.pause(pause));
+    }
+
+    private void runSession() {
+        if (!standsBy) {
+            // The session checks again under the lock. This check keeps a rejected mirror from creating anything.
+            guard.check(name);
+        }
+        CheckpointStore checkpoints = new CheckpointStore(guard.spare(), name);
+        Optional<Lock> acquired = checkpoints.tryLock();
+        if (acquired.isEmpty()) {
+            if (!standsBy) {
+                LOG.info("Another mirror writes bucket '{}'; this one stands by", name);
+            }
+            standsBy = true;
+            progress.onSuccess();
+            return;
+        }
+        standsBy = false;
+        try (Lock lock = acquired.get();
+                MirrorSession opened = MirrorSession.open(guard, name, checkpoints, lock, progress)) {
+            session = opened;
+            opened.run();
+        } finally {
+            session = null;
+        }
+    }
+
+    MirrorStatus status() {
+        MirrorSession running = session;
+        Optional<RuntimeException> failure = progress.failure();
+        MirrorState state;
+        if (failure.isPresent()) {
+            state = MirrorFailures.isTransient(failure.get()) ? MirrorState.RETRYING : MirrorState.BLOCKED;
+        } else if (standsBy) {
+            state = MirrorState.STANDING_BY;
+        } else {
+            state = running != null && running.hasCaughtUp() ? MirrorState.FOLLOWING : MirrorState.COPYING;
+        }
+        return new MirrorStatus(
+                state, progress.lag(), progress.written(), progress.removed(), failure.map(MirrorFailures::describe));
+    }
+
+    /** @param deadline in the time of {@link System#nanoTime} */
+    void awaitCurrent(long deadline) throws InterruptedException {
+        while (true) {
+            MirrorSession running = session;
+            if (running != null && running.awaitCurrent(deadline)) {
+                return;
+            }
+            MirrorStatus status = status();
+            if (progress.isStopped()) {
+                throw new IllegalStateException("the mirror is closed");
+            } else if (status.state() == MirrorState.BLOCKED) {
+                throw new BackupException(status.problem().orElseThrow());
+            } else if (deadline - System.nanoTime() <= 0) {
+                throw new BackupException("bucket '" + name + "' of the spare is not current yet: "
+                        + status.problem().orElse(standsBy ? "another mirror writes it" : "changes are outstanding"));
+            }
+            TimeUnit.MILLISECONDS.sleep(SESSION_POLL_MILLIS);
+        }
+    }
+
+    void stop() {
+        progress.stop();
+    }
+
+    void awaitStopped() {
+        try {
+            thread.join();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

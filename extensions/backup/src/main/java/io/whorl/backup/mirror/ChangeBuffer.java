@@ -1,0 +1,114 @@
+package io.whorl.backup.mirror;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/**
+ * Collects the events of a stream while the previous batch is being written. It keeps only the latest state of each
+ * key. When it is full, it blocks the stream's thread, which stops the stream and holds up nothing else.
+ */
+final class ChangeBuffer {
+    private static final int MAX_KEYS = 1_000;
+    private static final long MAX_BYTES = 4 << 20;
+    private static final int MAX_PREDICATES = 64;
+
+    private final Map<ByteBuffer, KeyCopy> copies = new LinkedHashMap<>();
+    private final List<Predicate<ByteBuffer>> missed = new ArrayList<>();
+    private final List<CompletableFuture<Boolean>> waiters = new ArrayList<>();
+    private String token;
+    private long bytes;
+    private boolean closed;
+
+    /**
+     * Everything that has arrived since the previous batch.
+     *
+     * @param missed the keys whose changes may have been missed
+     * @param waiters to be completed with true when the spare has this batch, or with false if the session ends first
+     */
+    record ChangeBatch(
+            List<KeyCopy> copies,
+            List<Predicate<ByteBuffer>> missed,
+            Optional<String> token,
+            List<CompletableFuture<Boolean>> waiters) {}
+
+    synchronized void add(KeyCopy copy) {
+        while (!closed && (copies.size() >= MAX_KEYS || bytes >= MAX_BYTES)) {
+            await(TimeUnit.DAYS.toMillis(1));
+        }
+        if (!closed) {
+            KeyCopy replaced = copies.put(copy.key(), copy);
+            bytes += copy.heapBytes() - (replaced == null ? 0 : replaced.heapBytes());
+            notifyAll();
+        }
+    }
+
+    synchronized void addMissed(Predicate<ByteBuffer> concerns) {
+        addBounded(missed, concerns);
+    }
+
+    /** Adds a predicate to a list of alternatives. A list that has become too long is replaced by "all keys". */
+    static void addBounded(List<Predicate<ByteBuffer>> alternatives, Predicate<ByteBuffer> concerns) {
+        if (alternatives.size() < MAX_PREDICATES) {
+            alternatives.add(concerns);
+        } else {
+            alternatives.clear();
+            alternatives.add(key -> true);
+        }
+    }
+
+    synchronized void addToken(String reached) {
+        token = reached;
+    }
+
+    synchronized void addWaiter(CompletableFuture<Boolean> waiter) {
+        if (closed) {
+            waiter.complete(false);
+        } else {
+            waiters.add(waiter);
+            notifyAll();
+        }
+    }
+
+    /** Waits at most this long for a change or a waiter. */
+    synchronized void awaitWork(long millis) {
+        if (!closed && copies.isEmpty() && waiters.isEmpty()) {
+            await(millis);
+        }
+    }
+
+    /** Empties the buffer, and returns what it held. */
+    synchronized ChangeBatch take() {
+        ChangeBatch batch = new ChangeBatch(
+                List.copyOf(copies.values()), List.copyOf(missed), Optional.ofNullable(token), List.copyOf(waiters));
+        copies.clear();
+        missed.clear();
+        waiters.clear();
+        token = null;
+        bytes = 0;
+        notifyAll();
+        return batch;
+    }
+
+    /** Discards all later changes, and releases the threads that wait. */
+    synchronized void close() {
+        closed = true;
+        take().waiters().forEach(waiter -> waiter.complete(false));
+    }
+
+    private void await(long millis) {
+        try {
+            wait(millis);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            // Returning would drop a change. A subscriber that throws is given the change again.
+            throw new IllegalStateException("a thread of the mirror was interrupted", e);
+        }
+    }
+}

@@ -1,0 +1,76 @@
+package io.whorl.backup.mirror;
+
+import io.whorl.BucketOperations;
+import io.whorl.api.Codec;
+import io.whorl.api.Held;
+import io.whorl.api.Lock;
+import io.whorl.api.Registers;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.UUID;
+
+/** The checkpoint and the lock of one mirrored bucket. Both are registers in the spare, under the bucket's name. */
+public final class CheckpointStore {
+    static final String CHECKPOINTS = "whorl-mirror";
+    static final String LOCKS = "whorl-mirror-locks";
+
+    /** A mirror that was killed is replaced after this time. */
+    private static final Duration LEASE = Duration.ofSeconds(10);
+
+    private final BucketOperations spare;
+    private final String bucket;
+
+    public CheckpointStore(BucketOperations spare, String bucket) {
+        this.spare = spare;
+        this.bucket = bucket;
+    }
+
+    /** Acquires the bucket's lock, unless another mirror holds it. */
+    public Optional<Lock> tryLock() {
+        return spare.locks(LOCKS).tryAcquire(bucket, LEASE);
+    }
+
+    /** Returns true if a mirror writes the bucket. Creates nothing. */
+    boolean isLocked() {
+        return spare.buckets().containsKey(LOCKS) && spare.locks(LOCKS).isLocked(bucket);
+    }
+
+    /** Returns the checkpoint. Creates nothing. */
+    Optional<MirrorCheckpoint> read() {
+        return spare.buckets().containsKey(CHECKPOINTS)
+                ? registers().get(bucket).map(Held::value)
+                : Optional.empty();
+    }
+
+    /** Makes a new session the owner. The position is kept if it belongs to these two buckets. */
+    MirrorCheckpoint claim(String sourceId, String spareId) {
+        String owner = UUID.randomUUID().toString();
+        return registers()
+                .update(bucket, stored -> stored.filter(checkpoint -> checkpoint.connects(sourceId, spareId)
+                                && !checkpoint.token().isEmpty())
+                        .orElseGet(() -> MirrorCheckpoint.fromBeginning(sourceId, spareId))
+                        .ownedBy(owner))
+                .value();
+    }
+
+    /** Saves a checkpoint, and returns false instead if its session is not the owner any more. */
+    boolean save(MirrorCheckpoint next) {
+        return registers()
+                .update(bucket, stored -> stored.filter(other -> !other.owner().equals(next.owner()))
+                        .orElse(next))
+                .value()
+                .equals(next);
+    }
+
+    /** Discards the position, so that the current owner stops, and the next session copies and compares everything. */
+    void reset(MirrorCheckpoint own) {
+        registers().update(bucket, stored -> {
+            MirrorCheckpoint current = stored.orElse(own);
+            return MirrorCheckpoint.fromBeginning(current.sourceId(), current.spareId());
+        });
+    }
+
+    private Registers<String, MirrorCheckpoint> registers() {
+        return spare.registers(CHECKPOINTS, Codec.utf8(), MirrorCheckpoint.CODEC);
+    }
+}

@@ -1,0 +1,67 @@
+package io.whorl.backup.mirror;
+
+import io.whorl.api.Versioned;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * The state that a key should have in the spare.
+ *
+ * @param values the siblings, newest first, or the total of a counter; empty if the key is absent
+ */
+record KeyCopy(ByteBuffer key, List<ValueCopy> values) {
+    private static final int OVERHEAD_BYTES = 128;
+
+    /** @param expiry in milliseconds of the source's cluster time, or {@link #NEVER} or {@link #UNCHANGED} */
+    record ValueCopy(ByteBuffer bytes, long expiry) {
+        static final long NEVER = 0;
+
+        /** For a counter that was read, because a read does not reveal the expiry. */
+        static final long UNCHANGED = -1;
+    }
+
+    static <V> KeyCopy of(ByteBuffer key, Versioned<V> state, Function<V, byte[]> encode) {
+        List<Optional<Instant>> expiries = state.expiries();
+        List<ValueCopy> values = new ArrayList<>(expiries.size());
+        for (int i = 0; i < expiries.size(); i++) {
+            values.add(new ValueCopy(
+                    ByteBuffer.wrap(encode.apply(state.values().get(i))),
+                    expiries.get(i).map(Instant::toEpochMilli).orElse(ValueCopy.NEVER)));
+        }
+        return new KeyCopy(key, values);
+    }
+
+    boolean isAbsent() {
+        return values.isEmpty();
+    }
+
+    /** Expiries are not compared: they differ by the delay of the write, and a changed expiry is always delivered. */
+    boolean hasSameValues(KeyCopy other) {
+        return bytes().equals(other.bytes());
+    }
+
+    private List<ByteBuffer> bytes() {
+        return values.stream().map(ValueCopy::bytes).toList();
+    }
+
+    /** Returns the state without the values that have expired. */
+    KeyCopy liveAt(long nowMillis) {
+        return new KeyCopy(
+                key,
+                values.stream()
+                        .filter(value -> value.expiry() <= 0 || value.expiry() > nowMillis)
+                        .toList());
+    }
+
+    long heapBytes() {
+        long bytes = OVERHEAD_BYTES + key.capacity();
+        for (ValueCopy value : values) {
+            bytes += OVERHEAD_BYTES + value.bytes().capacity();
+        }
+        return bytes;
+    }
+}

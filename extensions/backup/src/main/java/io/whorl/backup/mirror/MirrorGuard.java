@@ -1,0 +1,144 @@
+package io.whorl.backup.mirror;
+
+import io.whorl.BucketOperations;
+import io.whorl.ClusterMember;
+import io.whorl.Whorl;
+import io.whorl.WhorlClient;
+import io.whorl.api.AccessDeniedException;
+import io.whorl.api.BucketOptions;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Decides whether a bucket may be mirrored. A mirror removes whatever its source lacks, so it may only write a bucket
+ * that is empty, or that it has filled from the very same source bucket. Buckets are compared by their ids, which differ
+ * between clusters, and after a bucket was dropped and created again. The checks change nothing. Thread-safe.
+ */
+public final class MirrorGuard {
+    private final BucketOperations source;
+    private final BucketOperations spare;
+    private final boolean overwrites;
+
+    /** The permission to overwrite holds only for the two buckets that had the name at the first check. */
+    private final Map<String, List<String>> idsAtStart = new ConcurrentHashMap<>();
+
+    public MirrorGuard(BucketOperations source, BucketOperations spare, boolean overwrites) {
+        this.source = source;
+        this.spare = spare;
+        this.overwrites = overwrites;
+    }
+
+    public BucketOperations source() {
+        return source;
+    }
+
+    public BucketOperations spare() {
+        return spare;
+    }
+
+    /** @throws MirrorRejectedException if the source and the spare are the same cluster */
+    public void requireTwoClusters() {
+        Map<String, String> sourceIds = source.bucketIds();
+        boolean isSame = sourceIds.isEmpty()
+                ? !Collections.disjoint(nodeIds(source), nodeIds(spare))
+                : !Collections.disjoint(sourceIds.values(), spare.bucketIds().values());
+        if (isSame) {
+            throw sameCluster();
+        }
+    }
+
+    private static List<String> nodeIds(BucketOperations cluster) {
+        if (cluster instanceof WhorlClient client) {
+            return client.members().stream().map(ClusterMember::nodeId).toList();
+        }
+        return cluster instanceof Whorl node ? List.of(node.nodeId()) : List.of();
+    }
+
+    private static MirrorRejectedException sameCluster() {
+        return new MirrorRejectedException(
+                "the source and the spare are the same cluster; a mirror needs the address of another cluster");
+    }
+
+    /**
+     * Returns the id of the source's bucket.
+     *
+     * @throws MirrorRejectedException if the bucket must not be mirrored
+     */
+    public String check(String name) {
+        String sourceId = source.bucketIds().get(name);
+        BucketOptions options = source.buckets().get(name);
+        if (sourceId == null || options == null) {
+            throw new MirrorRejectedException("the source has no bucket '" + name
+                    + "'. If it was dropped, the spare keeps its copy until you drop it there too");
+        }
+        if (options.linearizable()) {
+            throw new MirrorRejectedException("bucket '" + name + "' holds registers or locks, which cannot be"
+                    + " mirrored; save registers with a backup");
+        }
+        String spareId = spare.bucketIds().get(name);
+        BucketOptions existing = spare.buckets().get(name);
+        List<String> ids = List.of(sourceId, String.valueOf(spareId));
+        boolean mayOverwrite =
+                overwrites && idsAtStart.computeIfAbsent(name, first -> ids).equals(ids);
+        if (spareId == null || existing == null) {
+            return sourceId;
+        }
+        if (spareId.equals(sourceId)) {
+            throw sameCluster();
+        }
+        requireSameKind(name, options, existing);
+        requireOneWay(name, sourceId, spareId);
+        Optional<MirrorCheckpoint> checkpoint = new CheckpointStore(spare, name)
+                .read()
+                .filter(stored -> stored.spareId().equals(spareId));
+        if (checkpoint.filter(stored -> stored.connects(sourceId, spareId)).isPresent()
+                || MirroredBucket.open(spare, name, existing).isEmpty()) {
+            return sourceId;
+        }
+        if (!mayOverwrite) {
+            throw new MirrorRejectedException("bucket '" + name + "' of the spare has data that "
+                    + (checkpoint.isPresent()
+                            ? "came from another cluster, or from a bucket that has been dropped since"
+                            : "no mirror has written")
+                    + ", and is left as it is. To replace that data, drop the bucket in the spare, or start the"
+                    + " mirror for this bucket with overwrite(), or --overwrite");
+        }
+        if (MirroredBucket.open(source, name, options).isEmpty()) {
+            throw new MirrorRejectedException("bucket '" + name + "' of the source is empty, so overwriting would"
+                    + " only erase the spare's data. If you want that, drop the bucket in the spare");
+        }
+        return sourceId;
+    }
+
+    private static void requireSameKind(String name, BucketOptions options, BucketOptions existing) {
+        if (options.conflicts() != existing.conflicts()
+                || options.partitionKeys() != existing.partitionKeys()
+                || options.counters() != existing.counters()
+                || existing.linearizable()) {
+            throw new MirrorRejectedException("bucket '" + name + "' of the spare has another conflict policy, or"
+                    + " another kind of keys or values, than that of the source. Drop it in the spare");
+        }
+    }
+
+    /** Two mirrors in opposite directions would pass every change back and forth, and undo newer ones. */
+    private void requireOneWay(String name, String sourceId, String spareId) {
+        CheckpointStore reverse = new CheckpointStore(source, name);
+        boolean isMirroredBack;
+        try {
+            isMirroredBack = reverse.read()
+                            .filter(stored -> stored.connects(spareId, sourceId))
+                            .isPresent()
+                    && reverse.isLocked();
+        } catch (AccessDeniedException e) {
+            // A client with the right to read only the mirrored buckets cannot tell.
+            isMirroredBack = false;
+        }
+        if (isMirroredBack) {
+            throw new MirrorRejectedException("bucket '" + name + "' is being mirrored in the opposite direction."
+                    + " A mirror goes one way; stop the other one first");
+        }
+    }
+}

@@ -1,0 +1,106 @@
+package io.whorl.backup.mirror;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What the sessions of one bucket share with the application's threads: counts, lag, the current failure, and the
+ * request to stop. Only the bucket's thread reports; any thread may read.
+ */
+public final class MirrorProgress {
+    private static final Logger LOG = LoggerFactory.getLogger(MirrorProgress.class);
+
+    private final String bucket;
+    private final CountDownLatch stopped = new CountDownLatch(1);
+    private final AtomicLong written = new AtomicLong();
+    private final AtomicLong removed = new AtomicLong();
+
+    /** The spare has every change from before this {@link System#nanoTime}, or the mirror started then. */
+    private volatile long currentAsOf = System.nanoTime();
+
+    private volatile RuntimeException failure;
+
+    public MirrorProgress(String bucket) {
+        this.bucket = bucket;
+    }
+
+    void onWritten(List<KeyCopy> copies) {
+        long deletes = copies.stream().filter(KeyCopy::isAbsent).count();
+        removed.addAndGet(deletes);
+        written.addAndGet(copies.size() - deletes);
+    }
+
+    void onCurrent(long asOfNanos) {
+        if (asOfNanos - currentAsOf > 0) {
+            currentAsOf = asOfNanos;
+        }
+    }
+
+    /** Records a failure. Of a series of failures, only the first is logged, and any that needs other action. */
+    public void onFailure(RuntimeException thrown) {
+        RuntimeException previous = failure;
+        failure = thrown;
+        String problem = MirrorFailures.describe(thrown);
+        if (MirrorFailures.isTransient(thrown)) {
+            if (previous == null) {
+                LOG.warn("The mirror of bucket '{}' is retrying: {}", bucket, problem);
+            }
+        } else if (previous == null || previous.getClass() != thrown.getClass()) {
+            if (MirrorFailures.isExpected(thrown)) {
+                LOG.error("The mirror of bucket '{}' is blocked: {}", bucket, problem);
+            } else {
+                LOG.error("The mirror of bucket '{}' has failed", bucket, thrown);
+            }
+        }
+    }
+
+    /** Ends a series of failures. */
+    public void onSuccess() {
+        if (failure != null) {
+            failure = null;
+            LOG.info("The mirror of bucket '{}' continues", bucket);
+        }
+    }
+
+    public Optional<RuntimeException> failure() {
+        return Optional.ofNullable(failure);
+    }
+
+    public Duration lag() {
+        long asOf = currentAsOf;
+        return Duration.ofNanos(System.nanoTime() - asOf);
+    }
+
+    public long written() {
+        return written.get();
+    }
+
+    public long removed() {
+        return removed.get();
+    }
+
+    /** Asks the bucket's thread to stop. The thread is not interrupted, because that would abandon writes in flight. */
+    public void stop() {
+        stopped.countDown();
+    }
+
+    public boolean isStopped() {
+        return stopped.getCount() == 0;
+    }
+
+    /** Waits, and returns false as soon as the mirror should stop. An interrupt stops it too. */
+    public boolean pause(Duration time) {
+        try {
+            return !stopped.await(time.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            stop();
+            return false;
+        }
+    }
+}

@@ -1,0 +1,131 @@
+package io.whorl.backup.mirror;
+
+import io.whorl.BucketOperations;
+import io.whorl.api.BucketOptions;
+import io.whorl.api.Changes;
+import io.whorl.api.Codec;
+import io.whorl.api.KeyEvent;
+import io.whorl.api.ReadOptions;
+import io.whorl.api.Scan;
+import io.whorl.api.WhorlException;
+import io.whorl.api.WriteOptions;
+import io.whorl.backup.bucket.BucketWriter;
+import io.whorl.backup.bucket.RawKeyCodec;
+import io.whorl.backup.mirror.KeyCopy.ValueCopy;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+/**
+ * A bucket on either side of a mirror, with its keys and values as stored bytes. All requests are strict, and writes go
+ * to a majority, so that each write replaces the previous one instead of becoming its sibling.
+ *
+ * @param <V> what the bucket's handle returns for a key
+ */
+abstract sealed class MirroredBucket<V> permits MirroredValues, MirroredCounters {
+    /** Hides the round trip to another region, without overloading a small cluster. */
+    private static final int MAX_IN_FLIGHT = 128;
+
+    private final BucketOptions options;
+
+    MirroredBucket(BucketOptions options) {
+        this.options = options;
+    }
+
+    /** Opens an existing bucket of values, sets or counters. */
+    static MirroredBucket<?> open(BucketOperations cluster, String name, BucketOptions options) {
+        RawKeyCodec keys = new RawKeyCodec(options.partitionKeys());
+        ReadOptions reading = ReadOptions.quorum(minReadQuorum(options)).strict();
+        return options.counters()
+                ? new MirroredCounters(cluster.counters(name, keys).with(reading), options)
+                : new MirroredValues(cluster.bucket(name, keys, Codec.bytes()).with(reading), options);
+    }
+
+    /** The smallest read quorum that overlaps the application's writes, and those of the mirror. */
+    private static int minReadQuorum(BucketOptions options) {
+        return options.replicas() - options.writeQuorum() + 1;
+    }
+
+    abstract Changes<ByteBuffer, V> changes();
+
+    abstract KeyCopy copyOf(KeyEvent.Changed<ByteBuffer, V> change);
+
+    abstract Scan<ByteBuffer, ?> scan();
+
+    abstract List<KeyCopy> read(List<ByteBuffer> keys, ReadOptions reading);
+
+    /**
+     * Gives each key its state. When this method returns or throws, none of its requests is in flight.
+     *
+     * @param clock the source's cluster time, in milliseconds
+     */
+    abstract void write(List<KeyCopy> copies, LongSupplier clock);
+
+    final boolean isEmpty() {
+        return scan().limit(1).count() == 0;
+    }
+
+    /** Reads from every replica, and fails if one does not respond. */
+    final List<KeyCopy> readFromAll(List<ByteBuffer> keys) {
+        return read(keys, ReadOptions.quorum(options.replicas()).strict());
+    }
+
+    /**
+     * Reads from as many replicas as respond. A stream can deliver a write that only one replica has. A mere quorum
+     * might miss that write, and the mirror would then undo a change that is not delivered again.
+     */
+    final List<KeyCopy> readFromReachable(List<ByteBuffer> keys) {
+        for (int quorum = options.replicas(); ; quorum--) {
+            try {
+                return read(keys, ReadOptions.quorum(quorum).strict());
+            } catch (WhorlException e) {
+                if (quorum <= minReadQuorum(options) || !MirrorFailures.isTransient(e)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Returns the options of a write that takes the bucket's default expiry. */
+    final WriteOptions writing() {
+        return WriteOptions.quorum(Math.max(options.writeQuorum(), options.replicas() / 2 + 1))
+                .strict();
+    }
+
+    /** Returns the options of a write that gives the value the rest of its time to live. */
+    final WriteOptions writing(ValueCopy value, long nowMillis) {
+        if (takesDefaultExpiry(value)) {
+            return writing();
+        }
+        long maxMillis = BucketWriter.MAX_TIME_TO_LIVE.toMillis();
+        long millis = value.expiry() == ValueCopy.NEVER ? maxMillis : value.expiry() - nowMillis;
+        return writing().expireAfter(Duration.ofMillis(Math.max(1, Math.min(maxMillis, millis))));
+    }
+
+    final boolean takesDefaultExpiry(ValueCopy value) {
+        return value.expiry() == ValueCopy.UNCHANGED
+                || value.expiry() == ValueCopy.NEVER && options.expireAfter().isEmpty();
+    }
+
+    /** Sends one request for each item, several at a time, and returns the results in the order of the items. */
+    static <T, R> List<R> forAll(List<T> items, Function<T, CompletableFuture<R>> request) {
+        List<R> results = new ArrayList<>(items.size());
+        for (int from = 0; from < items.size(); from += MAX_IN_FLIGHT) {
+            List<CompletableFuture<R>> wave = items.subList(from, Math.min(items.size(), from + MAX_IN_FLIGHT)).stream()
+                    .map(request)
+                    .toList();
+            try {
+                CompletableFuture.allOf(wave.toArray(CompletableFuture<?>[]::new)).join();
+            } catch (CompletionException e) {
+                throw e.getCause() instanceof RuntimeException cause ? cause : e;
+            }
+            wave.forEach(response -> results.add(response.join()));
+        }
+        return results;
+    }
+}

@@ -1,0 +1,73 @@
+package io.whorl.backup.mirror;
+
+import io.whorl.api.AsyncCounters;
+import io.whorl.api.BucketOptions;
+import io.whorl.api.Changes;
+import io.whorl.api.Codec;
+import io.whorl.api.Counters;
+import io.whorl.api.KeyEvent;
+import io.whorl.api.ReadOptions;
+import io.whorl.api.Scan;
+import io.whorl.backup.mirror.KeyCopy.ValueCopy;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+
+/** A bucket of counters. A counter cannot be set, so the mirror reads it and adds the difference. */
+final class MirroredCounters extends MirroredBucket<Long> {
+    private final Counters<ByteBuffer> counters;
+
+    MirroredCounters(Counters<ByteBuffer> counters, BucketOptions options) {
+        super(options);
+        this.counters = counters;
+    }
+
+    @Override
+    Changes<ByteBuffer, Long> changes() {
+        return counters.changes();
+    }
+
+    @Override
+    KeyCopy copyOf(KeyEvent.Changed<ByteBuffer, Long> change) {
+        return KeyCopy.of(change.key(), change.now(), Codec.int64()::encode);
+    }
+
+    @Override
+    Scan<ByteBuffer, ?> scan() {
+        return counters.scan();
+    }
+
+    /** A read does not distinguish a total of 0 from an absent counter, so both are reported as absent. */
+    @Override
+    List<KeyCopy> read(List<ByteBuffer> keys, ReadOptions reading) {
+        AsyncCounters<ByteBuffer> reader = counters.with(reading).async();
+        return forAll(keys, key -> reader.get(key).thenApply(total -> {
+            ValueCopy value = new ValueCopy(ByteBuffer.wrap(Codec.int64().encode(total)), ValueCopy.UNCHANGED);
+            return new KeyCopy(key, total == 0 ? List.of() : List.of(value));
+        }));
+    }
+
+    @Override
+    void write(List<KeyCopy> copies, LongSupplier clock) {
+        AsyncCounters<ByteBuffer> reader = counters.async();
+        forAll(copies, delivered -> {
+            KeyCopy copy = delivered.liveAt(clock.getAsLong());
+            if (copy.isAbsent()) {
+                return counters.with(writing()).async().delete(copy.key());
+            }
+            ValueCopy value = copy.values().get(0);
+            long total = Codec.int64().decode(value.bytes().array());
+            Counters<ByteBuffer> handle = counters.with(writing(value, clock.getAsLong()));
+            AsyncCounters<ByteBuffer> writer =
+                    (value.expiry() == ValueCopy.UNCHANGED ? handle.keepingExpiry() : handle).async();
+            // Even a difference of 0 is added, because that sets the expiry. The counter may expire between the read
+            // and the add, which the new total reveals.
+            return reader.get(copy.key())
+                    .thenCompose(current -> writer.addAndGet(copy.key(), total - current))
+                    .thenCompose(reached -> reached == total
+                            ? CompletableFuture.<Void>completedFuture(null)
+                            : writer.add(copy.key(), total - reached));
+        });
+    }
+}

@@ -1,0 +1,15 @@
+/**
+ * The parts of a mirror. This package is not API: its types are public only for use by {@code io.whorl.backup}, and
+ * may change in any release.
+ *
+ * <p>Entry classes: {@link io.whorl.backup.mirror.MirrorGuard} decides whether a bucket may be mirrored, and {@link
+ * io.whorl.backup.mirror.MirrorSession} mirrors it.
+ *
+ * <p>Invariants:
+ * <ul>
+ *   <li>The spare's bucket is written only under its lock, and only if its checkpoint names the source's bucket by id.
+ *   <li>A token is saved only after the changes before it are written, and together with any comparison that is due.
+ *   <li>Every write sets a key to a state, so repeating it is harmless.
+ * </ul>
+ */
+package io.whorl.backup.mirror;
