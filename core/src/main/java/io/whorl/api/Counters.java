@@ -80,6 +80,14 @@ public interface Counters<K> {
         throw new UnsupportedOperationException(getClass().getName() + " does not support scans");
     }
 
+    /**
+     * Returns the changes of the counters from now on, like {@link Bucket#changes}. The state of a counter has one
+     * value, its total, and is absent if the counter was deleted.
+     */
+    default Changes<K, Long> changes() {
+        throw new UnsupportedOperationException("only the counters of a Whorl node or client support this");
+    }
+
     /** Returns a handle whose reads and writes are strict, and that keeps all other options; see {@link Bucket#strict}. */
     default Counters<K> strict() {
         throw new UnsupportedOperationException("only the counters of a Whorl node or client support this");

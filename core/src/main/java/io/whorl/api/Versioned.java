@@ -1,6 +1,7 @@
 package io.whorl.api;
 
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,6 +22,11 @@ public interface Versioned<V> {
     /** Returns when the last of the values expires, or empty if the key is absent or has a value that never expires. */
     default Optional<Instant> expiry() {
         return Optional.empty();
+    }
+
+    /** Returns when each of the {@link #values} expires, in their order. An element is empty for "never". */
+    default List<Optional<Instant>> expiries() {
+        return Collections.nCopies(values().size(), expiry());
     }
 
     /** Returns true if the key has no value. */

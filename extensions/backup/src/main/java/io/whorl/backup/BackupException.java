@@ -1,7 +1,7 @@
 package io.whorl.backup;
 
 /**
- * Thrown if a backup, restore, export or import cannot proceed, for example because a directory is unsuitable or a
+ * Thrown if a backup, restore, export, import or mirror cannot proceed, for example because a directory is unsuitable or a
  * backup is damaged or unfinished. The message says what to do.
  */
 public final class BackupException extends RuntimeException {

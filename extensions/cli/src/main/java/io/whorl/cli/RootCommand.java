@@ -3,6 +3,7 @@ package io.whorl.cli;
 import io.whorl.cli.backup.BackupCommand;
 import io.whorl.cli.backup.ExportCommand;
 import io.whorl.cli.backup.ImportCommand;
+import io.whorl.cli.backup.MirrorCommand;
 import io.whorl.cli.backup.PruneCommand;
 import io.whorl.cli.backup.RestoreCommand;
 import io.whorl.cli.backup.VerifyCommand;
@@ -25,6 +26,7 @@ import io.whorl.cli.data.GetCommand;
 import io.whorl.cli.data.KeysCommand;
 import io.whorl.cli.data.PutCommand;
 import io.whorl.cli.data.ScanCommand;
+import io.whorl.cli.data.WatchCommand;
 import io.whorl.cli.data.WhereCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -44,6 +46,7 @@ import picocli.CommandLine.Command;
             WhereCommand.class,
             KeysCommand.class,
             ScanCommand.class,
+            WatchCommand.class,
             BucketCommand.class,
             PlanCommand.class,
             LeaveCommand.class,
@@ -56,6 +59,7 @@ import picocli.CommandLine.Command;
             VerifyCommand.class,
             RestoreCommand.class,
             PruneCommand.class,
+            MirrorCommand.class,
             ExportCommand.class,
             ImportCommand.class,
             CertCommand.class,

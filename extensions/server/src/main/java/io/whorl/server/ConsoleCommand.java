@@ -2,6 +2,7 @@ package io.whorl.server;
 
 import io.whorl.WhorlClient;
 import io.whorl.cli.command.ClusterCommand;
+import io.whorl.cli.command.StopSignal;
 import io.whorl.console.Console;
 import java.net.URI;
 import java.util.List;

@@ -6,6 +6,7 @@ import io.whorl.api.StartFailedException;
 import io.whorl.cli.command.CommandFailedException;
 import io.whorl.cli.command.ExitCodeHandler;
 import io.whorl.cli.command.PrintingCommand;
+import io.whorl.cli.command.StopSignal;
 import io.whorl.console.Console;
 import io.whorl.core.ring.Address;
 import java.net.URI;

@@ -7,6 +7,7 @@ import io.whorl.api.StartFailedException;
 import io.whorl.cli.command.CommandFailedException;
 import io.whorl.cli.command.ExitCodeHandler;
 import io.whorl.cli.command.PrintingCommand;
+import io.whorl.cli.command.StopSignal;
 import io.whorl.console.Console;
 import java.net.URI;
 import java.nio.file.Path;

@@ -45,7 +45,9 @@ class OperatorsWalkTest {
     void an_operator_runs_a_cluster_without_writing_java() throws Exception {
         startThreeServersWithTls();
         importATable();
+        WhorlProcess watch = watchAKey();
         restartOneByOneWithoutAFailedRequest();
+        seeTheKeyChange(watch);
         addAFourthServer();
         restoreABackup();
         for (WhorlProcess server : servers.values()) {
@@ -95,11 +97,27 @@ class OperatorsWalkTest {
                 "products.csv",
                 IntStream.range(0, ROWS)
                         .mapToObj(row -> "p" + row + ",tea " + row + "\n")
-                        .collect(Collectors.joining("", "key,value\n", "")));
+                        .collect(Collectors.joining("", "sku,name\n", "")));
         shell.succeedHere("bucket", "create", "products");
 
-        assertThat(shell.run("import", "products", "products.csv")).contains(ROWS + " keys imported");
+        assertThat(shell.run("import", "products", "products.csv", "--key", "sku"))
+                .contains(ROWS + " keys imported");
         assertThat(shell.succeedHere("get", "products", "p7")).contains("tea 7");
+    }
+
+    private WhorlProcess watchAKey() throws Exception {
+        WhorlProcess watch =
+                shell.start("watch", "products", "--prefix", "p199", "--from-beginning", "--timeout", "150");
+        assertThat(watch.awaitLine("^put\tp199\t(.*)")).contains("tea 199");
+        return watch;
+    }
+
+    /** The command has outlasted the restart of every server. */
+    private void seeTheKeyChange(WhorlProcess watch) throws Exception {
+        shell.succeedHere("put", "products", "p199", "coffee");
+
+        assertThat(watch.awaitLine("^put\t(\\S+)\tcoffee")).isEqualTo("p199");
+        assertThat(watch.terminate()).as(watch.errors()).isZero();
     }
 
     private void restartOneByOneWithoutAFailedRequest() throws Exception {

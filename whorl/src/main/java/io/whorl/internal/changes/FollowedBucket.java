@@ -30,6 +30,12 @@ public record FollowedBucket<K, V>(
         CoordinatorOptions reading,
         BiFunction<byte[], ReadResult, Versioned<V>> versioned,
         Function<ReadResult, Optional<V>> resolve) {
+    /** Returns the same bucket with another meaning of a key's state. */
+    public FollowedBucket<K, V> decodedBy(
+            BiFunction<byte[], ReadResult, Versioned<V>> asVersions, Function<ReadResult, Optional<V>> asValue) {
+        return new FollowedBucket<>(requests, cluster, definition, encoding, reading, asVersions, asValue);
+    }
+
     /** Returns the number of partitions. */
     public int partitions() {
         return requests.node()

@@ -104,6 +104,17 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
         return feed;
     }
 
+    /**
+     * Runs a task on the feed's thread, after the {@code Missed} that would otherwise wait for the next checkpoint. Can
+     * be called on any thread.
+     */
+    public void afterPendingEvents(Runnable task) {
+        feed.schedule(0, () -> {
+            publishMissed();
+            task.run();
+        });
+    }
+
     void startCheckpoints() {
         feed.schedule(CHECKPOINT_NANOS, () -> {
             checkpoint();

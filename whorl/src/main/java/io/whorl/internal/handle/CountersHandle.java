@@ -2,14 +2,20 @@ package io.whorl.internal.handle;
 
 import io.whorl.api.AsyncCounters;
 import io.whorl.api.BucketOptions;
+import io.whorl.api.Changes;
 import io.whorl.api.Counters;
 import io.whorl.api.KeyReport;
 import io.whorl.api.ReadOptions;
 import io.whorl.api.Scan;
+import io.whorl.api.Versioned;
 import io.whorl.api.WriteOptions;
+import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.version.Subtotal;
+import io.whorl.internal.changes.ChangesHandle;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Objects;
+import java.util.Optional;
 
 /** The blocking handle of a bucket of counters. Each method waits for an operation of {@link CounterOps}. */
 public final class CountersHandle<K> implements Counters<K> {
@@ -59,6 +65,25 @@ public final class CountersHandle<K> implements Counters<K> {
     @Override
     public Scan<K, Long> scan() {
         return ScanHandle.of(view, (key, result) -> Subtotal.total(result.siblings()));
+    }
+
+    @Override
+    public Changes<K, Long> changes() {
+        return ChangesHandle.of(view.followed().decodedBy(this::versioned, CountersHandle::total));
+    }
+
+    /** A counter expires as a whole, with its newest subtotal. */
+    private Versioned<Long> versioned(byte[] key, ReadResult state) {
+        Optional<Instant> expiry = state.siblings().stream()
+                .findFirst()
+                .filter(newest -> newest.expiry() != 0)
+                .map(newest -> Instant.ofEpochMilli(newest.expiry()));
+        return new FetchedValues<>(
+                total(state).stream().toList(), view.binding(key).context(state.history()), expiry);
+    }
+
+    private static Optional<Long> total(ReadResult state) {
+        return state.siblings().isEmpty() ? Optional.empty() : Optional.of(Subtotal.total(state.siblings()));
     }
 
     @Override

@@ -4,7 +4,7 @@ import io.whorl.api.Codec;
 import java.nio.ByteBuffer;
 
 /** A codec that passes the stored bytes of simple and composite keys through unchanged. */
-record RawKeyCodec(boolean isComposite) implements Codec<ByteBuffer> {
+public record RawKeyCodec(boolean isComposite) implements Codec<ByteBuffer> {
     @Override
     public byte[] encode(ByteBuffer key) {
         return key.array();

@@ -25,7 +25,7 @@ public final class RequestRetrier {
      * Retries only while the request is rejected for overload. A rejected request was not applied, so it need not be
      * idempotent.
      */
-    static <T> T untilAdmitted(Supplier<T> request) {
+    public static <T> T untilAdmitted(Supplier<T> request) {
         return retryIf(request, failure -> failure instanceof OverloadedException);
     }
 

@@ -46,18 +46,22 @@ public final class CheckpointStore {
     MirrorCheckpoint claim(String sourceId, String spareId) {
         String owner = UUID.randomUUID().toString();
         return registers()
-                .update(bucket, stored -> stored.filter(checkpoint -> checkpoint.connects(sourceId, spareId)
-                                && !checkpoint.token().isEmpty())
-                        .orElseGet(() -> MirrorCheckpoint.fromBeginning(sourceId, spareId))
-                        .ownedBy(owner))
+                .update(
+                        bucket,
+                        stored -> stored.filter(checkpoint -> checkpoint.connects(sourceId, spareId)
+                                        && !checkpoint.token().isEmpty())
+                                .orElseGet(() -> MirrorCheckpoint.fromBeginning(sourceId, spareId))
+                                .ownedBy(owner))
                 .value();
     }
 
     /** Saves a checkpoint, and returns false instead if its session is not the owner any more. */
     boolean save(MirrorCheckpoint next) {
         return registers()
-                .update(bucket, stored -> stored.filter(other -> !other.owner().equals(next.owner()))
-                        .orElse(next))
+                .update(
+                        bucket,
+                        stored -> stored.filter(other -> !other.owner().equals(next.owner()))
+                                .orElse(next))
                 .value()
                 .equals(next);
     }

@@ -108,7 +108,8 @@ public final class MirrorSession implements AutoCloseable {
         if (!guard.spare().buckets().containsKey(name)) {
             guard.spare().createBucket(name, options);
         }
-        this.checkpoint = checkpoints.claim(sourceId, present(guard.spare().bucketIds().get(name)));
+        this.checkpoint =
+                checkpoints.claim(sourceId, present(guard.spare().bucketIds().get(name)));
         this.source = MirroredBucket.open(guard.source(), name, options);
         this.spare = MirroredBucket.open(
                 guard.spare(), name, present(guard.spare().buckets().get(name)));
@@ -203,6 +204,9 @@ public final class MirrorSession implements AutoCloseable {
             }
             if (batch.token().isPresent() || checkpoint.needsComparison() && missed.isEmpty()) {
                 save(checkpoint.at(batch.token().orElse(checkpoint.token()), !missed.isEmpty()));
+            }
+            if (isAwaited) {
+                requireUnchangedBuckets();
             }
             if (isLoaded && missed.isEmpty()) {
                 progress.onCurrent(now - lag);

@@ -120,7 +120,8 @@ abstract sealed class MirroredBucket<V> permits MirroredValues, MirroredCounters
                     .map(request)
                     .toList();
             try {
-                CompletableFuture.allOf(wave.toArray(CompletableFuture<?>[]::new)).join();
+                CompletableFuture.allOf(wave.toArray(CompletableFuture<?>[]::new))
+                        .join();
             } catch (CompletionException e) {
                 throw e.getCause() instanceof RuntimeException cause ? cause : e;
             }

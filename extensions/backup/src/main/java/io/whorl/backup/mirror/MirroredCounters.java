@@ -42,10 +42,13 @@ final class MirroredCounters extends MirroredBucket<Long> {
     @Override
     List<KeyCopy> read(List<ByteBuffer> keys, ReadOptions reading) {
         AsyncCounters<ByteBuffer> reader = counters.with(reading).async();
-        return forAll(keys, key -> reader.get(key).thenApply(total -> {
-            ValueCopy value = new ValueCopy(ByteBuffer.wrap(Codec.int64().encode(total)), ValueCopy.UNCHANGED);
-            return new KeyCopy(key, total == 0 ? List.of() : List.of(value));
-        }));
+        return forAll(
+                keys,
+                key -> reader.get(key).thenApply(total -> {
+                    ValueCopy value =
+                            new ValueCopy(ByteBuffer.wrap(Codec.int64().encode(total)), ValueCopy.UNCHANGED);
+                    return new KeyCopy(key, total == 0 ? List.of() : List.of(value));
+                }));
     }
 
     @Override

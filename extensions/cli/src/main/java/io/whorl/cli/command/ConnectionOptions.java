@@ -63,6 +63,20 @@ final class ConnectionOptions {
                     + CONFIG_FILE + ".")
     private Path config;
 
+    /** Whether these are the {@link SpareOptions}, which have other names and no defaults from elsewhere. */
+    private boolean isSpare;
+
+    static ConnectionOptions ofSpare(String at, String cluster, String tls, String members, Path config) {
+        ConnectionOptions options = new ConnectionOptions();
+        options.isSpare = true;
+        options.at = at;
+        options.cluster = cluster;
+        options.tls = tls;
+        options.members = members;
+        options.config = config;
+        return options;
+    }
+
     /** Returns the value of {@code --timeout}, if it was given. */
     Optional<Duration> timeout() {
         if (timeout != null && (timeout < 1 || timeout > MAX_TIMEOUT_SECONDS)) {
@@ -76,7 +90,9 @@ final class ConnectionOptions {
     WhorlClient connect(Duration responseTimeout) {
         Properties file = loadConfig();
         String contacts = setting(at, file, "at");
-        if (contacts == null) {
+        if (contacts == null && isSpare) {
+            throw new IllegalArgumentException(config + " has no line at=HOST:PORT; add one, or pass --to HOST:PORT");
+        } else if (contacts == null) {
             throw new IllegalArgumentException(
                     "no cluster address given; pass --at HOST:PORT, or add a line at=HOST:PORT to ~/" + CONFIG_FILE);
         }
@@ -87,7 +103,8 @@ final class ConnectionOptions {
         try {
             builder.contactPoints(contacts.strip().split("\\s*,\\s*"));
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(e.getMessage().replaceFirst("^contactPoints", "--at"), e);
+            throw new IllegalArgumentException(
+                    e.getMessage().replaceFirst("^contactPoints", isSpare ? "--to" : "--at"), e);
         }
         String name = setting(cluster, file, "cluster");
         if (name != null) {
@@ -107,13 +124,14 @@ final class ConnectionOptions {
     }
 
     /** Separates the failures that a retry cannot fix from a cluster that does not respond. */
-    private static RuntimeException classify(StartFailedException failure) {
+    private RuntimeException classify(StartFailedException failure) {
         if (failure.getCause() instanceof TlsException unusable) {
-            return new CommandRejectedException("--tls: " + unusable.getMessage());
+            return new CommandRejectedException((isSpare ? "--to-tls: " : "--tls: ") + unusable.getMessage());
         }
         Matcher rejection = TLS_REJECTION.matcher(failure.getMessage());
         return rejection.matches()
-                ? new CommandRejectedException("certificate refused: " + rejection.group(1))
+                ? new CommandRejectedException(
+                        "certificate refused" + (isSpare ? " at the spare: " : ": ") + rejection.group(1))
                 : failure;
     }
 
@@ -122,7 +140,7 @@ final class ConnectionOptions {
         if (option != null) {
             return option;
         }
-        String variable = config == null ? System.getenv("WHORL_" + name.toUpperCase(Locale.ROOT)) : null;
+        String variable = config == null && !isSpare ? System.getenv("WHORL_" + name.toUpperCase(Locale.ROOT)) : null;
         String value = variable != null && !variable.isBlank() ? variable : file.getProperty(name);
         return value == null ? null : value.strip();
     }
@@ -130,7 +148,7 @@ final class ConnectionOptions {
     private Properties loadConfig() {
         Properties properties = new Properties();
         Path path = config != null ? config : Path.of(System.getProperty("user.home"), CONFIG_FILE);
-        if (config == null && !Files.exists(path)) {
+        if (config == null && (isSpare || !Files.exists(path))) {
             return properties;
         }
         try {

@@ -45,6 +45,7 @@ public final class ShellWording {
             Map.entry("ignoreExpires(), or --ignore-expires", "--ignore-expires"),
             Map.entry("base64(), or --base64", "--base64"),
             Map.entry("format(…), or --format in an import", "--format in an import"),
+            Map.entry("overwrite(), or --overwrite", "--overwrite"),
             Map.entry("is not an int", "is not a whole number"),
             Map.entry("is not a long", "is not a whole number"),
             Map.entry("java.nio.file.NoSuchFileException", "no such file or directory"),

@@ -2,11 +2,14 @@ package io.whorl.cli.data;
 
 import io.whorl.WhorlClient;
 import io.whorl.api.BucketOptions;
+import io.whorl.api.Changes;
 import io.whorl.api.Codec;
 import io.whorl.api.Holder;
+import io.whorl.api.KeyEvent;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** A bucket of any kind, with its keys and values as bytes. */
@@ -41,4 +44,17 @@ sealed interface BucketAdapter permits ValuesAdapter, CountersAdapter, Registers
 
     /** Like {@link #keys}, with the values. */
     Stream<Map.Entry<RawKey, RawValue>> entries(Optional<RawKey> prefix);
+
+    /** Returns the changes of all keys from now on. */
+    RawChanges<?> changes();
+
+    /** @param convert turns the values of a key that is present into what it holds */
+    record RawChanges<V>(Changes<RawKey, V> changes, Function<List<V>, RawValue> convert) {
+        /** Returns what the key holds, or empty if it was deleted. */
+        Optional<RawValue> valueOf(KeyEvent.Changed<RawKey, V> change) {
+            return change.now().isAbsent()
+                    ? Optional.empty()
+                    : Optional.of(convert.apply(change.now().values()));
+        }
+    }
 }

@@ -62,6 +62,11 @@ record CountersAdapter(Counters<RawKey> counters) implements BucketAdapter {
         return scan(prefix).stream().map(entry -> Map.entry(entry.getKey(), new CounterTotal(entry.getValue())));
     }
 
+    @Override
+    public RawChanges<Long> changes() {
+        return new RawChanges<>(counters.changes(), totals -> new CounterTotal(totals.get(0)));
+    }
+
     private Scan<RawKey, Long> scan(Optional<RawKey> prefix) {
         return prefix.map(counters.scan()::prefix).orElseGet(counters::scan);
     }

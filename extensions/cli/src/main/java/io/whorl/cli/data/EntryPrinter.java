@@ -42,13 +42,41 @@ record EntryPrinter(PrintingCommand command, String bucket, ValueFormat keys, Va
                 return;
             }
             addKeyFields(entry.getKey(), withFirstPart, fields);
-            String value = valueField(entry.getValue());
-            // The element of a set has an empty value.
-            if (!value.isEmpty() || entry.getKey().sort().isEmpty()) {
-                fields.add(value);
-            }
+            addValueField(entry.getKey(), entry.getValue(), fields);
             print(fields, null);
         });
+    }
+
+    /** Prints and flushes the line for a key that was written, or deleted if there is no value. */
+    void printChange(RawKey key, Optional<RawValue> value) {
+        List<String> fields = new ArrayList<>();
+        addKeyFields(key, true, fields);
+        value.ifPresent(present -> addValueField(key, present, fields));
+        printEvent(
+                value.isPresent() ? "put" : "delete",
+                fields,
+                value.map(present -> json(key, present)).orElseGet(() -> json(key)));
+    }
+
+    /** Prints and flushes the line that says that changes may have been missed. */
+    void printMissed() {
+        printEvent("missed", new ArrayList<>(), Map.of("bucket", bucket));
+    }
+
+    private void printEvent(String event, List<String> fields, Map<String, Object> details) {
+        Map<String, Object> json = new LinkedHashMap<>(Map.of("event", event));
+        json.putAll(details);
+        fields.add(0, event);
+        print(fields, json);
+        command.flush();
+    }
+
+    private void addValueField(RawKey key, RawValue value, List<String> fields) {
+        String field = valueField(value);
+        // The element of a set has an empty value.
+        if (!field.isEmpty() || key.sort().isEmpty()) {
+            fields.add(field);
+        }
     }
 
     private <T> long printAll(Stream<T> stream, BiConsumer<T, List<String>> printer) {

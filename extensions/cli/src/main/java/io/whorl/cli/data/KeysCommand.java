@@ -1,5 +1,6 @@
 package io.whorl.cli.data;
 
+import io.whorl.WhorlClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -20,7 +21,7 @@ public final class KeysCommand extends ListingCommand {
     }
 
     @Override
-    void list(String name, BucketAdapter bucket) {
+    void list(WhorlClient client, String name, BucketAdapter bucket) {
         new EntryPrinter(this, name, keyFormat(), ValueFormat.TEXT).printKeys(select(bucket::keys, key -> key));
     }
 }

@@ -6,11 +6,12 @@ import io.whorl.cli.command.ClusterCommand;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The base class of the commands that list a bucket. It selects the keys. */
+/** The base class of the commands that list or watch a bucket. It selects the keys. */
 abstract class ListingCommand extends ClusterCommand {
     @Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket name.")
     private String bucketName;
@@ -36,7 +37,7 @@ abstract class ListingCommand extends ClusterCommand {
     /** Returns the format of the keys, in the arguments and in the output. */
     abstract ValueFormat keyFormat();
 
-    abstract void list(String name, BucketAdapter bucket);
+    abstract void list(WhorlClient client, String name, BucketAdapter bucket);
 
     @Override
     protected boolean isMutating() {
@@ -54,7 +55,7 @@ abstract class ListingCommand extends ClusterCommand {
             throw new IllegalArgumentException(
                     "the keys of bucket '" + bucketName + "' have one part; select them with --prefix TEXT");
         }
-        list(bucketName, BucketAdapter.open(client, bucketName, options));
+        list(client, bucketName, BucketAdapter.open(client, bucketName, options));
         return 0;
     }
 
@@ -64,19 +65,33 @@ abstract class ListingCommand extends ClusterCommand {
      * @param scan lists the items whose keys have a prefix
      */
     <T> Stream<T> select(Function<Optional<RawKey>, Stream<T>> scan, Function<T, RawKey> keyOf) {
-        byte[] start = keyFormat().parse(prefix, "prefix");
-        Optional<byte[]> given = Optional.of(start).filter(bytes -> bytes.length > 0);
-        Stream<T> items;
+        Predicate<RawKey> selected = keyFilter();
+        return scan.apply(keyPrefix())
+                .filter(item -> selected.test(keyOf.apply(item)))
+                .limit(limit);
+    }
+
+    /** Returns the part of the selection that the nodes apply. */
+    Optional<RawKey> keyPrefix() {
+        Optional<byte[]> given =
+                Optional.of(keyFormat().parse(prefix, "prefix")).filter(bytes -> bytes.length > 0);
         if (firstPart != null) {
-            items = scan.apply(Optional.of(new RawKey(keyFormat().parse(firstPart, "key"), given)));
-        } else if (composite) {
-            // A composite key starts with the length of its first part, so the nodes cannot match a part of that.
-            items = scan.apply(Optional.empty())
-                    .filter(item -> startsWith(keyOf.apply(item).first(), start));
-        } else {
-            items = scan.apply(given.map(RawKey::of));
+            return Optional.of(new RawKey(keyFormat().parse(firstPart, "key"), given));
         }
-        return items.limit(limit);
+        return composite ? Optional.empty() : given.map(RawKey::of);
+    }
+
+    /**
+     * Returns the rest of the selection. A composite key starts with the length of its first part, so the nodes cannot
+     * match a part of that.
+     */
+    Predicate<RawKey> keyFilter() {
+        byte[] start = keyFormat().parse(prefix, "prefix");
+        return composite && firstPart == null ? key -> startsWith(key.first(), start) : key -> true;
+    }
+
+    long limit() {
+        return limit;
     }
 
     private static boolean startsWith(byte[] bytes, byte[] start) {

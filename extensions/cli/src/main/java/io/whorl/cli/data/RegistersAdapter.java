@@ -126,6 +126,12 @@ record RegistersAdapter(WhorlClient client, Registers<RawKey, byte[]> registers)
     }
 
     @Override
+    public RawChanges<?> changes() {
+        throw new CommandRejectedException("bucket '" + registers.name()
+                + "' holds registers or locks, which cannot be watched; read them with 'whorl get' or 'whorl scan'");
+    }
+
+    @Override
     public Stream<RawKey> keys(Optional<RawKey> prefix) {
         return entries(prefix).map(Map.Entry::getKey);
     }

@@ -1,5 +1,6 @@
 package io.whorl.cli.data;
 
+import io.whorl.WhorlClient;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -23,7 +24,7 @@ public final class ScanCommand extends ListingCommand {
     }
 
     @Override
-    void list(String name, BucketAdapter bucket) {
+    void list(WhorlClient client, String name, BucketAdapter bucket) {
         new EntryPrinter(this, name, keyFormat(), ValueFormat.of(base64))
                 .printEntries(select(bucket::entries, Map.Entry::getKey), true);
     }

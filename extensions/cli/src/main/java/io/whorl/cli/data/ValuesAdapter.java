@@ -51,6 +51,11 @@ record ValuesAdapter(Bucket<RawKey, byte[]> bucket) implements BucketAdapter {
                         entry.getKey(), new SiblingValues(entry.getValue().values())));
     }
 
+    @Override
+    public RawChanges<byte[]> changes() {
+        return new RawChanges<>(bucket.changes(), SiblingValues::new);
+    }
+
     private Scan<RawKey, Versioned<byte[]>> scan(Optional<RawKey> prefix) {
         return prefix.map(bucket.scanVersions()::prefix).orElseGet(bucket::scanVersions);
     }

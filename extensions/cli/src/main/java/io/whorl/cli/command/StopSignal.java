@@ -1,4 +1,4 @@
-package io.whorl.server;
+package io.whorl.cli.command;
 
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandleProxies;
@@ -13,12 +13,12 @@ import java.util.function.Supplier;
 
 /**
  * Turns SIGTERM and SIGINT into a request that the command's own thread carries out. With a shutdown hook instead, a
- * process that has closed its node in order would exit with 143, which supervisors report as a failure.
+ * process that has ended in order would exit with 143, which supervisors report as a failure.
  *
  * <p>The JDK's only API for signals is {@code sun.misc.Signal}, in the module {@code jdk.unsupported}. It is called by
  * reflection, because javac's warning about it cannot be suppressed.
  */
-final class StopSignal implements AutoCloseable {
+public final class StopSignal implements AutoCloseable {
     private static final List<String> SIGNALS = List.of("TERM", "INT");
 
     private final CompletableFuture<Void> received = new CompletableFuture<>();
@@ -28,7 +28,7 @@ final class StopSignal implements AutoCloseable {
     private StopSignal() {}
 
     /** Handles the signals until the first one arrives. A second signal ends the process at once. */
-    static StopSignal install() {
+    public static StopSignal install() {
         StopSignal signal = new StopSignal();
         signal.replaceHandlers();
         return signal;
@@ -44,7 +44,7 @@ final class StopSignal implements AutoCloseable {
             }
         } catch (ReflectiveOperationException e) {
             throw new IllegalArgumentException(
-                    "this Java runtime does not allow handling SIGTERM, so a node could not close in order; use one"
+                    "this Java runtime does not allow handling SIGTERM, so the command could not end in order; use one"
                             + " with the module jdk.unsupported, and without the option -Xrs",
                     e);
         }
@@ -70,7 +70,7 @@ final class StopSignal implements AutoCloseable {
      *
      * @return the step's result, or empty if a signal has cut it short
      */
-    <T> Optional<T> interrupting(Supplier<T> step) {
+    public <T> Optional<T> interrupting(Supplier<T> step) {
         synchronized (this) {
             if (isReceived()) {
                 return Optional.empty();
@@ -93,17 +93,17 @@ final class StopSignal implements AutoCloseable {
         }
     }
 
-    boolean isReceived() {
+    public boolean isReceived() {
         return received.isDone();
     }
 
     /** Blocks until a signal arrives. */
-    void await() {
+    public void await() {
         received.join();
     }
 
     /** Blocks until a signal arrives or the stage completes. */
-    void awaitOr(CompletionStage<?> other) {
+    public void awaitOr(CompletionStage<?> other) {
         CompletableFuture.anyOf(received, other.toCompletableFuture()).join();
     }
 

@@ -1,0 +1,283 @@
+package io.whorl.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.within;
+import static org.awaitility.Awaitility.await;
+
+import io.whorl.BucketOperations;
+import io.whorl.Whorl;
+import io.whorl.api.Bucket;
+import io.whorl.api.BucketOptions;
+import io.whorl.api.CausalContext;
+import io.whorl.api.Codec;
+import io.whorl.api.Counters;
+import io.whorl.api.KeyEvent;
+import io.whorl.api.Registers;
+import io.whorl.api.Subscription;
+import io.whorl.api.Versioned;
+import io.whorl.backup.MirrorStatus.MirrorState;
+import io.whorl.testkit.TestCluster;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Tag("slow")
+@Timeout(300)
+class MirrorTest {
+    private static final Duration LONG = Duration.ofMinutes(2);
+
+    private final Whorl source = node(8);
+    private final Whorl spare = node(4);
+
+    private static Whorl node(int partitions) {
+        return Whorl.builder().partitions(partitions).requestTimeout(LONG).start();
+    }
+
+    @AfterEach
+    void close() {
+        source.close();
+        spare.close();
+    }
+
+    private static Bucket<String, String> carts(BucketOperations cluster) {
+        return cluster.bucket("carts", Codec.utf8(), Codec.utf8());
+    }
+
+    private static Counters<String> visits(BucketOperations cluster) {
+        return cluster.counters("visits", Codec.utf8());
+    }
+
+    private static Map<String, String> contents(BucketOperations cluster) {
+        return carts(cluster).scan().stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    }
+
+    private static void catchUp(Mirror mirror, BucketOperations target) {
+        try (RunningMirror running = mirror.to(target)) {
+            running.awaitCurrent(LONG);
+        }
+    }
+
+    private static void awaitState(RunningMirror mirror, MirrorState state) {
+        await().atMost(LONG).until(() -> mirror.status().get("carts").state() == state);
+    }
+
+    private static void assertRejected(Mirror mirror, BucketOperations target, String message) {
+        assertThatExceptionOfType(BackupException.class)
+                .isThrownBy(() -> mirror.to(target))
+                .withMessageContaining(message);
+    }
+
+    @Test
+    void the_example_of_the_manual_copies_one_bucket() {
+        carts(source).putAll(IntStream.range(0, 2_500).boxed().collect(Collectors.toMap(i -> "k" + i, i -> "v" + i)));
+        visits(source).add("home", 1);
+
+        try (RunningMirror mirror = Mirror.of(source).bucket("carts").to(spare)) {
+            mirror.awaitCurrent(Duration.ofMinutes(10));
+            Duration lag = mirror.lag();
+            assertThat(lag).isPositive();
+            assertThat(mirror.status().get("carts").written()).isGreaterThanOrEqualTo(2_500);
+        }
+
+        assertThat(contents(spare)).isEqualTo(contents(source));
+        assertThat(spare.buckets()).doesNotContainKey("visits");
+    }
+
+    @Test
+    void siblings_expiries_sets_and_counters_of_later_buckets_are_mirrored_but_no_registers() throws Exception {
+        try (RunningMirror mirror = Mirror.of(source).to(spare)) {
+            CausalContext empty = carts(source).fetch("both").context();
+            carts(source).expireAfter(Duration.ofHours(1)).put("both", "older", empty);
+            carts(source).put("both", "newer", empty);
+            carts(source).put("brief", "tea", Duration.ofHours(2));
+            source.sets("tags", Codec.utf8(), Codec.utf8()).add("alice", "red");
+            visits(source).expireAfter(Duration.ofHours(3)).add("home", 40);
+            visits(source).add("gone", 1);
+            source.registers("seats", Codec.utf8(), Codec.utf8()).putIfAbsent("12A", "alice");
+            mirror.awaitCurrent(LONG);
+
+            Versioned<String> both = carts(spare).fetch("both");
+            assertThat(both.values()).containsExactly("newer", "older");
+            assertThat(both.expiries().get(0)).isEmpty();
+            assertExpiresIn(both.expiries().get(1).orElseThrow(), 1);
+            assertExpiresIn(carts(spare).fetch("brief").expiry().orElseThrow(), 2);
+            assertExpiresIn(stateOfCounter(spare, "home").expiry().orElseThrow(), 3);
+            assertThat(spare.sets("tags", Codec.utf8(), Codec.utf8()).contains("alice", "red"))
+                    .isTrue();
+            assertThat(spare.buckets()).doesNotContainKey("seats");
+
+            carts(source).put("both", "merged");
+            carts(source).touch("brief", Duration.ofHours(5));
+            source.sets("tags", Codec.utf8(), Codec.utf8()).remove("alice", "red");
+            visits(source).add("home", 2);
+            visits(source).delete("gone");
+            mirror.awaitCurrent(LONG);
+        }
+
+        assertThat(carts(spare).fetch("both").values()).containsExactly("merged");
+        assertExpiresIn(carts(spare).fetch("brief").expiry().orElseThrow(), 5);
+        assertThat(spare.sets("tags", Codec.utf8(), Codec.utf8()).contains("alice", "red"))
+                .isFalse();
+        assertThat(visits(spare).scan().stream()).containsExactly(Map.entry("home", 42L));
+        assertThat(stateOfCounter(spare, "home").expiry()).isEmpty();
+    }
+
+    private void assertExpiresIn(Instant expiry, int hours) {
+        assertThat(expiry).isCloseTo(spare.clusterTime().plus(Duration.ofHours(hours)), within(10, ChronoUnit.MINUTES));
+    }
+
+    private static Versioned<Long> stateOfCounter(Whorl node, String key) throws Exception {
+        CompletableFuture<Versioned<Long>> state = new CompletableFuture<>();
+        Subscription subscription = visits(node)
+                .changes()
+                .prefix(key)
+                .fromBeginning()
+                .subscribe(event -> {
+                    if (event instanceof KeyEvent.Changed<String, Long> change) {
+                        state.complete(change.now());
+                    }
+                });
+        try (subscription) {
+            return state.get(LONG.toSeconds(), TimeUnit.SECONDS);
+        }
+    }
+
+    @Test
+    void a_later_mirror_removes_what_was_deleted_meanwhile_and_counts_nothing_twice() {
+        carts(source).putAll(Map.of("kept", "1", "deleted", "2"));
+        CausalContext empty = carts(source).fetch("both").context();
+        CausalContext first = carts(source).put("both", "first", empty);
+        carts(source).put("both", "second", empty);
+        visits(source).add("home", 7);
+        visits(source).add("gone", 1);
+        try (RunningMirror mirror = Mirror.of(source).to(spare)) {
+            mirror.awaitCurrent(LONG);
+            Registers<String, String> checkpoints = spare.registers("whorl-mirror", Codec.utf8(), Codec.utf8());
+            await("a token is saved")
+                    .atMost(LONG)
+                    .until(() -> !checkpoints.get("carts").orElseThrow().value().endsWith(" "));
+        }
+        carts(source).delete("deleted");
+        carts(source).delete("both", first);
+        visits(source).delete("gone");
+
+        catchUp(Mirror.of(source), spare);
+
+        assertThat(contents(spare)).isEqualTo(Map.of("kept", "1", "both", "second"));
+        assertThat(carts(spare).fetch("both").values()).containsExactly("second");
+        assertThat(visits(spare).scan().stream()).containsExactly(Map.entry("home", 7L));
+    }
+
+    @Test
+    void mistakes_are_rejected_before_anything_is_written() {
+        assertRejected(Mirror.of(source), source, "the same cluster");
+        carts(source).put("alice", "book");
+        source.registers("seats", Codec.utf8(), Codec.utf8());
+        source.createBucket("visits", BucketOptions.builder().counters().build());
+        spare.createBucket("visits", BucketOptions.defaults());
+        carts(spare).put("bob", "pen");
+
+        assertRejected(Mirror.of(source), source, "the same cluster");
+        assertRejected(Mirror.of(source).bucket("cart"), spare, "has no bucket 'cart'");
+        assertRejected(Mirror.of(source).bucket("seats"), spare, "registers");
+        assertRejected(Mirror.of(source).bucket("visits"), spare, "another kind");
+        assertRejected(Mirror.of(source).bucket("carts"), spare, "no mirror has written");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Mirror.of(source).overwrite().to(spare));
+        assertThatExceptionOfType(BackupException.class).isThrownBy(() -> catchUp(Mirror.of(source), spare));
+
+        assertThat(spare.buckets()).containsOnlyKeys("carts", "visits");
+        assertThat(contents(spare)).isEqualTo(Map.of("bob", "pen"));
+        catchUp(Mirror.of(source).bucket("carts").overwrite(), spare);
+        assertThat(contents(spare)).isEqualTo(Map.of("alice", "book"));
+    }
+
+    @Test
+    void the_spare_keeps_its_data_if_the_source_is_dropped_or_new() {
+        carts(source).put("alice", "book");
+        try (RunningMirror mirror =
+                Mirror.of(source).bucket("carts").overwrite().to(spare)) {
+            mirror.awaitCurrent(LONG);
+            source.dropBucket("carts");
+            carts(source).put("bob", "pen");
+            awaitState(mirror, MirrorState.BLOCKED);
+        }
+        try (Whorl fresh = node(8)) {
+            carts(fresh);
+            assertRejected(Mirror.of(fresh).bucket("carts"), spare, "came from another cluster");
+            assertRejected(Mirror.of(fresh).bucket("carts").overwrite(), spare, "is empty");
+        }
+
+        assertThat(contents(spare)).isEqualTo(Map.of("alice", "book"));
+    }
+
+    @Test
+    void a_bucket_that_is_dropped_in_the_spare_is_copied_again() {
+        carts(source).put("alice", "book");
+        try (RunningMirror mirror = Mirror.of(source).to(spare)) {
+            mirror.awaitCurrent(LONG);
+            spare.dropBucket("carts");
+            mirror.awaitCurrent(LONG);
+        }
+
+        assertThat(spare.buckets()).containsKey("carts");
+        assertThat(contents(spare)).isEqualTo(Map.of("alice", "book"));
+    }
+
+    @Test
+    void a_second_mirror_stands_by_and_one_in_the_opposite_direction_is_rejected() {
+        carts(source).put("alice", "book");
+        RunningMirror first = Mirror.of(source).to(spare);
+        first.awaitCurrent(LONG);
+        try (first;
+                RunningMirror second = Mirror.of(source).to(spare)) {
+            awaitState(second, MirrorState.STANDING_BY);
+            assertRejected(Mirror.of(spare).bucket("carts").overwrite(), source, "opposite direction");
+            assertThat(second.status().get("carts").written()).isZero();
+
+            first.close();
+            carts(source).put("alice", "pen");
+            second.awaitCurrent(LONG);
+        }
+
+        assertThat(contents(spare)).isEqualTo(Map.of("alice", "pen"));
+        assertThatIllegalStateException().isThrownBy(() -> first.awaitCurrent(LONG));
+    }
+
+    @Test
+    void a_mirror_between_clients_outlasts_outages_of_both_clusters() {
+        try (TestCluster from = TestCluster.builder(3).partitions(8).start();
+                TestCluster to = TestCluster.builder(3).partitions(8).start()) {
+            carts(from.node(0)).putAll(Map.of("alice", "book", "bob", "pen"));
+            try (RunningMirror mirror = Mirror.of(from.client()).to(to.client())) {
+                mirror.awaitCurrent(LONG);
+                IntStream.range(0, 3).forEach(to::stop);
+                carts(from.node(0)).delete("bob");
+                awaitState(mirror, MirrorState.RETRYING);
+                IntStream.range(0, 3).forEach(from::stop);
+                IntStream.range(0, 3).forEach(to::restart);
+                IntStream.range(0, 3).forEach(from::restart);
+                from.awaitConvergence();
+                carts(from.node(1)).put("carol", "tea");
+
+                await().atMost(LONG)
+                        .ignoreExceptions()
+                        .untilAsserted(() ->
+                                assertThat(contents(to.node(0))).isEqualTo(Map.of("alice", "book", "carol", "tea")));
+                awaitState(mirror, MirrorState.FOLLOWING);
+            }
+        }
+    }
+}
