@@ -18,6 +18,7 @@ import io.whorl.api.KeyEvent;
 import io.whorl.api.Registers;
 import io.whorl.api.Subscription;
 import io.whorl.api.Versioned;
+import io.whorl.api.View;
 import io.whorl.backup.MirrorStatus.MirrorState;
 import io.whorl.testkit.TestCluster;
 import java.time.Duration;
@@ -117,6 +118,9 @@ class MirrorTest {
             assertThat(spare.sets("tags", Codec.utf8(), Codec.utf8()).contains("alice", "red"))
                     .isTrue();
             assertThat(spare.buckets()).doesNotContainKey("seats");
+            try (View<String, Long> totals = visits(spare).changes().view()) {
+                assertThat(totals.asMap()).isEqualTo(Map.of("home", 40L, "gone", 1L));
+            }
 
             carts(source).put("both", "merged");
             carts(source).touch("brief", Duration.ofHours(5));

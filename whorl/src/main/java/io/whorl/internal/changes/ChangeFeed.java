@@ -23,6 +23,7 @@ import io.whorl.core.meter.Counter;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.version.RetiredIncarnations;
+import io.whorl.core.version.Sibling;
 import io.whorl.internal.request.FailureTranslator;
 import io.whorl.internal.request.RequestDispatcher;
 import java.time.Duration;
@@ -348,7 +349,24 @@ public final class ChangeFeed implements AutoCloseable {
     private final class EndingListener implements ChangeListener {
         @Override
         public void onChanges(int partition, List<KeyChange> changes) {
-            listener.onChanges(partition, changes);
+            boolean areCounters = bucket.definition().options().counters();
+            listener.onChanges(
+                    partition,
+                    areCounters ? changes.stream().map(this::expiringAsOne).toList() : changes);
+        }
+
+        /** A counter expires as a whole, with its newest subtotal, whereas listeners let each sibling expire. */
+        private KeyChange expiringAsOne(KeyChange counter) {
+            List<Sibling> subtotals = counter.state().siblings();
+            List<Sibling> aligned = subtotals.stream()
+                    .map(subtotal -> new Sibling(
+                            subtotal.dot(),
+                            subtotal.value(),
+                            subtotal.timestamp(),
+                            subtotals.get(0).expiry()))
+                    .toList();
+            return new KeyChange(
+                    counter.key(), new ReadResult(aligned, counter.state().history()));
         }
 
         @Override

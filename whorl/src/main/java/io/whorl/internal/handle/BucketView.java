@@ -265,7 +265,8 @@ public record BucketView<K, V>(
         return new FetchedValues<>(
                 encoding.decode(result.siblings()),
                 binding(key).context(result.history()),
-                lastExpiry(result.siblings()));
+                lastExpiry(result.siblings()),
+                FetchedValues.expiriesOf(result.siblings()));
     }
 
     private static Optional<Instant> lastExpiry(List<Sibling> siblings) {

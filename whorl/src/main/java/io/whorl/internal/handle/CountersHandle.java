@@ -14,6 +14,7 @@ import io.whorl.core.version.Subtotal;
 import io.whorl.internal.changes.ChangesHandle;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -74,12 +75,9 @@ public final class CountersHandle<K> implements Counters<K> {
 
     /** A counter expires as a whole, with its newest subtotal. */
     private Versioned<Long> versioned(byte[] key, ReadResult state) {
-        Optional<Instant> expiry = state.siblings().stream()
-                .findFirst()
-                .filter(newest -> newest.expiry() != 0)
-                .map(newest -> Instant.ofEpochMilli(newest.expiry()));
+        Optional<Instant> expiry = state.siblings().stream().findFirst().flatMap(FetchedValues::expiryOf);
         return new FetchedValues<>(
-                total(state).stream().toList(), view.binding(key).context(state.history()), expiry);
+                total(state).stream().toList(), view.binding(key).context(state.history()), expiry, List.of());
     }
 
     private static Optional<Long> total(ReadResult state) {

@@ -2,9 +2,29 @@ package io.whorl.internal.handle;
 
 import io.whorl.api.CausalContext;
 import io.whorl.api.Versioned;
+import io.whorl.core.version.Sibling;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
 /** The result of a fetch. */
-record FetchedValues<V>(List<V> values, CausalContext context, Optional<Instant> expiry) implements Versioned<V> {}
+record FetchedValues<V>(
+        List<V> values, CausalContext context, Optional<Instant> expiry, List<Optional<Instant>> siblingExpiries)
+        implements Versioned<V> {
+
+    /** Returns the expiry of each sibling; or an empty list if there is just one, whose expiry is that of the key. */
+    static List<Optional<Instant>> expiriesOf(List<Sibling> siblings) {
+        return siblings.size() < 2
+                ? List.of()
+                : siblings.stream().map(FetchedValues::expiryOf).toList();
+    }
+
+    static Optional<Instant> expiryOf(Sibling sibling) {
+        return sibling.expiry() == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(sibling.expiry()));
+    }
+
+    @Override
+    public List<Optional<Instant>> expiries() {
+        return siblingExpiries.isEmpty() ? Versioned.super.expiries() : siblingExpiries;
+    }
+}
