@@ -12,6 +12,7 @@ import io.whorl.storage.cache.CacheSegment;
 import io.whorl.storage.cache.RecordCache;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -35,6 +36,7 @@ public final class CachingStorageEngine implements StorageEngine {
 
     private final StorageEngine engine;
     private final RecordCache cache;
+    private final AtomicLong batchNumbers = new AtomicLong();
     private volatile boolean closed;
 
     /**
@@ -132,13 +134,14 @@ public final class CachingStorageEngine implements StorageEngine {
 
     @Override
     public void apply(WriteBatch batch) {
+        long number = batchNumbers.incrementAndGet();
         boolean deletesRange = false;
         List<BatchOperation> changes = batch.changes();
         for (int i = 0; i < changes.size(); i++) {
             BatchOperation change = changes.get(i);
             byte[] key = recordKey(change);
             if (key != null) {
-                cache.beginChange(key, cache.hash(key), batch);
+                cache.beginChange(key, cache.hash(key), number);
             }
             deletesRange |= change instanceof WriteBatch.DeleteRange && change.space() == Space.RECORDS;
         }
@@ -153,18 +156,18 @@ public final class CachingStorageEngine implements StorageEngine {
             if (deletesRange) {
                 cache.clear();
             }
-            endChanges(batch, applied);
+            endChanges(batch, number, applied);
         }
     }
 
     /** Caches the new values of a batch that was applied, and otherwise drops its keys. */
-    private void endChanges(WriteBatch batch, boolean applied) {
+    private void endChanges(WriteBatch batch, long number, boolean applied) {
         List<BatchOperation> changes = batch.changes();
         for (int i = 0; i < changes.size(); i++) {
             byte[] key = recordKey(changes.get(i));
             if (key != null) {
                 WriteBatch.PutEntry stored = applied && changes.get(i) instanceof WriteBatch.PutEntry put ? put : null;
-                cache.endChange(key, cache.hash(key), batch, stored);
+                cache.endChange(key, cache.hash(key), number, stored);
             }
         }
     }

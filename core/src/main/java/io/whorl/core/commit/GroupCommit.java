@@ -28,7 +28,7 @@ public final class GroupCommit {
 
     private static final long MAX_BYTES = 1 << 20;
 
-    /** The initial capacity of a batch: the record and the dot log entry of each of a few writes. */
+    /** The minimum capacity of a batch: the record and the dot log entry of each of a few writes. */
     private static final int USUAL_CHANGES = 8;
 
     private final Lane lane;
@@ -48,6 +48,9 @@ public final class GroupCommit {
 
     /** How many changes of the batch are staged. Only the executing step may have added further ones. */
     private int stagedChanges;
+
+    /** The capacity of the next batch, which under a steady load is about as large as the previous one. */
+    private int expectedChanges = USUAL_CHANGES;
 
     private long bytes;
     private boolean staging;
@@ -148,13 +151,25 @@ public final class GroupCommit {
      * steps are committed, so that all such tasks share one flush.
      */
     public void afterCommit(Runnable task) {
-        served++;
-        if (isWaiting()) {
+        if (tryBeginRead()) {
+            task.run();
+        } else {
+            served++;
             readers.add(new WaitingReader(task, lane.trace()));
             schedule();
-        } else {
-            task.run();
         }
+    }
+
+    /**
+     * Returns true if no step is pending, so that the caller may read replicas at once. Such a reader counts as
+     * {@linkplain #served served}, and needs no task for {@link #afterCommit}.
+     */
+    public boolean tryBeginRead() {
+        if (isWaiting()) {
+            return false;
+        }
+        served++;
+        return true;
     }
 
     /** Returns true if steps are waiting to be applied or reported, which also delays readers. */
@@ -187,7 +202,7 @@ public final class GroupCommit {
      * it, instead of creating a batch of its own. Changes that the step does not stage are discarded.
      */
     public WriteBatch batch() {
-        batch = batch == null ? new WriteBatch(USUAL_CHANGES) : batch;
+        batch = batch == null ? new WriteBatch(expectedChanges) : batch;
         return batch;
     }
 
@@ -217,6 +232,7 @@ public final class GroupCommit {
         }
         WriteBatch changes = batch;
         batch = null;
+        expectedChanges = Math.max(USUAL_CHANGES, Math.min(stagedChanges, MAX_CHANGES));
         stagedChanges = 0;
         bytes = 0;
         participants.forEach(StagedState::committing);

@@ -15,11 +15,16 @@ import java.util.function.Consumer;
 public final class RequestCompletion<T> {
     static final int NOT_TRACKED = -1;
 
+    /** Is notified if a request is still registered when its deadline passes. */
+    public interface DeadlineListener {
+        void onDeadline();
+    }
+
     private final ShardContext shard;
     private final Callback<T> callback;
     private long number;
     private long deadline;
-    private Runnable onDeadline;
+    private DeadlineListener listener;
     private Lane.Trace trace;
     private int index = NOT_TRACKED;
     private long sequence;
@@ -32,8 +37,8 @@ public final class RequestCompletion<T> {
     }
 
     /** Sets the deadline, adds the request to the shard's request table, and returns its number. */
-    public long register(InFlightRequest request, long deadlineNanos, Runnable onDeadline) {
-        setDeadline(deadlineNanos, onDeadline);
+    public long register(InFlightRequest request, long deadlineNanos, DeadlineListener listener) {
+        setDeadline(deadlineNanos, listener);
         number = shard.requests().add(request);
         return number;
     }
@@ -48,9 +53,9 @@ public final class RequestCompletion<T> {
     }
 
     /** Sets the deadline without registering the request. A forward calls this before {@link #registerForward}. */
-    public void setDeadline(long deadlineNanos, Runnable onDeadline) {
+    public void setDeadline(long deadlineNanos, DeadlineListener listener) {
         this.deadline = deadlineNanos;
-        this.onDeadline = onDeadline;
+        this.listener = listener;
         this.trace = shard.lane().trace();
         shard.requests().deadlines().add(this);
     }
@@ -62,7 +67,7 @@ public final class RequestCompletion<T> {
 
     /** Called when the deadline has passed. */
     void expire() {
-        trace.run(onDeadline);
+        trace.run(listener::onDeadline);
     }
 
     /**

@@ -1,9 +1,11 @@
 package io.whorl.core.message;
 
 import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 
 /**
@@ -111,6 +113,8 @@ public sealed interface ReplicaMessage extends Message
      * the writes whose effect the record carries. The replication of a write announces that write's dot; read repair
      * announces none.
      *
+     * @param announced the announced dots. Null stands for the dot of the record's only sibling, which is what nearly
+     *     every put announces; such a message holds no set for it
      * @param timeoutNanos the requester's remaining time, or 0 if no caller is waiting
      * @param reportConcurrent true if the announced write replaces everything that was acknowledged before it; a replica that has
      *     concurrent siblings must then report them in its acknowledgement
@@ -128,6 +132,27 @@ public sealed interface ReplicaMessage extends Message
             boolean reportConcurrent,
             AcknowledgementContent report)
             implements ReplicaRequest {
+
+        /** Drops a set that only repeats the sibling's dot, so that equal messages have equal components. */
+        public Replicate {
+            Dot only = record.onlyDot();
+            if (only == null) {
+                Objects.requireNonNull(announced, "announced");
+            } else if (announced != null && announced.isOnly(only)) {
+                announced = null;
+            }
+        }
+
+        /** Returns the announced dots, never null. */
+        @Override
+        public DotSet announced() {
+            return announced == null ? record.siblingDots() : announced;
+        }
+
+        /** Returns true if the record has one sibling, and the message announces that sibling's dot and no other. */
+        public boolean announcesOnlySibling() {
+            return announced == null;
+        }
 
         /** Creates a message for a write that is neither a touch nor a removal. */
         public Replicate(
@@ -185,7 +210,7 @@ public sealed interface ReplicaMessage extends Message
                     key,
                     DotMapping.mapContext(record, mapper),
                     mapper.apply(bases),
-                    mapper.apply(announced),
+                    mapper.apply(announced()),
                     timeoutNanos,
                     reportConcurrent,
                     report);
@@ -193,13 +218,13 @@ public sealed interface ReplicaMessage extends Message
 
         @Override
         public long newestRetirement() {
-            return Math.max(
-                    Math.max(record.context().retiredThrough(), bases.retiredThrough()), announced.retiredThrough());
+            long ofRecord = Math.max(record.context().retiredThrough(), bases.retiredThrough());
+            return announced == null ? ofRecord : Math.max(ofRecord, announced.retiredThrough());
         }
 
         @Override
         public NamedDots namedDots() {
-            return NamedDots.toStore(NamedDots.of(record, bases, announced));
+            return NamedDots.toStore(NamedDots.of(record, bases, announced()));
         }
     }
 

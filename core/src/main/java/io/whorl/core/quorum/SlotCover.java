@@ -70,8 +70,8 @@ public final class SlotCover {
     /** Returns the bits of the given writers. Nodes that are not writers are ignored. */
     long bits(List<NodeId> slotWriters) {
         long bits = 0;
-        for (NodeId writer : slotWriters) {
-            bits |= bit(writer);
+        for (int i = 0; i < slotWriters.size(); i++) {
+            bits |= bit(slotWriters.get(i));
         }
         return bits;
     }

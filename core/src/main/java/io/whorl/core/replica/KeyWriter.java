@@ -92,8 +92,11 @@ final class KeyWriter {
         if (bytesAfter(stored, write) > maxBytes) {
             return Optional.empty();
         }
-        Record filled = stored.fill(store.seen());
         Dot dot = dots.next();
+        if (write.context() == null && !write.isDelete() && isWithinBases(stored, dot)) {
+            return Optional.of(overwrite(key, stored, write, timestamp, dot));
+        }
+        Record filled = stored.fill(store.seen());
         DotSet context = superseded(write, filled);
         Record next = write.isDelete()
                 ? filled.delete(context, dot)
@@ -106,6 +109,29 @@ final class KeyWriter {
                 dot,
                 new RecordExcerpt(stripped, newSeen.bases()),
                 contextForCaller(next, context, seen, newSeen, dot)));
+    }
+
+    /** Returns true if the seen-set has no gaps, and covers all of the stored record but not the new dot. */
+    private boolean isWithinBases(Record stored, Dot dot) {
+        DotSet seen = store.seen();
+        return seen.bases() == seen
+                && stored.context().isEmpty()
+                && stored.withSiblingDots(seen) == seen
+                && !seen.contains(dot);
+    }
+
+    /**
+     * Stores a put that replaces a record {@linkplain #isWithinBases within the bases}, as nearly every put does. Its context
+     * would be the seen-set, which stripping removes again, so the record is created in its stripped form.
+     */
+    private LocalWriteResult overwrite(byte[] key, Record stored, Mutation put, long timestamp, Dot dot) {
+        DotSet seen = store.seen();
+        DotSet newSeen = seen.add(dot);
+        Record stripped = Record.empty()
+                .put(DotSet.empty(), dot, put.value(), timestampAbove(timestamp, stored, seen), put.expiry());
+        store.commit(key, stored, stripped, dot, newSeen);
+        dots.markIssued();
+        return new LocalWriteResult(dot, new RecordExcerpt(stripped, newSeen.bases()), newSeen);
     }
 
     /**

@@ -86,7 +86,8 @@ final class RecordMerger {
     /** Merges the record of a coordinator's message. */
     MergeResult receive(ReplicaMessage.Replicate message) {
         if (message.report() == AcknowledgementContent.NONE
-                && tryAppend(message.key(), message.record(), message.bases(), message.announced())) {
+                && message.announcesOnlySibling()
+                && tryAppend(message.key(), message.record(), message.bases())) {
             return MergeResult.MERGED;
         }
         Record filled = message.record().fill(message.bases());
@@ -99,15 +100,12 @@ final class RecordMerger {
      * {@linkplain #replacesUnread replaces} whatever is stored. This holds for nearly every put without a concurrent
      * write in its partition.
      */
-    private boolean tryAppend(byte[] key, Record stripped, DotSet bases, DotSet announced) {
-        if (stripped.siblings().size() != 1 || !stripped.context().isEmpty() || bases.bases() != bases) {
+    private boolean tryAppend(byte[] key, Record stripped, DotSet bases) {
+        if (!stripped.context().isEmpty() || bases.bases() != bases) {
             return false;
         }
-        Dot dot = stripped.siblings().get(0).dot();
-        if (!announced.isOnly(dot)
-                || !bases.isExtensionOf(store.seen(), dot)
-                || !streamedRanges.isEmpty()
-                || !isCoveredBySeenSet(key)) {
+        Dot dot = stripped.onlyDot();
+        if (!bases.isExtensionOf(store.seen(), dot) || !streamedRanges.isEmpty() || !isCoveredBySeenSet(key)) {
             return false;
         }
         dots.requirePossible(bases);

@@ -19,6 +19,7 @@ import io.whorl.core.store.RecordRange;
 import io.whorl.core.store.ReplicaHealth;
 import io.whorl.core.store.ReplicaStore;
 import io.whorl.core.store.RetirementRules;
+import io.whorl.core.store.StoredValueCodec.LaneRecordCodec;
 import io.whorl.core.version.Actor;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
@@ -129,6 +130,11 @@ public final class Replica implements SyncScheduler.Participant {
     public void commitWith(GroupCommit group, Consumer<Replica> onChange) {
         steps.commitWith(group);
         store.commitWith(group, () -> onChange.accept(this));
+    }
+
+    /** Makes the replica read and write its records with the codec of its lane. */
+    public void shareCodec(LaneRecordCodec codec) {
+        store.records().shareCodec(codec);
     }
 
     /**

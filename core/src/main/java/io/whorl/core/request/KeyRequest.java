@@ -146,13 +146,23 @@ public sealed interface KeyRequest<R> {
         @Override
         public void start(ShardRequests shard, PendingRequest<ReadResult> pending) {
             RequestParameters parameters = shard.parameters(pending, key);
-            shard.afterEarlierWrites(pending, parameters, () -> {
-                if (presenceOnly) {
-                    QuorumGet.readPresence(shard.context(), parameters, pending);
-                } else {
-                    QuorumGet.begin(shard.context(), parameters, pending);
-                }
-            });
+            // The steps of afterEarlierWrites, without a task for the many gets that need not wait.
+            if (!shard.admitsRead(pending, parameters)) {
+                return;
+            }
+            if (shard.context().commits().tryBeginRead()) {
+                begin(shard, parameters, pending);
+            } else {
+                shard.defer(pending, () -> begin(shard, parameters, pending));
+            }
+        }
+
+        private void begin(ShardRequests shard, RequestParameters parameters, Callback<ReadResult> callback) {
+            if (presenceOnly) {
+                QuorumGet.readPresence(shard.context(), parameters, callback);
+            } else {
+                QuorumGet.begin(shard.context(), parameters, callback);
+            }
         }
 
         @Override

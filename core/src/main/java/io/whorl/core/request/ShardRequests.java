@@ -62,14 +62,24 @@ public final class ShardRequests {
      * until the request's deadline, the request fails instead.
      */
     void afterEarlierWrites(PendingRequest<?> pending, RequestParameters parameters, Runnable start) {
-        if (!RequestPreconditions.matchesBucket(pending.bucket, parameters, pending)
-                || !preconditions.admits(parameters, pending)) {
+        if (!admitsRead(pending, parameters)) {
             return;
         }
-        if (!shard.commits().isWaiting()) {
-            shard.commits().afterCommit(start);
-            return;
+        if (shard.commits().tryBeginRead()) {
+            start.run();
+        } else {
+            defer(pending, start);
         }
+    }
+
+    /** Returns true if a request may read replicas. Otherwise fails the request. */
+    boolean admitsRead(PendingRequest<?> pending, RequestParameters parameters) {
+        return RequestPreconditions.matchesBucket(pending.bucket, parameters, pending)
+                && preconditions.admits(parameters, pending);
+    }
+
+    /** Starts an admitted read after the lane's pending writes are applied, or fails it at its deadline. */
+    void defer(PendingRequest<?> pending, Runnable start) {
         Runnable unlessStopped = () -> {
             if (shard.requests().isStopped()) {
                 pending.onFailure(RequestFailures.closed(Outcome.NOT_APPLIED));

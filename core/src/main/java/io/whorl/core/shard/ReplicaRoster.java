@@ -25,6 +25,7 @@ import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.store.StoredReplicas;
+import io.whorl.core.store.StoredValueCodec.LaneRecordCodec;
 import io.whorl.core.version.Actor;
 import io.whorl.core.version.ActorRole;
 import java.util.BitSet;
@@ -60,6 +61,7 @@ final class ReplicaRoster {
     private final ReplicaRecovery recovery;
     private final LaneRetirement retirement;
     private final SyncScheduler syncs;
+    private final LaneRecordCodec codec = new LaneRecordCodec();
     private final GroupCommit commits;
     private final DirectReader directReads;
     /** The next generation of each replica that this incarnation has dropped. It increases with every drop. */
@@ -340,6 +342,7 @@ final class ReplicaRoster {
                 ? Replica.open(id, bucket, storage, actor, retirement.retiredActors(), bugs)
                 : Replica.create(id, bucket, storage, actor, retirement.retiredActors(), bugs);
         retirement.applyTo(replica);
+        replica.shareCodec(codec);
         replica.commitWith(commits, syncs::markDirty);
         replicas.add(replica);
         directReads.add(replica);

@@ -218,16 +218,22 @@ public final class ReplicaService {
 
     /** Serves a read or a scan, once the preceding writes are stored. */
     void serveRead(Delivery delivery, PeerRequest request) {
-        shard.commits().afterCommit(() -> {
-            if (shard.requests().isStopped()) {
-                return; // A stopped lane does not respond.
-            }
-            if (request instanceof ReplicaMessage.Read read) {
-                read(delivery, read);
-            } else {
-                scan(delivery, (ReplicaMessage.ScanKeys) request);
-            }
-        });
+        if (shard.commits().tryBeginRead()) {
+            readOrScan(delivery, request);
+        } else {
+            shard.commits().afterCommit(() -> readOrScan(delivery, request));
+        }
+    }
+
+    private void readOrScan(Delivery delivery, PeerRequest request) {
+        if (shard.requests().isStopped()) {
+            return; // A stopped lane does not respond.
+        }
+        if (request instanceof ReplicaMessage.Read read) {
+            read(delivery, read);
+        } else {
+            scan(delivery, (ReplicaMessage.ScanKeys) request);
+        }
     }
 
     private void scan(Delivery delivery, ReplicaMessage.ScanKeys scan) {
@@ -426,8 +432,7 @@ public final class ReplicaService {
                         callback -> BatchPut.begin(
                                 shard, replica, parameters, batch.writes(), batch.latestTimestamp(), callback));
             }
-        } else {
-            ReplicaMessage.Forward forward = (ReplicaMessage.Forward) request;
+        } else if (request instanceof ReplicaMessage.Forward forward) {
             coordinate(
                     delivery, replica, parameters(delivery, replica, forward, forward.key()), forward, forward.write());
         }

@@ -336,7 +336,7 @@ public final class ReplicaStore {
             stage(key, Record.empty());
         } else {
             records.beforePut(key);
-            StoredValueCodec.putRecord(batch, records.storageKey(key), stripped);
+            records.put(key, stripped, batch);
             unsweptExpiry = Math.min(unsweptExpiry, expiryIndex.add(key, stored, stripped, batch));
             ownContexts.update(key, stripped.context(), batch);
             stage(key, stripped);

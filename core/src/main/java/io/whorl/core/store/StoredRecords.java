@@ -6,9 +6,10 @@ import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.ValuePrefix;
+import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.store.RecordPage.StoredRecord;
 import io.whorl.core.store.RecordRange.RecordDetail;
-import io.whorl.core.store.StoredValueCodec.StoredRecordReader;
+import io.whorl.core.store.StoredValueCodec.LaneRecordCodec;
 import io.whorl.core.version.ByteReader;
 import io.whorl.core.version.MalformedBytesException;
 import io.whorl.core.version.Record;
@@ -33,8 +34,8 @@ public final class StoredRecords {
 
     private final ReplicaId replica;
     private final StorageEngine storage;
-    private final StoredRecordReader reader;
     private final PlantedBugs bugs;
+    private LaneRecordCodec codec = new LaneRecordCodec();
     // The record that a staged step has written last, and its key. Null if there is none.
     private byte[] stagedKey;
     private Record stagedRecord;
@@ -64,8 +65,12 @@ public final class StoredRecords {
     StoredRecords(ReplicaId replica, StorageEngine storage, PlantedBugs bugs) {
         this.replica = replica;
         this.storage = storage;
-        this.reader = new StoredRecordReader(storage);
         this.bugs = bugs;
+    }
+
+    /** Uses the codec that the other replicas of the lane use. */
+    public void shareCodec(LaneRecordCodec shared) {
+        codec = shared;
     }
 
     /** Returns the stripped record of a key, or the empty record if the key is absent. */
@@ -88,7 +93,7 @@ public final class StoredRecords {
      */
     public Record head(byte[] key) {
         if (staged(key) == null) {
-            Record head = reader.cachedHead(storageKey(key));
+            Record head = codec.cachedHead(storage, storageKey(key));
             if (head != null) {
                 return head.resolved(retiredActors);
             }
@@ -130,6 +135,11 @@ public final class StoredRecords {
         }
     }
 
+    /** Adds a stripped record to a batch. */
+    void put(byte[] key, Record stripped, WriteBatch batch) {
+        codec.put(batch, storageKey(key), stripped);
+    }
+
     /** Remembers a record that a staged step has written, until the group commit applies it. */
     void stage(byte[] key, Record stripped) {
         if (stagedKey != null) {
@@ -160,7 +170,7 @@ public final class StoredRecords {
 
     private Record read(byte[] key, boolean withValues) {
         try {
-            return reader.read(lookupKey(key), withValues).resolved(retiredActors);
+            return codec.read(storage, lookupKey(key), withValues).resolved(retiredActors);
         } catch (MalformedBytesException e) {
             return onUnreadable(e);
         }

@@ -14,7 +14,7 @@ import io.whorl.core.version.Record;
 import io.whorl.core.version.RecordCodec;
 
 /** Encodes a replica's stored values. Each is sealed: it starts with a format version and ends with a checksum. */
-final class StoredValueCodec {
+public final class StoredValueCodec {
     static final byte FORMAT = 1;
     private static final ValueDecoder<Record> WITH_VALUES = (bytes, start, end) -> openRecord(bytes, start, end, true);
     private static final ValueDecoder<Record> WITHOUT_VALUES =
@@ -24,11 +24,15 @@ final class StoredValueCodec {
 
     /** Adds a record to a batch, without copying its last value. */
     static void putRecord(WriteBatch batch, byte[] storageKey, Record record) {
+        putRecord(new ByteWriter(0), batch, storageKey, record);
+    }
+
+    private static void putRecord(ByteWriter head, WriteBatch batch, byte[] storageKey, Record record) {
         byte[] lastValue = RecordCodec.lastValue(record);
         // The format of the sealed value takes the place of the codec's own version.
-        ByteWriter head = new ByteWriter(RecordCodec.size(record) - lastValue.length).u8(FORMAT);
+        head.restart(RecordCodec.size(record) - lastValue.length).u8(FORMAT);
         RecordCodec.writeUpToLastValue(head, record);
-        batch.putSealed(Space.RECORDS, storageKey, head.finish(), lastValue);
+        batch.putSealed(Space.RECORDS, storageKey, head.take(), lastValue);
     }
 
     static Record openRecord(byte[] stored) {
@@ -41,7 +45,7 @@ final class StoredValueCodec {
     }
 
     /**
-     * Reads, verifies and decodes a record on any thread; a lane uses a {@link StoredRecordReader}. Returns the empty
+     * Reads, verifies and decodes a record on any thread; a lane uses a {@link LaneRecordCodec}. Returns the empty
      * record if the key is absent.
      */
     static Record readRecord(StorageEngine storage, byte[] storageKey, boolean withValues) {
@@ -117,35 +121,36 @@ final class StoredValueCodec {
     }
 
     /**
-     * Reads the records of one replica from the storage engine, with one {@link ByteReader} for all of them. Confined to the
-     * replica's lane.
+     * Reads and writes records with one {@link ByteReader} and one {@link ByteWriter}. The replicas of a lane share an
+     * instance, which therefore stays in the CPU cache, along with the actors that it has decoded. Confined to that lane.
      */
-    static final class StoredRecordReader implements ValueDecoder<Record> {
+    public static final class LaneRecordCodec implements ValueDecoder<Record> {
         private enum RecordPart {
             WHOLE,
             WITHOUT_VALUES,
             HEAD
         }
 
-        private final StorageEngine storage;
         private final ByteReader in = ByteReader.reusable();
+        private final ByteWriter out = new ByteWriter(0);
 
         /** What the current read decodes. */
         private RecordPart part;
 
-        StoredRecordReader(StorageEngine storage) {
-            this.storage = storage;
+        /** Adds a record to a batch, without copying its last value. */
+        void put(WriteBatch batch, byte[] storageKey, Record record) {
+            putRecord(out, batch, storageKey, record);
         }
 
         /** See {@link StoredValueCodec#openRecord(byte[], boolean)}. Returns the empty record if the key is absent. */
-        Record read(byte[] storageKey, boolean withValues) {
+        Record read(StorageEngine storage, byte[] storageKey, boolean withValues) {
             part = withValues ? RecordPart.WHOLE : RecordPart.WITHOUT_VALUES;
             Record record = storage.read(Space.RECORDS, storageKey, this);
             return record == null ? Record.empty() : record;
         }
 
         /** See {@link StoredValueCodec#headOfRecord}. Also returns null if no prefix of the record is cached. */
-        Record cachedHead(byte[] storageKey) {
+        Record cachedHead(StorageEngine storage, byte[] storageKey) {
             part = RecordPart.HEAD;
             return storage.readCachedPrefix(Space.RECORDS, storageKey, this);
         }

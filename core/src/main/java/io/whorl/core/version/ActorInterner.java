@@ -1,7 +1,7 @@
 package io.whorl.core.version;
 
 /**
- * Shares the instances of recently decoded actors. The records of a replica, or of a connection, name the same few actors
+ * Shares the instances of recently decoded actors. The records of a lane, or of a connection, name the same few actors
  * again and again. Not thread-safe.
  */
 final class ActorInterner {

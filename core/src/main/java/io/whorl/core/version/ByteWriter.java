@@ -16,6 +16,7 @@ import java.util.Objects;
  */
 public final class ByteWriter {
     private static final int MAX_SIZE = Integer.MAX_VALUE - 8; // the largest array that every JVM can allocate
+    private static final byte[] NO_BYTES = {};
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     /** Receives the output of a {@linkplain #streamingTo streaming} writer. */
@@ -229,6 +230,24 @@ public final class ByteWriter {
      */
     public byte[] finish() {
         return size == buffer.length ? buffer : toByteArray();
+    }
+
+    /**
+     * Returns the written bytes as {@link #finish} does, and leaves this writer empty and without a buffer. One writer can
+     * thus produce many arrays.
+     */
+    public byte[] take() {
+        byte[] bytes = finish();
+        buffer = NO_BYTES;
+        size = 0;
+        return bytes;
+    }
+
+    /** Discards the written bytes, and continues with a new buffer of the given capacity. */
+    public ByteWriter restart(int capacity) {
+        buffer = new byte[capacity];
+        size = 0;
+        return this;
     }
 
     /** Returns the buffer itself, so that the caller can fill {@linkplain #skip skipped} bytes. Valid until the next write. */

@@ -223,6 +223,32 @@ public final class DotSetCodec {
         return next;
     }
 
+    /** Returns the {@link #size} of the set that contains only this dot. */
+    public static int singletonSize(Dot dot) {
+        return dotSize(dot) + 3; // the number of actors, of further ranges, and of further counters
+    }
+
+    /** Writes the set that contains only this dot, without creating that set. */
+    public static void writeSingleton(ByteWriter out, Dot dot) {
+        writeActor(out.varint(1), dot.actor());
+        out.varint(0).varint(dot.counter() - 1).varint(0);
+    }
+
+    /**
+     * Returns true if the remaining bytes encode the set that contains only this dot. Consumes some or all of them.
+     *
+     * @throws MalformedBytesException if the bytes that it examines are not a canonical encoding
+     */
+    public static boolean isSingleton(ByteReader in, Dot dot) {
+        return in.remaining() == singletonSize(dot)
+                && in.varint() == 1
+                && in.i64() == dot.actor().incarnation()
+                && in.varint() == dot.actor().generationAndRole()
+                && in.varint() == 0
+                && in.varint() == dot.counter() - 1
+                && in.varint() == 0;
+    }
+
     /** Writes a dot. */
     public static void writeDot(ByteWriter out, Dot dot) {
         writeActor(out, dot.actor());

@@ -46,6 +46,11 @@ public record Record(List<Sibling> siblings, DotSet context) {
         return siblings.isEmpty() && context.isEmpty();
     }
 
+    /** Returns the dot of the record's only sibling, or null if the record has none or several. */
+    public Dot onlyDot() {
+        return siblings.size() == 1 ? siblings.get(0).dot() : null;
+    }
+
     /** Returns the dots of the siblings. */
     public DotSet siblingDots() {
         if (siblings.isEmpty()) {

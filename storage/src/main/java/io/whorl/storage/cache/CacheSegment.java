@@ -87,8 +87,11 @@ public final class CacheSegment {
     /** The key hashes of the changes that are in progress. */
     private long[] pendingChanges = new long[4];
 
-    /** The batch of each of those changes. */
-    private Object[] pendingBatches = new Object[4];
+    /**
+     * The number of each of those changes' batch. A reference to the batch would cost a write barrier, and make the garbage
+     * collector rescan this long-lived array after every change.
+     */
+    private long[] pendingBatches = new long[4];
 
     private int pendingCount;
     private byte[] data = new byte[0];
@@ -269,7 +272,7 @@ public final class CacheSegment {
     }
 
     /** Invalidates the key's value before a change. The caller must call {@link #endChange} afterwards. */
-    void beginChange(byte[] key, int hash, Object batch) {
+    void beginChange(byte[] key, int hash, long batch) {
         lock.lock();
         try {
             invalidate(key, hash);
@@ -286,7 +289,7 @@ public final class CacheSegment {
      *
      * @param put the new value, or null if the key was deleted or its value is unknown
      */
-    void endChange(byte[] key, int hash, Object batch, PutEntry put) {
+    void endChange(byte[] key, int hash, long batch, PutEntry put) {
         lock.lock();
         try {
             versions[hash & (VERSION_STRIPES - 1)]++;
@@ -320,7 +323,7 @@ public final class CacheSegment {
         }
     }
 
-    private void addPending(int hash, Object batch) {
+    private void addPending(int hash, long batch) {
         long pending = Integer.toUnsignedLong(hash);
         for (int i = 0; i < pendingCount; i++) {
             if ((int) pendingChanges[i] == hash && pendingBatches[i] != batch) {
@@ -340,17 +343,16 @@ public final class CacheSegment {
      * Removes a pending change, and returns true if no other batch's change with the same hash overlapped with it. All
      * changes of a batch are pending while the batch is stored, so it does not matter which of them is removed first.
      */
-    private boolean removePending(int hash, Object batch) {
+    private boolean removePending(int hash, long batch) {
         int index = findPending(hash, batch);
         boolean exclusive = (pendingChanges[index] & OVERLAPPED) == 0;
         pendingChanges[index] = pendingChanges[--pendingCount];
         pendingBatches[index] = pendingBatches[pendingCount];
-        pendingBatches[pendingCount] = null;
         return exclusive;
     }
 
     /** Returns the index of a pending change of the batch with this hash, or {@code NONE}. */
-    private int findPending(int hash, Object batch) {
+    private int findPending(int hash, long batch) {
         for (int i = pendingCount - 1; i >= 0; i--) {
             if ((int) pendingChanges[i] == hash && pendingBatches[i] == batch) {
                 return i;

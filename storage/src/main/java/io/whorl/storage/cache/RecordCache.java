@@ -111,9 +111,9 @@ public final class RecordCache {
     /**
      * Invalidates the key before its stored value changes.
      *
-     * @param batch identifies the batch that makes the change. A batch may change a key several times
+     * @param batch the unique number of the batch that makes the change. A batch may change a key several times
      */
-    public void beginChange(byte[] key, int hash, Object batch) {
+    public void beginChange(byte[] key, int hash, long batch) {
         segment(hash).beginChange(key, hash, batch);
     }
 
@@ -122,7 +122,7 @@ public final class RecordCache {
      *
      * @param put the new value; null if the key was deleted or the outcome is unknown
      */
-    public void endChange(byte[] key, int hash, Object batch, PutEntry put) {
+    public void endChange(byte[] key, int hash, long batch, PutEntry put) {
         segment(hash).endChange(key, hash, batch, put);
     }
 

@@ -13,7 +13,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class RecordCacheTest {
-    private static final Object BATCH = new Object();
+    private static final long BATCH = 1;
     private static final CacheSegment.LengthLimits LIMITS = new CacheSegment.LengthLimits(512, 128);
 
     @Test
@@ -178,7 +178,7 @@ class RecordCacheTest {
         byte[] key = key(1);
         int hash = cache.hash(key);
         for (int order = 0; order < 2; order++) {
-            Object[] batches = {new Object(), new Object()};
+            long[] batches = {1, 2};
             cache.beginChange(key, hash, batches[0]);
             cache.beginChange(key, hash, batches[1]);
             cache.endChange(key, hash, batches[order], entry(key, new byte[order]));

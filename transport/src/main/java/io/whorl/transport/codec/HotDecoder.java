@@ -18,6 +18,7 @@ import io.whorl.core.message.ReplicaMessage.ReadResponse;
 import io.whorl.core.message.ReplicaMessage.Replicate;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.version.ByteReader;
+import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.DotSetCodec;
 import io.whorl.core.version.MalformedBytesException;
@@ -364,18 +365,7 @@ public final class HotDecoder {
             case HotEncoder.READ ->
                 new Read(number1, replica, fixed3, key(), number5 != 0, number6 != 0, number7, number8 != 0);
             case HotEncoder.READ_ANSWER -> new ReadResponse(number1, replica, record(start3, end3), dots(start4, end4));
-            case HotEncoder.REPLICATE ->
-                new Replicate(
-                        number1,
-                        replica,
-                        fixed3,
-                        key(),
-                        record(start5, end5),
-                        dots(start6, end6),
-                        dots(start7, end7),
-                        number8,
-                        number9 != 0,
-                        AcknowledgementContent.of(number10));
+            case HotEncoder.REPLICATE -> replicate(replica);
             case HotEncoder.FORWARD ->
                 new Forward(
                         number1,
@@ -394,6 +384,23 @@ public final class HotDecoder {
                         ? new Acknowledge(number1, replica)
                         : new Acknowledge(number1, replica, record(start3, end3), dots(start4, end4));
         };
+    }
+
+    private Replicate replicate(ReplicaId replica) {
+        Record record = record(start5, end5);
+        Dot only = record.onlyDot();
+        boolean announcesOnlySibling = only != null && DotSetCodec.isSingleton(part.reset(bytes, start7, end7), only);
+        return new Replicate(
+                number1,
+                replica,
+                fixed3,
+                key(),
+                record,
+                dots(start6, end6),
+                announcesOnlySibling ? null : dots(start7, end7),
+                number8,
+                number9 != 0,
+                AcknowledgementContent.of(number10));
     }
 
     /**

@@ -16,6 +16,7 @@ import io.whorl.core.message.ReplicaMessage.ReadResponse;
 import io.whorl.core.message.ReplicaMessage.Replicate;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.version.ByteWriter;
+import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.DotSetCodec;
 import io.whorl.core.version.Record;
@@ -133,7 +134,7 @@ final class HotEncoder {
                 + fixed64Size(m.fingerprint())
                 + bytesSize(m.key())
                 + excerptSize(m.record(), m.bases())
-                + dotsSize(m.announced())
+                + announcedSize(m)
                 + varintSize(m.timeoutNanos())
                 + flagSize(m.reportConcurrent())
                 + varintSize(m.report().ordinal());
@@ -144,10 +145,25 @@ final class HotEncoder {
         fixed64(out, 3, m.fingerprint());
         bytes(out, 4, m.key());
         excerpt(out, 5, m.record(), m.bases());
-        dots(out, 7, m.announced());
+        announced(out, 7, m);
         varint(out, 8, m.timeoutNanos());
         varint(out, 9, m.reportConcurrent() ? 1 : 0);
         varint(out, 10, m.report().ordinal());
+    }
+
+    private static long announcedSize(Replicate m) {
+        return m.announcesOnlySibling()
+                ? partSize(DotSetCodec.singletonSize(m.record().onlyDot()))
+                : dotsSize(m.announced());
+    }
+
+    private static void announced(ByteWriter out, int field, Replicate m) {
+        if (m.announcesOnlySibling()) {
+            Dot dot = m.record().onlyDot();
+            DotSetCodec.writeSingleton(part(out, field, DotSetCodec.singletonSize(dot)), dot);
+        } else {
+            dots(out, field, m.announced());
+        }
     }
 
     private static void acknowledge(ByteWriter out, Acknowledge m) {

@@ -9,7 +9,13 @@ import io.whorl.core.message.Envelope;
 import io.whorl.core.message.Message;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.version.Actor;
+import io.whorl.core.version.ActorRole;
+import io.whorl.core.version.Dot;
+import io.whorl.core.version.DotSet;
 import io.whorl.core.version.MalformedBytesException;
+import io.whorl.core.version.Record;
 import io.whorl.transport.ByteMutator;
 import io.whorl.transport.wire.Wire;
 import java.io.ByteArrayOutputStream;
@@ -66,6 +72,34 @@ class HotCodecTest {
             Envelope decoded = new HotDecoder().decode(within, start, start + bytes.length);
             assertThat(decoded).as("case %d", i).isNotNull();
             assertThat(MessageCodec.encode(decoded)).isEqualTo(bytes);
+        }
+    }
+
+    @Test
+    void a_put_keeps_its_announced_dots_whether_or_not_they_are_only_its_siblings() {
+        Actor actor = new Actor(-7, 70, ActorRole.REPLICA);
+        Dot dot = new Dot(actor, 300);
+        Record record = Record.empty().put(DotSet.empty(), dot, new byte[] {1}, 5, 0);
+        List<DotSet> sets = List.of(
+                DotSet.of(dot),
+                DotSet.empty(),
+                DotSet.range(actor, 300, 301),
+                DotSet.of(new Dot(actor, 301)),
+                DotSet.of(new Dot(new Actor(-8, 70, ActorRole.REPLICA), 300)),
+                DotSet.of(new Dot(new Actor(-7, 70, ActorRole.FALLBACK), 300)));
+        for (DotSet announced : sets) {
+            Envelope envelope = new Envelope(
+                    1,
+                    2,
+                    new ReplicaMessage.Replicate(
+                            3, new ReplicaId(4, 5), 6, new byte[] {7}, record, DotSet.empty(), announced, 8));
+            byte[] bytes = OutgoingEnvelope.of(envelope).toBytes();
+            ReplicaMessage.Replicate decoded = (ReplicaMessage.Replicate)
+                    new HotDecoder().decode(bytes, 0, bytes.length).message();
+
+            assertThat(bytes).isEqualTo(GeneratedCodec.encode(envelope));
+            assertThat(decoded.announced()).isEqualTo(announced);
+            assertThat(decoded.announcesOnlySibling()).isEqualTo(announced.isOnly(dot));
         }
     }
 

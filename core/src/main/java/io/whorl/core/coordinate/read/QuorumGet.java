@@ -77,7 +77,7 @@ import java.util.Set;
  *
  * <p>Source: docs/internals/replication.md, "Get"; Dynamo, SOSP 2007, section 4.6.
  */
-public final class QuorumGet<T> implements InFlightRequest {
+public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.DeadlineListener {
     private static final int MAX_HEDGES = 2;
     /**
      * A node is late after at most 1/8 of the read's timeout. That limit also applies to a node without a latency
@@ -188,7 +188,7 @@ public final class QuorumGet<T> implements InFlightRequest {
             return;
         }
 
-        number = completion.register(this, params.deadlineNanos(), this::onDeadline);
+        number = completion.register(this, params.deadlineNanos(), this);
         askInitialNodes();
     }
 
@@ -666,7 +666,8 @@ public final class QuorumGet<T> implements InFlightRequest {
         fail(new Failure(kind, Outcome.NOT_APPLIED, tally.responded(), tally.required(), detail));
     }
 
-    private void onDeadline() {
+    @Override
+    public void onDeadline() {
         tally.outstanding().forEach(node -> shard.peers().onTimeout(node, startedAt));
         fail(RequestFailures.readTimedOut(tally));
     }

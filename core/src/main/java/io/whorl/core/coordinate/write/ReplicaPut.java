@@ -163,7 +163,7 @@ public final class ReplicaPut extends WriteStep {
         AcknowledgementContent report =
                 write.isTouch() ? AcknowledgementContent.PREVIOUS_RECORD : AcknowledgementContent.NONE;
         replicate(
-                new RecordPayload(stored.excerpt(), DotSet.of(stored.dot()), write.replacesAll(), report),
+                RecordPayload.of(stored, write.replacesAll(), report),
                 new WriteResult(stored.history(), timestamp, total));
     }
 

@@ -68,7 +68,7 @@ import java.util.Optional;
  * <p>Source: docs/internals/replication.md, "Sloppy quorum and hinted handoff"; docs/internals/cluster.md, "Moving a slot"; Dynamo, SOSP 2007,
  * section 4.6.
  */
-final class Replication implements InFlightRequest {
+final class Replication implements InFlightRequest, RequestCompletion.DeadlineListener {
     /** A node is overdue after this multiple of its usual latency. */
     private static final int OVERDUE_LATENCY_FACTOR = 4;
 
@@ -134,7 +134,7 @@ final class Replication implements InFlightRequest {
 
     /** Registers the request before anything is stored, so that a failure of the storage engine fails it too. */
     void start() {
-        number = completion.register(this, params.deadlineNanos(), this::onDeadline);
+        number = completion.register(this, params.deadlineNanos(), this);
     }
 
     /** Fails a write that was not stored. */
@@ -487,7 +487,8 @@ final class Replication implements InFlightRequest {
         }
     }
 
-    private void onDeadline() {
+    @Override
+    public void onDeadline() {
         finish(true);
         completion.fail(plan.timeoutFailure(tally));
     }

@@ -47,7 +47,8 @@ import java.util.Set;
  * change is then on its way, and the write restarts when it arrives. If the slots change while a replica node is
  * coordinating the write, that node handles the change.
  */
-public final class WriteForwarder implements InFlightRequest, ReachabilityChecks.CheckListener {
+public final class WriteForwarder
+        implements InFlightRequest, RequestCompletion.DeadlineListener, ReachabilityChecks.CheckListener {
     /**
      * The failures after which a write that was not applied may still succeed on another replica node, or on this node.
      */
@@ -157,7 +158,7 @@ public final class WriteForwarder implements InFlightRequest, ReachabilityChecks
         // This node would coordinate the write itself if it were not about to give up its slot.
         awaitsEpoch = slots.isReader(shard.self())
                 && shard.hasStopped(params.replicaId().partition());
-        completion.setDeadline(params.deadlineNanos(), this::onDeadline);
+        completion.setDeadline(params.deadlineNanos(), this);
         checkCandidates();
         tryNext();
     }
@@ -383,7 +384,8 @@ public final class WriteForwarder implements InFlightRequest, ReachabilityChecks
                 FailureType.REPLICAS_FAILED, Outcome.UNKNOWN, 0, required, "the write was forwarded, but " + reason);
     }
 
-    private void onDeadline() {
+    @Override
+    public void onDeadline() {
         if (coordinator != null) {
             shard.peers().onTimeout(coordinator, forwardedAt);
             fail(RequestFailures.timedOut(0, required, "the forwarded write"));

@@ -4,6 +4,7 @@ import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.message.AcknowledgementContent;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.replica.IncomingRecord;
+import io.whorl.core.replica.LocalWriteResult;
 import io.whorl.core.replica.RecordExcerpt;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
@@ -31,11 +32,25 @@ sealed interface WritePayload {
      * The record of one key.
      *
      * @param excerpt the record as the coordinator stores it, and the bases that fill it
+     * @param announced the dots of the writes whose effect the record carries; null for the dot of its only sibling
      * @param replacesAll whether replicas are to report the values that the write has not seen
      * @param report which other record replicas are to report
      */
     record RecordPayload(RecordExcerpt excerpt, DotSet announced, boolean replacesAll, AcknowledgementContent report)
             implements WritePayload {
+
+        /** Returns the payload of one write that the coordinator's replica has stored. */
+        static RecordPayload of(LocalWriteResult stored, boolean replacesAll, AcknowledgementContent report) {
+            boolean isOnlySibling =
+                    stored.dot().equals(stored.excerpt().record().onlyDot());
+            return new RecordPayload(
+                    stored.excerpt(), isOnlySibling ? null : DotSet.of(stored.dot()), replacesAll, report);
+        }
+
+        @Override
+        public DotSet announced() {
+            return announced == null ? excerpt.record().siblingDots() : announced;
+        }
 
         @Override
         public ReplicaMessage replicateMessage(long number, RequestParameters params, long timeoutNanos) {
@@ -54,7 +69,7 @@ sealed interface WritePayload {
 
         @Override
         public List<IncomingRecord> arrivals(RequestParameters params) {
-            return List.of(new IncomingRecord(params.key(), excerpt.filled(), announced));
+            return List.of(new IncomingRecord(params.key(), excerpt.filled(), announced()));
         }
 
         @Override
