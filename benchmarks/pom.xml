@@ -38,6 +38,11 @@
     </dependency>
     <dependency>
       <groupId>io.whorl</groupId>
+      <artifactId>whorl-console</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.whorl</groupId>
       <artifactId>whorl-storage</artifactId>
     </dependency>
     <dependency>

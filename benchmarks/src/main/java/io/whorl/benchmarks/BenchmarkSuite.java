@@ -1,7 +1,9 @@
 package io.whorl.benchmarks;
 
 import io.whorl.benchmarks.calls.CallsBenchmark;
+import io.whorl.benchmarks.changes.ChangesBenchmark;
 import io.whorl.benchmarks.footprint.Burst;
+import io.whorl.benchmarks.footprint.ConsoleCost;
 import io.whorl.benchmarks.footprint.DiskUse;
 import io.whorl.benchmarks.footprint.Idling;
 import io.whorl.benchmarks.footprint.StartUp;
@@ -37,12 +39,14 @@ enum BenchmarkSuite {
     OVERLOAD(OverloadBenchmark.class, "-Xms1g", "-Xmx1g"),
     STARTUP(StartUp.class, "-Xmx1g"),
     IDLE(Idling.class, "-Xmx1g"),
+    CONSOLE(ConsoleCost.class, "-Xmx1g"),
     DISK(DiskUse.class, "-Xmx1g"),
     BURST(Burst.class, "-Xmx1g"),
     MANYKEYS(ManyKeysBenchmark.class, "-Xmx2g"),
     TOGETHER(TogetherBenchmark.class, "-Xmx1g"),
     /** The options name the comparisons to run; by default all run. */
     CALLS(CallsBenchmark.class, "-Xmx2g"),
+    CHANGES(ChangesBenchmark.class, "-Xmx2g"),
     BACKUP(BackupBenchmark.class, "-Xmx2g"),
     /** The options are the folder for the data, and the memory budgets in MiB. */
     OUTGROWN(OutgrownBenchmark.class, "-Xmx1g"),

@@ -11,6 +11,7 @@ import java.util.ServiceLoader;
 public final class EngineRegistry {
     private static final String ALL_CELLS = ".*";
     private static final String BLOCKING_CELLS = ".*x\\d+";
+    private static final String LOCAL_READ_CELLS = "get100x\\d+";
 
     private static final List<EngineKind> BUILT_IN = List.of(
             EngineKind.of(
@@ -33,6 +34,16 @@ public final class EngineRegistry {
                     "whorl, reading with R=1 from a replica node",
                     "(get|a|b)[^-]*",
                     (directory, shape) -> WhorlEngine.cluster(directory, shape, Durability.ASYNC, 1, 1)),
+            EngineKind.of(
+                    "whorl-view",
+                    "whorl, reading from a view on each node",
+                    LOCAL_READ_CELLS,
+                    (directory, shape) -> LocalReadEngine.withViews(directory)),
+            EngineKind.of(
+                    "whorl-cached",
+                    "whorl, reading from a near cache on each node that holds all keys",
+                    LOCAL_READ_CELLS,
+                    (directory, shape) -> LocalReadEngine.withNearCaches(directory)),
             EngineKind.of(
                     "whorl-fsync",
                     "whorl, FSYNC",

@@ -18,8 +18,11 @@ public final class SideBySideReport {
     private static final double CONTROL_TOLERANCE = 0.07;
 
     /** The comparisons that are reported in addition to those of the first engine with all others. */
-    private static final List<EnginePair> EXTRA_PAIRS =
-            List.of(new EnginePair("whorl-r1", "ignite-wal"), new EnginePair("whorl-50buckets", "whorl"));
+    private static final List<EnginePair> EXTRA_PAIRS = List.of(
+            new EnginePair("whorl-r1", "ignite-wal"),
+            new EnginePair("whorl-view", "ignite-wal"),
+            new EnginePair("whorl-cached", "ignite-wal"),
+            new EnginePair("whorl-50buckets", "whorl"));
 
     private final SideBySideResults results;
     private final List<String> engines;
