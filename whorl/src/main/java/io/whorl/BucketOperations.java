@@ -14,6 +14,7 @@ import io.whorl.api.Registers;
 import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.Sets;
 import io.whorl.internal.HostOptions;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.SortedMap;
 
@@ -112,6 +113,14 @@ public interface BucketOperations {
      */
     default int maxValueSize() {
         return HostOptions.VALUE_SIZE_LIMIT;
+    }
+
+    /**
+     * Returns the time to compare an expiry with, without blocking. A node {@linkplain Whorl#clusterTime knows the
+     * members' clocks}. A client does not, and returns the time of its own clock, including what a test has skipped.
+     */
+    default Instant clusterTime() {
+        return Instant.now();
     }
 
     /**

@@ -51,6 +51,7 @@ public interface Whorl extends BucketOperations, NodeOperations, AutoCloseable {
      * <p>The call does not block. The result is not monotonic, and may lag by the network's latency. The default
      * implementation returns the system time.
      */
+    @Override
     default Instant clusterTime() {
         return Instant.now();
     }

@@ -88,6 +88,11 @@ public interface Counters<K> {
         throw new UnsupportedOperationException("only the counters of a Whorl node or client support this");
     }
 
+    /** Returns a scan like {@link #scan} that returns each total as a single value, with the counter's expiry. */
+    default Scan<K, Versioned<Long>> scanVersions() {
+        throw new UnsupportedOperationException("only the counters of a Whorl node or client support this");
+    }
+
     /** Returns a handle whose reads and writes are strict, and that keeps all other options; see {@link Bucket#strict}. */
     default Counters<K> strict() {
         throw new UnsupportedOperationException("only the counters of a Whorl node or client support this");

@@ -15,6 +15,7 @@ import io.whorl.backup.text.RepeatedHashFinder;
 import io.whorl.backup.text.TextFile;
 import io.whorl.core.ring.KeyHash;
 import java.io.IOException;
+import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -73,7 +74,7 @@ final class ImportJob {
         }
         BucketWriter writer = BucketWriter.of(cluster, bucket, options, keepsExisting);
         EntryBatcher batcher = new EntryBatcher(entries -> {
-            write(entries, writer, keepsExisting);
+            write(entries, writer, keepsExisting, cluster::clusterTime);
             listener.accept(new Progress(bucket, ++batchesDone, batches, written));
         });
         long keysRead = read(parsed -> batcher.accept(parsed.entry()));
@@ -115,7 +116,7 @@ final class ImportJob {
         if (options.counters() && entry.expiry() > 0 && firstCounterExpiryLine == 0) {
             firstCounterExpiryLine = line;
         }
-        if (hasExpired(entry) && firstExpiredLine == 0) {
+        if (!options.counters() && entry.hasExpired(limit.clock()) && firstExpiredLine == 0) {
             firstExpiredLine = line;
         }
     }
@@ -142,18 +143,16 @@ final class ImportJob {
         });
     }
 
-    private void write(List<BackupEntry> entries, BucketWriter writer, boolean keepsExisting) {
-        List<BackupEntry> live =
-                entries.stream().filter(entry -> !hasExpired(entry)).toList();
+    private void write(List<BackupEntry> entries, BucketWriter writer, boolean keepsExisting, InstantSource clock) {
+        List<BackupEntry> live = entries.stream()
+                .map(entry -> options.counters() ? entry.withoutExpiry() : entry)
+                .filter(entry -> !entry.hasExpired(clock))
+                .toList();
         int count = live.isEmpty() ? 0 : writer.write(live);
         int keptCount = keepsExisting ? live.size() - count : 0;
         written += count;
         kept += keptCount;
         expired += entries.size() - count - keptCount;
-    }
-
-    private boolean hasExpired(BackupEntry entry) {
-        return !options.counters() && entry.hasExpired();
     }
 
     /** Passes every entry to the visitor, and returns the number of entries. */

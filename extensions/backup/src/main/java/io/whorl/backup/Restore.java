@@ -242,7 +242,8 @@ public final class Restore {
                 limit.rejectionReason(entry).ifPresent(reason -> {
                     throw new BackupException("bucket '" + saved.name() + "' of " + directory + ": " + reason);
                 });
-                if (entry.valuesWithinLimit().size() < entry.values().size() && !entry.hasExpired()) {
+                if (entry.valuesWithinLimit().size() < entry.values().size()
+                        && !entry.hasExpired(cluster::clusterTime)) {
                     tooLarge.add(entry.keyForMessage() + " of bucket '" + saved.name() + "'");
                 }
             };

@@ -38,6 +38,7 @@ import io.whorl.transport.TransportOptions;
 import io.whorl.transport.netty.NettyMemory;
 import io.whorl.transport.netty.NettyTransport;
 import io.whorl.transport.tls.TlsException;
+import java.time.Instant;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -235,6 +236,11 @@ public final class ConnectedClient implements WhorlClient {
     @Override
     public SortedMap<String, String> bucketIds() {
         return buckets.ids();
+    }
+
+    @Override
+    public Instant clusterTime() {
+        return Instant.ofEpochMilli(requests.node().clock().lower());
     }
 
     @Override

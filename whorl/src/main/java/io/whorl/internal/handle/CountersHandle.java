@@ -85,6 +85,11 @@ public final class CountersHandle<K> implements Counters<K> {
     }
 
     @Override
+    public Scan<K, Versioned<Long>> scanVersions() {
+        return ScanHandle.of(view, this::versioned);
+    }
+
+    @Override
     public Counters<K> strict() {
         return new CountersHandle<>(view.strict());
     }

@@ -1,6 +1,7 @@
 package io.whorl.backup.bucket;
 
 import java.nio.charset.StandardCharsets;
+import java.time.InstantSource;
 import java.util.HexFormat;
 import java.util.List;
 
@@ -22,8 +23,14 @@ public record BackupEntry(byte[] key, long expiry, List<byte[]> values) {
 
     private static final int MAX_QUOTED_CHARACTERS = 77;
 
-    public boolean hasExpired() {
-        return expiry > 0 && expiry <= System.currentTimeMillis();
+    /** Returns true if the entry has expired by the target cluster's time. */
+    public boolean hasExpired(InstantSource clock) {
+        return expiry > 0 && expiry <= clock.millis();
+    }
+
+    /** Returns this entry without an expiry of its own. */
+    public BackupEntry withoutExpiry() {
+        return new BackupEntry(key, 0, values);
     }
 
     /** Formats the key for a message: as text if it is printable UTF-8, and in hexadecimal otherwise. */

@@ -32,7 +32,7 @@ public final class BucketReader {
         ReadOptions readOptions =
                 ReadOptions.quorum(Math.max(options.readQuorum(), options.replicas() - options.writeQuorum() + 1));
         if (options.counters()) {
-            return cluster.counters(name, keys).with(readOptions).scan().split(MAX_PARTS).stream()
+            return cluster.counters(name, keys).with(readOptions).scanVersions().split(MAX_PARTS).stream()
                     .map(part -> source(part, throttle, BucketReader::fromCounter))
                     .toList();
         }
@@ -64,7 +64,12 @@ public final class BucketReader {
         return new BackupEntry(entry.getKey().array(), expiry, entry.getValue().values());
     }
 
-    private static BackupEntry fromCounter(Map.Entry<ByteBuffer, Long> entry) {
-        return new BackupEntry(entry.getKey().array(), 0, List.of(Codec.int64().encode(entry.getValue())));
+    private static BackupEntry fromCounter(Map.Entry<ByteBuffer, Versioned<Long>> entry) {
+        Versioned<Long> counter = entry.getValue();
+        long expiry = counter.expiry().map(Instant::toEpochMilli).orElse(0L);
+        return new BackupEntry(
+                entry.getKey().array(),
+                expiry,
+                List.of(Codec.int64().encode(counter.values().get(0))));
     }
 }

@@ -10,6 +10,7 @@ import io.whorl.api.PartialFailureException;
 import io.whorl.api.WriteOptions;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,11 +31,13 @@ public interface BucketWriter {
     static BucketWriter of(BucketOperations cluster, String name, BucketOptions options, boolean keepsExisting) {
         RawKeyCodec keys = new RawKeyCodec(options.partitionKeys());
         return options.counters()
-                ? new CounterBucketWriter(cluster.counters(name, keys), keepsExisting)
-                : new ValueBucketWriter(cluster.bucket(name, keys, Codec.bytes()), options, keepsExisting);
+                ? new CounterBucketWriter(cluster.counters(name, keys), keepsExisting, cluster::clusterTime)
+                : new ValueBucketWriter(
+                        cluster.bucket(name, keys, Codec.bytes()), options, keepsExisting, cluster::clusterTime);
     }
 
-    record ValueBucketWriter(Bucket<ByteBuffer, byte[]> bucket, BucketOptions options, boolean keepsExisting)
+    record ValueBucketWriter(
+            Bucket<ByteBuffer, byte[]> bucket, BucketOptions options, boolean keepsExisting, InstantSource clock)
             implements BucketWriter {
         @Override
         public int write(List<BackupEntry> entries) {
@@ -44,7 +47,7 @@ public interface BucketWriter {
             int written = 0;
             for (BackupEntry entry : entries) {
                 ByteBuffer key = ByteBuffer.wrap(entry.key());
-                long remainingMillis = entry.expiry() - System.currentTimeMillis();
+                long remainingMillis = entry.expiry() - clock.millis();
                 if (kept.contains(key) || (entry.expiry() > 0 && remainingMillis <= 0)) {
                     continue;
                 }
@@ -130,25 +133,33 @@ public interface BucketWriter {
         }
     }
 
-    record CounterBucketWriter(Counters<ByteBuffer> counters, boolean keepsExisting) implements BucketWriter {
+    record CounterBucketWriter(Counters<ByteBuffer> counters, boolean keepsExisting, InstantSource clock)
+            implements BucketWriter {
         @Override
         public int write(List<BackupEntry> entries) {
             int written = 0;
             for (BackupEntry entry : entries) {
-                ByteBuffer key = ByteBuffer.wrap(entry.key());
-                long saved = Codec.int64().decode(entry.values().get(0));
-                written += RequestRetrier.retry(() -> write(key, saved)) ? 1 : 0;
+                written += RequestRetrier.retry(() -> write(entry)) ? 1 : 0;
             }
             return written;
         }
 
         /** Reads the counter on every attempt, because an add that failed may still have been applied. */
-        private boolean write(ByteBuffer key, long saved) {
+        private boolean write(BackupEntry entry) {
+            long remainingMillis = Math.min(entry.expiry() - clock.millis(), MAX_TIME_TO_LIVE.toMillis());
+            if (entry.expiry() > 0 && remainingMillis <= 0) {
+                return false;
+            }
+            ByteBuffer key = ByteBuffer.wrap(entry.key());
+            long saved = Codec.int64().decode(entry.values().get(0));
             long current = counters.get(key);
             if (keepsExisting && current != 0) {
                 return false;
             }
-            if (current != saved) {
+            if (entry.expiry() > 0) {
+                // Also if the total is right, because the add sets the expiry.
+                counters.expireAfter(Duration.ofMillis(remainingMillis)).add(key, saved - current);
+            } else if (current != saved) {
                 counters.add(key, saved - current);
             }
             return true;

@@ -75,7 +75,7 @@ public record TextLayout(boolean composite, boolean counters, boolean base64, bo
         for (byte[] value : entry.values()) {
             values.add(counters ? Codec.int64().decode(value).toString() : toText(value, entry));
         }
-        String expires = entry.expiry() == 0
+        String expires = entry.expiry() == 0 || counters
                 ? expiring ? ExpiryText.NEVER : ""
                 : Instant.ofEpochMilli(entry.expiry()).toString();
         if (!composite) {
