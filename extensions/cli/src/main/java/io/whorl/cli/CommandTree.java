@@ -1,12 +1,14 @@
 package io.whorl.cli;
 
 import io.whorl.cli.command.ExitCodeHandler;
+import io.whorl.cli.command.FileNames;
 import io.whorl.cli.command.PrivateKeyRedactor;
 import io.whorl.cli.command.Terminal;
 import io.whorl.cli.command.UsageErrorHandler;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine;
 
@@ -42,11 +44,20 @@ public final class CommandTree {
         }
         line.setExecutionExceptionHandler(new ExitCodeHandler());
         line.setParameterExceptionHandler(PrivateKeyRedactor.guard(new UsageErrorHandler()));
+        line.registerConverter(Path.class, CommandTree::toPath);
         line.setCaseInsensitiveEnumValuesAllowed(true);
         line.setUsageHelpAutoWidth(true);
         line.setExpandAtFiles(false); // a key or a value may start with @
         line.setExecutionStrategy(CommandTree::run);
         return line;
+    }
+
+    private static Path toPath(String argument) {
+        try {
+            return FileNames.toPath(argument);
+        } catch (IllegalArgumentException e) {
+            throw new CommandLine.TypeConversionException(e.getMessage());
+        }
     }
 
     private static int run(CommandLine.ParseResult parsed) {

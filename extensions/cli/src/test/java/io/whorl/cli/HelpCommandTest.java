@@ -3,6 +3,7 @@ package io.whorl.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.cli.CommandRunner.Printed;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests the commands that need no cluster because they only explain. */
@@ -24,6 +25,22 @@ class HelpCommandTest {
     void suggests_a_command_for_a_typo() {
         assertThat(whorl.run("stauts"))
                 .matches(printed -> printed.code() == 2 && printed.err().contains("status"));
+    }
+
+    @Test
+    void says_briefly_where_options_belong() {
+        for (Printed printed : List.of(whorl.run("--timeout", "60", "status"), whorl.run("bucket", "--json", "list"))) {
+            assertThat(printed.code()).isEqualTo(2);
+            assertThat(printed.err()).contains("Options follow the command").hasLineCount(3);
+        }
+    }
+
+    @Test
+    void tells_a_value_with_a_dash_from_a_mistyped_option() {
+        assertThat(whorl.run("put", "carts", "alice", "-param").err()).contains("then --, then the arguments");
+        assertThat(whorl.run("put", "carts", "alice", "--if-absnet").err())
+                .contains("--if-absent")
+                .doesNotContain("then --,");
     }
 
     @Test

@@ -43,6 +43,14 @@ class ImportCommandTest {
     }
 
     @Test
+    void an_export_to_standard_output_names_the_command_for_that() {
+        Printed rejected = whorl.run("export", "users", "-");
+
+        assertThat(rejected.code()).isEqualTo(4);
+        assertThat(rejected.err()).contains("whorl scan");
+    }
+
+    @Test
     void names_the_columns_and_the_flags_and_counts_expired_rows() throws IOException {
         String file = Files.writeString(directory.resolve("users.txt"), "id,name,expires\n1,Ann,\n2,Bo,2020-01-01\n")
                 .toString();

@@ -17,6 +17,15 @@ class ShellWordingTest {
     }
 
     @Test
+    void advises_only_what_a_command_can_do() {
+        assertThat(ShellWording.of("maxBytes or keepChanges")).isEqualTo("--max-bytes or --keep-changes");
+        for (String ending : new String[] {"", " or a sloppy one"}) {
+            assertThat(ShellWording.of("Bring nodes back online, or use a smaller quorum" + ending))
+                    .isEqualTo("Bring nodes back online; 'whorl status' shows which are missing");
+        }
+    }
+
+    @Test
     void leaves_the_users_text_alone() {
         String message = "bucket 'clusterName' has no key \"leave() $1\" in /srv/dataDirectory";
 

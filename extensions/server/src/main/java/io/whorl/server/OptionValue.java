@@ -1,8 +1,8 @@
 package io.whorl.server;
 
+import io.whorl.cli.command.FileNames;
 import io.whorl.core.ring.Address;
 import io.whorl.transport.tls.SecretRedactor;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
@@ -80,14 +80,14 @@ record OptionValue(String origin, String text) {
     }
 
     Path asPath() {
-        try {
-            if (!SecretRedactor.looksLikeKey(text)) {
-                return Path.of(text);
-            }
-        } catch (InvalidPathException e) {
-            throw invalid("the name of a file");
+        if (SecretRedactor.looksLikeKey(text)) {
+            throw invalid("the name of a file, not its content");
         }
-        throw invalid("the name of a file, not its content");
+        try {
+            return FileNames.toPath(text);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(origin + " was '" + text + "': " + e.getMessage(), e);
+        }
     }
 
     String[] asList() {

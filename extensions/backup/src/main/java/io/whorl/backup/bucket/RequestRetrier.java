@@ -9,11 +9,13 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.slf4j.LoggerFactory;
 
 /** Retries requests for up to two minutes while nodes are restarting or overloaded. */
 public final class RequestRetrier {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final long PAUSE_MILLIS = 200;
+    private static final RetryWarning WARNING = new RetryWarning(LoggerFactory.getLogger(RequestRetrier.class)::warn);
 
     private RequestRetrier() {}
 
@@ -40,6 +42,9 @@ public final class RequestRetrier {
                     | RequestTimedOutException e) {
                 if (!isRetried.test(e) || System.nanoTime() - deadline > 0) {
                     throw e;
+                }
+                if (e instanceof QuorumUnavailableException) {
+                    WARNING.onMissingQuorum(System.nanoTime());
                 }
                 pause(e);
             }

@@ -4,6 +4,7 @@ import io.whorl.WhorlClient;
 import io.whorl.backup.Export;
 import io.whorl.cli.backup.RestoreCommand.TransferSummary;
 import io.whorl.cli.command.ClusterCommand;
+import io.whorl.cli.command.ExitCodeHandler.CommandRejectedException;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -32,6 +33,10 @@ public final class ExportCommand extends ClusterCommand {
 
     @Override
     protected int run(WhorlClient client) {
+        if (file.toString().equals("-")) {
+            throw new CommandRejectedException("export writes only to a file, such as carts.csv or carts.jsonl;"
+                    + " 'whorl scan BUCKET --json' writes to standard output");
+        }
         Export export = Export.of(client);
         long keys;
         try (ProgressBar progress = new ProgressBar(this)) {

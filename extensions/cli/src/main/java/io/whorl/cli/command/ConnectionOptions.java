@@ -112,7 +112,7 @@ final class ConnectionOptions {
         }
         String certificates = setting(tls, file, "tls");
         if (certificates != null) {
-            Tls encryption = Tls.pem(Path.of(certificates));
+            Tls encryption = Tls.pem(certificateFile(certificates));
             String names = setting(members, file, "members");
             builder.tls(names == null ? encryption : encryption.members(names.split("\\s*,\\s*")));
         }
@@ -120,6 +120,14 @@ final class ConnectionOptions {
             return builder.connect();
         } catch (StartFailedException e) {
             throw classify(e);
+        }
+    }
+
+    private Path certificateFile(String name) {
+        try {
+            return FileNames.toPath(name);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException((isSpare ? "--to-tls: " : "--tls: ") + e.getMessage(), e);
         }
     }
 

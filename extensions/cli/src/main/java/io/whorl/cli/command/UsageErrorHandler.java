@@ -1,8 +1,10 @@
 package io.whorl.cli.command;
 
 import java.io.PrintWriter;
+import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.IParameterExceptionHandler;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
@@ -13,8 +15,10 @@ public final class UsageErrorHandler implements IParameterExceptionHandler {
         CommandLine command = failure.getCommandLine();
         PrintWriter err = command.getErr();
         err.println("whorl: " + PrintableText.lines(ShellWording.of(failure.getMessage())));
-        boolean suggested = UnmatchedArgumentException.printSuggestions(failure, err);
-        if (!suggested && !command.getSubcommands().isEmpty()) {
+        Optional<String> advice = adviceOnDashes(failure);
+        advice.ifPresent(err::println);
+        boolean advised = advice.isPresent() || UnmatchedArgumentException.printSuggestions(failure, err);
+        if (!advised && !command.getSubcommands().isEmpty()) {
             command.usage(err);
         } else {
             String name = command.getCommandSpec().qualifiedName();
@@ -22,5 +26,21 @@ public final class UsageErrorHandler implements IParameterExceptionHandler {
         }
         err.flush();
         return ExitCodeHandler.USAGE;
+    }
+
+    /** Explains an unknown option that is probably no typo: one before its command, or a key or value with a dash. */
+    private static Optional<String> adviceOnDashes(ParameterException failure) {
+        if (!(failure instanceof UnmatchedArgumentException unmatched) || !unmatched.isUnknownOption()) {
+            return Optional.empty();
+        }
+        CommandSpec command = failure.getCommandLine().getCommandSpec();
+        if (!command.subcommands().isEmpty()) {
+            return Optional.of("Options follow the command, as in 'whorl bucket list --at HOST:PORT'.");
+        }
+        boolean resemblesOption = unmatched.getUnmatched().get(0).startsWith("--")
+                && !unmatched.getSuggestions().isEmpty();
+        return resemblesOption || command.positionalParameters().isEmpty()
+                ? Optional.empty()
+                : Optional.of("If this is not meant as an option, put the options first, then --, then the arguments.");
     }
 }
