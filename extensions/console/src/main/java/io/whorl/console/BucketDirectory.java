@@ -43,7 +43,8 @@ final class BucketDirectory {
                         bucket.getKey(),
                         bucket.getValue(),
                         extrapolate(members, bucket.getKey(), BucketSize::keys),
-                        extrapolate(members, bucket.getKey(), BucketSize::bytes)))
+                        // RocksDB estimates 0 for a few recent writes.
+                        extrapolate(members, bucket.getKey(), BucketSize::bytes).filter(bytes -> bytes > 0)))
                 .toList();
     }
 
