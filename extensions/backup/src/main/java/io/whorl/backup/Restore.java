@@ -319,9 +319,17 @@ public final class Restore {
                     return saved;
                 });
             } catch (BucketMismatchException createdConcurrently) {
-                requireSameKindOfData(name, Import.bucketOptions(cluster, name), saved.options());
+                requireSameKindOfData(name, currentOptions(cluster, name), saved.options());
             }
         }
+    }
+
+    private static BucketOptions currentOptions(BucketOperations cluster, String name) {
+        BucketOptions options = RequestRetrier.retry(cluster::buckets).get(name);
+        if (options == null) {
+            throw new BackupException("bucket '" + name + "' was dropped during the restore; repeat the restore");
+        }
+        return options;
     }
 
     /**
@@ -358,7 +366,7 @@ public final class Restore {
             AtomicLong totalKeys)
             throws IOException {
         // Use the bucket's current options, because they determine the expiry of a put that specifies none.
-        BucketOptions options = Import.bucketOptions(cluster, name);
+        BucketOptions options = currentOptions(cluster, name);
         BucketWriter target = options.linearizable()
                 ? new RegisterWriter(cluster, name, keepsExisting)
                 : BucketWriter.of(cluster, name, options, keepsExisting);

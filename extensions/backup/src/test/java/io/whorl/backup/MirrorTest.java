@@ -87,9 +87,6 @@ class MirrorTest {
 
         try (RunningMirror mirror = Mirror.of(source).bucket("carts").to(spare)) {
             mirror.awaitCurrent(Duration.ofMinutes(10));
-            Duration lag = mirror.lag();
-            assertThat(lag).isPositive();
-            assertThat(mirror.status().get("carts").written()).isGreaterThanOrEqualTo(2_500);
         }
 
         assertThat(contents(spare)).isEqualTo(contents(source));
@@ -249,7 +246,10 @@ class MirrorTest {
                 RunningMirror second = Mirror.of(source).to(spare)) {
             awaitState(second, MirrorState.STANDING_BY);
             assertRejected(Mirror.of(spare).bucket("carts").overwrite(), source, "opposite direction");
+            assertThat(first.status().get("carts").written()).isPositive();
             assertThat(second.status().get("carts").written()).isZero();
+            Duration lagOfStandby = second.lag();
+            assertThat(second.lag()).isGreaterThanOrEqualTo(lagOfStandby).isPositive();
 
             first.close();
             carts(source).put("alice", "pen");

@@ -90,7 +90,7 @@ class EngineRegistryTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"floor", "floor-batch", "whorl", "whorl-r1"})
+    @ValueSource(strings = {"floor", "floor-batch", "whorl", "whorl-r1", "whorl-view", "whorl-cached"})
     void every_node_eventually_returns_every_value(String name) throws Exception {
         try (Engine engine = EngineRegistry.named(name).open(directory, ClusterShape.DEFAULT)) {
             for (int i = 0; i < KEYS; i++) {
