@@ -63,9 +63,7 @@ public interface Changes<K, V> {
     Subscription subscribe(Consumer<? super KeyEvent<K, V>> subscriber);
 
     /** Like {@link #view(long)}, with half of the JVM's maximum heap as the bound. */
-    default View<K, V> view() {
-        return view(Runtime.getRuntime().maxMemory() / 2);
-    }
+    View<K, V> view();
 
     /**
      * Loads these keys into this process, and returns a live copy of them once it is {@linkplain View#awaitCurrent

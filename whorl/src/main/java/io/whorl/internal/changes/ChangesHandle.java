@@ -109,6 +109,11 @@ public record ChangesHandle<K, V>(FollowedBucket<K, V> bucket, FollowScope scope
     }
 
     @Override
+    public View<K, V> view() {
+        return view(Runtime.getRuntime().maxMemory() / 2);
+    }
+
+    @Override
     public View<K, V> view(long maxBytes) {
         if (maxBytes < 1) {
             throw new IllegalArgumentException("maxBytes must be positive, but was " + maxBytes);
