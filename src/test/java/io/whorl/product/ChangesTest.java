@@ -9,11 +9,17 @@ import io.whorl.api.Codec;
 import io.whorl.api.KeyEvent;
 import io.whorl.api.Subscription;
 import io.whorl.testkit.TestCluster;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -112,7 +118,7 @@ class ChangesTest {
 
         for (Bucket<String, String> bucket : List.of(on(2), follower(true))) {
             RecordingSubscriber<String> resumed = new RecordingSubscriber<>();
-            bucket.changes().after(token).subscribe(resumed);
+            bucket.changes().after(token + "\n").subscribe(resumed); // as read from a file
             resumed.awaitMap(entries("new", 20, "v"));
             resumed.await(() -> resumed.changed().contains("old0") || resumed.hasMissed("old0"));
         }
@@ -134,7 +140,7 @@ class ChangesTest {
                         .bucket("other", Codec.utf8(), Codec.utf8())
                         .changes()
                         .after(token))
-                .hasMessageContaining("another bucket");
+                .hasMessageContainingAll("another bucket", "fromBeginning()");
         assertThatThrownBy(() -> changes.after(token).subscribe(subscriber)).hasMessageContaining("another prefix");
     }
 
@@ -159,6 +165,64 @@ class ChangesTest {
         failing.set(false);
 
         subscriber.await(() -> subscriber.changed().contains("poison"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void continues_once_more_bad_values_than_it_can_keep_are_corrected(boolean rejectedByCodec) throws Exception {
+        Set<String> rejected = ConcurrentHashMap.newKeySet();
+        CountDownLatch overCapacity = new CountDownLatch(5);
+        Consumer<String> validator = value -> {
+            if (value.startsWith("bad")) {
+                if (rejected.add(value.substring(0, 4))) {
+                    overCapacity.countDown();
+                }
+                throw new IllegalArgumentException("expected by the test");
+            }
+        };
+        Codec<String> values = Codec.of(Codec.utf8()::encode, bytes -> {
+            String value = new String(bytes, StandardCharsets.UTF_8);
+            if (rejectedByCodec) {
+                validator.accept(value);
+            }
+            return value;
+        });
+        on(0);
+        cluster.client().bucket("flags", Codec.utf8(), values).changes().subscribe(event -> {
+            if (event instanceof KeyEvent.Changed<String, String> change) {
+                change.now().values().forEach(validator);
+            }
+            subscriber.accept(event);
+        });
+        for (int i = 0; i < 6; i++) {
+            on(0).put("k" + i, "bad" + i + "x".repeat(1_000_000));
+        }
+        assertThat(overCapacity.await(30, TimeUnit.SECONDS)).isTrue();
+
+        on(0).putAll(entries("k", 3, "good"));
+        on(0).deleteAll(List.of("k3", "k4", "k5"));
+
+        subscriber.awaitMap(entries("k", 3, "good"));
+    }
+
+    @Test
+    void tokens_pass_the_delete_of_a_key_that_cannot_be_decoded() throws Exception {
+        on(0).put("not a number", "v");
+        cluster.awaitConvergence();
+        Bucket<Long, String> numbered = cluster.node(1).bucket("flags", Codec.int64(), Codec.utf8());
+        RecordingSubscriber<Long> first = new RecordingSubscriber<>();
+        numbered.changes().subscribe(first);
+        on(0).delete("not a number");
+        Map<Long, String> expected = IntStream.range(0, 200).boxed().collect(Collectors.toMap(Long::valueOf, i -> "v"));
+        numbered.putAll(expected);
+        first.awaitMap(expected);
+        first.nextToken();
+
+        RecordingSubscriber<Long> resumed = new RecordingSubscriber<>();
+        numbered.changes().after(first.nextToken()).subscribe(resumed);
+        resumed.nextToken();
+
+        assertThat(resumed.changed()).isEmpty();
     }
 
     @Test

@@ -22,20 +22,25 @@ final class ChangeTokenText {
         }
         ChangeToken token;
         try {
-            token = ChangeToken.decode(Base64.getUrlDecoder().decode(text));
+            token = ChangeToken.decode(Base64.getUrlDecoder().decode(text.strip()));
         } catch (RuntimeException e) {
             IllegalArgumentException damaged = invalid("it is damaged");
             damaged.initCause(e);
             throw damaged;
         }
         if (token.cluster() != bucket.cluster()) {
-            throw invalid("it belongs to another cluster");
+            throw foreign("another cluster");
         }
         if (token.bucket() != bucket.definition().number()) {
-            throw invalid("it belongs to another bucket than '"
-                    + bucket.definition().name() + "', or to one that was dropped");
+            throw foreign("another bucket than '" + bucket.definition().name() + "', or to one that was dropped");
         }
         return token;
+    }
+
+    private static IllegalArgumentException foreign(String owner) {
+        return new IllegalArgumentException("not a token of these changes: it belongs to " + owner
+                + "; if the data was restored, mirrored or created again, discard the token and what was built from"
+                + " the changes, and use fromBeginning()");
     }
 
     static IllegalArgumentException invalid(String problem) {

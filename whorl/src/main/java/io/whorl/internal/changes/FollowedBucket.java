@@ -6,6 +6,7 @@ import io.whorl.core.changes.FollowScope;
 import io.whorl.core.changes.FollowScope.ListingContent;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.ReadResult;
+import io.whorl.core.request.KeyRequest.ReadRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.KeyHash;
 import io.whorl.internal.request.Encoding;
@@ -48,6 +49,14 @@ public record FollowedBucket<K, V>(
     /** Returns the partition of an encoded key. */
     public int partitionOf(byte[] key) {
         return KeyHash.partition(definition.hash(key), partitions());
+    }
+
+    /** Reads the state of an encoded key from the cluster. Blocks. */
+    ReadResult read(byte[] key) {
+        return requests.await(
+                "get",
+                reading.timeoutNanos(),
+                (gateway, callback) -> gateway.submit(definition, new ReadRequest(key), reading, callback));
     }
 
     /** Returns the same bucket with raw keys and values. It refers to none of the application's objects. */

@@ -1,13 +1,16 @@
 package io.whorl.internal.changes;
 
+import io.whorl.api.CodecException;
 import io.whorl.api.KeyEvent;
 import io.whorl.api.Subscription;
+import io.whorl.api.WhorlException;
 import io.whorl.core.changes.ChangeListener;
 import io.whorl.core.changes.ChangeToken;
 import io.whorl.core.changes.FollowPosition;
 import io.whorl.core.changes.FollowScope;
 import io.whorl.core.changes.KeyChange;
 import io.whorl.core.changes.ListingCause;
+import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.ring.BucketDefinition;
@@ -25,7 +28,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,7 +37,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>When the subscriber throws, the feed moves on, so that one key does not hold up the others. The stream keeps the
  * failed state for a retry, until a newer state of the key replaces it. Meanwhile the tokens keep that partition's
- * earlier position. If too many states have failed, the stream blocks the feed until retries succeed.
+ * earlier position. If too many states have failed, the stream blocks the feed until retries succeed, or
+ * until reads show that those states have been replaced.
  */
 public final class KeyEventStream<K, V> implements ChangeListener, Subscription {
     private static final Logger LOG = LoggerFactory.getLogger(KeyEventStream.class);
@@ -49,11 +52,13 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
     private static final long MAX_RETRY_NANOS = 5_000_000_000L;
     private static final long MAX_FAILED_BYTES = 4 << 20;
     private static final int BYTES_PER_CHANGE = 256;
+    private static final int READS_PER_RETRY = 256;
 
     private final FollowedBucket<K, V> bucket;
     private final FollowScope scope;
     private final Consumer<? super KeyEvent<K, V>> subscriber;
     private final ThrottledWarning subscriberFailure;
+    private final ThrottledWarning decodingFailure;
     private final ChangeFeed feed;
     private final CountDownLatch closed = new CountDownLatch(1);
 
@@ -82,6 +87,15 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
             }
             return bytes;
         }
+
+        /** Returns true if the read has seen this state, and has found another one. */
+        boolean isReplacedIn(ReadResult read) {
+            ReadResult state = change.state();
+            return state.siblings().stream().allMatch(old -> read.history().contains(old.dot()))
+                    && (read.siblings().size() < state.siblings().size()
+                            || read.siblings().stream()
+                                    .anyMatch(found -> !state.history().contains(found.dot())));
+        }
     }
 
     KeyEventStream(FollowedBucket<K, V> bucket, FollowScope scope, Consumer<? super KeyEvent<K, V>> subscriber) {
@@ -91,7 +105,11 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
         this.subscriberFailure = new ThrottledWarning(
                 LOG,
                 "A subscriber to the changes of bucket '" + bucket.definition().name()
-                        + "' threw an exception; the event will be delivered again");
+                        + "' threw an exception; the event will be delivered again unless the subscription ends");
+        this.decodingFailure = new ThrottledWarning(
+                LOG,
+                "A change of bucket '" + bucket.definition().name()
+                        + "' cannot be decoded. Its subscriber lacks that key until it is written again or deleted");
         this.delivered = new FollowPosition[scope.partitions()];
         Arrays.fill(delivered, FollowPosition.UNKNOWN);
         this.handled = delivered.clone();
@@ -135,15 +153,27 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
             }
             if (!deliver(change)) {
                 remember(new FailedChange(partition, change, false));
-                blockWhile(() -> failedBytes > MAX_FAILED_BYTES, this::retryFailed);
+                blockWhile(() -> failedBytes > MAX_FAILED_BYTES, this::freeCapacity);
                 scheduleRetry();
             }
         }
     }
 
     private boolean deliver(KeyChange change) {
-        return publish(() -> new KeyEvent.Changed<>(
-                bucket.encoding().decodeKey(change.key()), bucket.versioned().apply(change.key(), change.state())));
+        KeyEvent<K, V> event;
+        try {
+            event = new KeyEvent.Changed<>(
+                    bucket.encoding().decodeKey(change.key()),
+                    bucket.versioned().apply(change.key(), change.state()));
+        } catch (Throwable e) { // Other languages of the JVM throw checked exceptions through a codec.
+            if (e instanceof CodecException && change.state().siblings().isEmpty()) {
+                // The key itself is unreadable, so the subscriber has nothing to remove.
+                return true;
+            }
+            decodingFailure.log(e);
+            return false;
+        }
+        return publish(event);
     }
 
     private void remember(FailedChange change) {
@@ -186,6 +216,37 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
                 failed.size() < before || before == 0 ? MIN_RETRY_NANOS : Math.min(MAX_RETRY_NANOS, 2 * retryNanos);
     }
 
+    private void freeCapacity() {
+        retryFailed();
+        if (failedBytes > MAX_FAILED_BYTES) {
+            forgetReplaced();
+        }
+    }
+
+    /**
+     * Reads some of the failed keys, in rotation, and forgets the states that have been replaced. A blocked feed cannot
+     * deliver their successors, so bad values would otherwise block it even after they have been corrected. A
+     * {@code Missed} follows, because a successor can be lost before the feed receives it.
+     */
+    private void forgetReplaced() {
+        for (FailedChange next : failed.values().stream().limit(READS_PER_RETRY).toList()) {
+            ByteKey key = new ByteKey(next.change.key());
+            failed.put(key, failed.remove(key)); // to the end of the rotation
+            try {
+                if (feed.isRunning() && next.isReplacedIn(bucket.read(next.change.key()))) {
+                    forget(failed.remove(key));
+                    missed.set(next.partition);
+                }
+            } catch (WhorlException e) {
+                LOG.debug(
+                        "A failed key of bucket '{}' cannot be read",
+                        bucket.definition().name(),
+                        e);
+                return;
+            }
+        }
+    }
+
     /** Blocks the feed, and repeats an attempt after growing pauses, for as long as the condition holds. */
     private void blockWhile(BooleanSupplier condition, Runnable attempt) {
         for (long pause = MIN_RETRY_NANOS;
@@ -225,7 +286,7 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
     }
 
     private void publishMissed() {
-        if (!missed.isEmpty() && publish(() -> missedIn((BitSet) missed.clone()))) {
+        if (!missed.isEmpty() && publish(missedIn((BitSet) missed.clone()))) {
             missed.clear();
         }
     }
@@ -276,7 +337,7 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
                 scope.firstPartition(),
                 List.of(handled)));
         boolean isDue = !next.equals(token) || ++checkpointsSinceToken >= CHECKPOINTS_PER_REPEAT;
-        if (isDue && feed.isRunning() && publish(() -> new KeyEvent.Reached<>(next))) {
+        if (isDue && feed.isRunning() && publish(new KeyEvent.Reached<>(next))) {
             token = next;
             checkpointsSinceToken = 0;
         }
@@ -284,13 +345,13 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
 
     // ---- the subscriber
 
-    /** Returns false if the event could not be created, or the subscriber has thrown. */
-    private boolean publish(Supplier<KeyEvent<K, V>> event) {
+    /** Returns false if the subscription is closed, or the subscriber has thrown. */
+    private boolean publish(KeyEvent<K, V> event) {
         if (closed.getCount() == 0) {
             return false;
         }
         try {
-            subscriber.accept(event.get());
+            subscriber.accept(event);
             return true;
         } catch (Throwable e) { // Other languages of the JVM throw checked exceptions through a Consumer.
             subscriberFailure.log(e);
