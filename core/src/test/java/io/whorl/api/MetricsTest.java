@@ -105,6 +105,8 @@ class MetricsTest {
         failures.remove(PartialFailureException.class);
         // Thrown by a lock, which makes several requests while it waits.
         failures.remove(LockHeldException.class);
+        // Thrown by a view, whose reads are not requests.
+        failures.remove(ViewTooLargeException.class);
         assertThat(failures).hasSize(14);
 
         Set<RequestResult> results = EnumSet.noneOf(RequestResult.class);

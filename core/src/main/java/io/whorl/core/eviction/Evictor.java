@@ -1,6 +1,7 @@
 package io.whorl.core.eviction;
 
 import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaRegistry;
@@ -36,8 +37,15 @@ public final class Evictor implements ReplicaRegistry.ReplicaObserver {
         this.shard = shard;
         this.lane = lane;
         this.replicas = replicas;
-        this.usages = shard.bugs().has(PlantedBug.BOUND_PER_LANE) ? new BucketUsages(lane + 1) : usages;
+        this.usages = countedUsages(usages, lane, shard.bugs());
         this.onQuarantine = onQuarantine;
+    }
+
+    private static BucketUsages countedUsages(BucketUsages ofNode, int lane, PlantedBugs bugs) {
+        if (bugs.has(PlantedBug.BOUND_PER_LANE)) {
+            return new BucketUsages(lane + 1);
+        }
+        return ofNode;
     }
 
     /** Applies the bounds and the slots of a state that the shard and its replicas have adopted. */

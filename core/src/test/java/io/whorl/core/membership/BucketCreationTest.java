@@ -41,7 +41,7 @@ class BucketCreationTest {
             world.until(other::isDone);
             assertThat(other.failure.kind()).isEqualTo(FailureType.BUCKET_MISMATCH);
             assertThat(other.failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
-            assertThat(other.failure.detail()).contains("replicas=2").contains("replicas=3");
+            assertThat(other.failure.detail()).contains("replicas is 2, but 3 was requested");
         }
     }
 

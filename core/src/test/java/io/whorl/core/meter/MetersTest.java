@@ -58,8 +58,15 @@ class MetersTest {
                 .toList();
     }
 
+    /** Returns the sources of core and of the host, which runs the followers. */
     private static List<String> sources() {
-        try (Stream<Path> files = Files.walk(Path.of("src", "main", "java"))) {
+        return Stream.of("core", "whorl")
+                .flatMap(module -> sources(module).stream())
+                .toList();
+    }
+
+    private static List<String> sources(String module) {
+        try (Stream<Path> files = Files.walk(Path.of("..", module, "src", "main", "java"))) {
             return files.filter(file -> file.toString().endsWith(".java"))
                     .map(MetersTest::read)
                     .toList();

@@ -99,7 +99,7 @@ class ClusterStateTest {
         assertThat(result.state()).isSameAs(initialState);
         assertThat(result.verdict()).isInstanceOfSatisfying(ChangeRejected.class, rejection -> {
             assertThat(rejection.category()).isEqualTo(ClusterChange.RejectionCategory.MISMATCH);
-            assertThat(rejection.reason()).contains("'carts'", "replicas=3", "replicas=5");
+            assertThat(rejection.reason()).contains("'carts'", "replicas is 3, but 5 was requested");
         });
     }
 

@@ -1,6 +1,7 @@
 package io.whorl.core.coordinate.write;
 
 import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.coordinate.WriteResult;
@@ -67,7 +68,8 @@ public final class Eviction extends WriteStep {
      * @throws io.whorl.core.spi.QuarantinedException if the replica cannot be read; nothing was done then
      */
     public static void begin(ShardContext shard, Replica replica, List<ListedKey> victims) {
-        if (shard.bugs().has(PlantedBug.EVICTION_REMOVES_UNSEEN)) {
+        PlantedBugs bugs = shard.bugs();
+        if (bugs.has(PlantedBug.EVICTION_REMOVES_UNSEEN)) {
             RequestParameters params = parameters(
                     shard, replica, victims, replica.bucket().options().replicas());
             BatchPut.begin(shard, replica, params, deletes(replica, victims), 0, NO_CALLER);

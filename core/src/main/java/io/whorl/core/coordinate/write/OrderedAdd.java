@@ -40,11 +40,14 @@ record OrderedAdd(Mutation write, long total) {
             // replicas and miss it, and would then return a total that this add has returned.
             replica.receive(List.of(new IncomingRecord(key, read.record(), DotSet.empty())));
         }
-        if (bugs.has(PlantedBug.TOTAL_FROM_PRIOR_READ) && read.isConfirmed()) {
-            counter = read.record();
+        if (bugs.has(PlantedBug.TOTAL_FROM_PRIOR_READ)) {
+            counter = read.isConfirmed() ? read.record() : counter;
         }
         List<Sibling> counted = CounterRestart.counted(counter.newestFirst(), read.readAt());
-        boolean keeps = write.keepsExpiry() && !counted.isEmpty() && !bugs.has(PlantedBug.WINDOW_EXTENDED);
+        boolean keeps = write.keepsExpiry() && !counted.isEmpty();
+        if (bugs.has(PlantedBug.WINDOW_EXTENDED)) {
+            keeps = false;
+        }
         return new OrderedAdd(
                 keeps ? write.withExpiry(counted.get(0).expiry()) : write,
                 write.returnsTotal() ? Subtotal.total(counted) + write.delta() : 0);
