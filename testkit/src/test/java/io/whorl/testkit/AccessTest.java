@@ -18,6 +18,8 @@ import io.whorl.api.Held;
 import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.Registers;
 import io.whorl.api.StartFailedException;
+import io.whorl.api.View;
+import io.whorl.api.WhorlException;
 import io.whorl.transport.tls.TestAuthority;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -217,6 +219,34 @@ class AccessTest {
                             .hasMessageContaining("not connected with any member"));
             reportCarts.put("alice", "pen");
             assertThat(reportCarts.get("alice")).contains("pen");
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void a_view_receives_nothing_that_is_written_after_its_right_was_withdrawn() {
+        Path access = authority.write("withdrawn", "report  read  carts\n");
+        try (Whorl other = Whorl.builder()
+                        .listen("127.0.0.1", 0)
+                        .tls(Tls.pem(certificate("node")).members("node"))
+                        .access(access)
+                        .start();
+                WhorlClient report = clientBuilder("report", other).connect()) {
+            Bucket<String, String> carts = other.bucket("carts", Codec.utf8(), Codec.utf8());
+            carts.put("alice", "book");
+            Bucket<String, String> reportCarts = report.bucket("carts", Codec.utf8(), Codec.utf8());
+            try (View<String, String> view = reportCarts.view()) {
+                authority.write("withdrawn", "report  watch\n");
+                await().atMost(Duration.ofMinutes(1))
+                        .untilAsserted(() -> assertThatThrownBy(() -> reportCarts.get("alice"))
+                                .isInstanceOf(AccessDeniedException.class));
+
+                carts.put("bob", "lamp");
+
+                assertThatThrownBy(() -> view.awaitCurrent(Duration.ofSeconds(1)))
+                        .isInstanceOf(WhorlException.class);
+                assertThat(view.asMap()).containsOnlyKeys("alice");
+            }
         }
     }
 

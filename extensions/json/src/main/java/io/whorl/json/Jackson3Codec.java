@@ -9,7 +9,6 @@ import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.exc.InvalidDefinitionException;
-import tools.jackson.databind.exc.ValueInstantiationException;
 
 /**
  * Like {@link JsonCodec}, but with the application's own Jackson 3 mapper, such as that of Spring Boot 4. The mapper's
@@ -60,7 +59,7 @@ public final class Jackson3Codec<T> implements Codec<T> {
     public T decode(byte[] bytes) {
         try {
             return reader.readValue(bytes);
-        } catch (InvalidDefinitionException | ValueInstantiationException e) {
+        } catch (InvalidDefinitionException e) {
             throw JsonErrors.notConstructible(typeName, e);
         } catch (JacksonException e) {
             throw JsonErrors.mismatch(

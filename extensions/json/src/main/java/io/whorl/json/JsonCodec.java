@@ -12,7 +12,6 @@ import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
-import com.fasterxml.jackson.databind.exc.ValueInstantiationException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
@@ -114,7 +113,7 @@ public final class JsonCodec<T> implements Codec<T> {
     public T decode(byte[] bytes) {
         try {
             return reader.readValue(bytes);
-        } catch (InvalidDefinitionException | ValueInstantiationException e) {
+        } catch (InvalidDefinitionException e) {
             throw JsonErrors.notConstructible(typeName, e);
         } catch (JsonMappingException e) {
             throw JsonErrors.mismatch(

@@ -35,7 +35,13 @@ class JsonCodecTest {
     record Various(
             ZonedDateTime zoned, OffsetDateTime offset, Duration time, Optional<String> note, BigDecimal price) {}
 
-    record Account(String userName, int pin) {}
+    record Account(String userName, int pin) {
+        Account {
+            if ("hunter2".equals(userName)) {
+                throw new IllegalArgumentException("not a name: " + userName);
+            }
+        }
+    }
 
     interface Shape {
         int getCorners();
@@ -113,7 +119,15 @@ class JsonCodecTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "hunter2", "\"hunter2\"", "{\"pin\":\"hunter2\"}", "{\"pin\":1} hunter2"})
+    @ValueSource(
+            strings = {
+                "",
+                "hunter2",
+                "{\"userName\":\"hunter2\",\"pin\":1}",
+                "\"hunter2\"",
+                "{\"pin\":\"hunter2\"}",
+                "{\"pin\":1} hunter2"
+            })
     void rejects_other_bytes_without_quoting_them(String stored) {
         for (Codec<Account> codec :
                 List.of(JsonCodec.of(Account.class), Jackson3Codec.of(new JsonMapper(), Account.class))) {

@@ -106,16 +106,19 @@ final class OutboundQueue {
     /** Writes queued messages while the channel is writable. Called again when the channel becomes writable. */
     void write() {
         if (writing) {
-            return; // re-entered from a flush that made the channel writable, which the running loop detects anyway
+            return; // re-entered from a flush that made the channel writable, which the outer call detects
         }
         writing = true;
         int frames = 0;
+        boolean becameWritable = false;
         try {
             while (frames < MAX_FRAMES_PER_TURN && isWritable() && writeNext()) {
                 frames++;
             }
             writeBatch();
+            boolean wasWritable = channel.isWritable();
             channel.flush();
+            becameWritable = !wasWritable && channel.isWritable();
         } catch (RuntimeException | OutOfMemoryError e) {
             LOG.error("closed the connection with {}: cannot write to it", channel.remoteAddress(), e);
             if (batch != null) {
@@ -126,7 +129,7 @@ final class OutboundQueue {
         } finally {
             writing = false;
         }
-        if (frames == MAX_FRAMES_PER_TURN) {
+        if (frames == MAX_FRAMES_PER_TURN || becameWritable) {
             schedule();
         }
     }

@@ -49,6 +49,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ChangeFeed implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeFeed.class);
+    private static final Duration DENIAL_WARNING_INTERVAL = Duration.ofMinutes(1);
 
     /** How long a closing node waits for the thread, which a subscriber may be blocking. */
     private static final long JOIN_MILLIS = 200;
@@ -73,6 +74,7 @@ public final class ChangeFeed implements AutoCloseable {
     private final AtomicReference<Failure> ended = new AtomicReference<>();
 
     private final AtomicLong listedPages = new AtomicLong();
+    private final AtomicLong nextDenialWarning = new AtomicLong(System.nanoTime());
 
     private final FeedClock clock;
 
@@ -183,9 +185,24 @@ public final class ChangeFeed implements AutoCloseable {
 
             @Override
             public void onFailure(Failure failure) {
+                if (failure.kind() == Failure.FailureType.ACCESS_DENIED) {
+                    warnOfDenial(failure);
+                }
                 callback.onFailure(failure);
             }
         });
+    }
+
+    /** The follower keeps retrying, so without a warning a view would become stale unnoticed. */
+    private void warnOfDenial(Failure failure) {
+        long now = System.nanoTime();
+        long due = nextDenialWarning.get();
+        if (now - due >= 0 && nextDenialWarning.compareAndSet(due, now + DENIAL_WARNING_INTERVAL.toNanos())) {
+            LOG.warn(
+                    "The changes of bucket '{}' cannot be followed: {}",
+                    bucket.definition().name(),
+                    failure.detail());
+        }
     }
 
     FeedClock clock() {

@@ -217,6 +217,7 @@ final class ClientCallServer {
         private final long request;
         private final ClientCall<R> call;
         private final long deadline;
+        private Optional<String> authorizedBucket = Optional.empty();
 
         IncomingCall(ClientSession client, long request, ClientCall<R> call, long deadline) {
             this.client = client;
@@ -226,6 +227,7 @@ final class ClientCallServer {
         }
 
         boolean authorize(Optional<String> bucket) {
+            authorizedBucket = bucket;
             Optional<String> denial = gate.denialReason(client.names(), call, bucket);
             if (denial.isPresent()) {
                 audit.denied(client, call, bucket, denial.get());
@@ -236,6 +238,10 @@ final class ClientCallServer {
 
         @Override
         public void onSuccess(R result) {
+            // A follower's query waits for the next change, and the client may have lost its right meanwhile.
+            if (call instanceof DataCall.FollowCall && !authorize(authorizedBucket)) {
+                return;
+            }
             audit.completed(client, call, "done");
             respond(LazyCallFormat.FORMAT.encodeResult(call, OlderClients.translateResult(result, client.level())));
         }

@@ -17,12 +17,6 @@ import java.util.Map;
  * waiting, or displace the lock's real owner.
  */
 public final class RegisterReader {
-    /** The value of a lock or of a waiter has this length, and ends with {@link #LOCK_MARKER}. */
-    private static final int LOCK_BYTES = 5 * Long.BYTES;
-
-    /** {@code LockOwnership} in the module whorl writes this number. */
-    private static final long LOCK_MARKER = 0xff77686c6f636bfeL;
-
     private RegisterReader() {}
 
     /** Returns one source per part of a bucket of registers. */
@@ -65,13 +59,9 @@ public final class RegisterReader {
 
     private static EntrySource withoutLocks(EntrySource source) {
         return entries -> source.writeTo(entry -> {
-            if (!isLock(entry.values().get(0))) {
+            if (!LockValues.isMarked(entry.values().get(0))) {
                 entries.accept(entry);
             }
         });
-    }
-
-    static boolean isLock(byte[] value) {
-        return value.length == LOCK_BYTES && ByteBuffer.wrap(value).getLong(LOCK_BYTES - Long.BYTES) == LOCK_MARKER;
     }
 }

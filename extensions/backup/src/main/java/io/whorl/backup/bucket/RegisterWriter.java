@@ -51,9 +51,9 @@ public final class RegisterWriter implements BucketWriter {
         return false;
     }
 
-    /** A backup has the locks of owners that ran an older release. They must not displace today's owners. */
+    /** A backup has the locks of owners that ran an older release. They must not displace a current owner. */
     private boolean isKept(Held<byte[]> current) {
-        return keepsExisting || RegisterReader.isLock(current.value());
+        return keepsExisting || LockValues.isLock(current.value());
     }
 
     private Change<byte[]> replace(ByteBuffer key, Held<byte[]> current, Held<byte[]> saved) {

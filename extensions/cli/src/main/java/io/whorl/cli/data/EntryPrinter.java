@@ -1,5 +1,6 @@
 package io.whorl.cli.data;
 
+import io.whorl.backup.bucket.LockValues;
 import io.whorl.cli.command.PrintingCommand;
 import io.whorl.cli.data.RawValue.CounterTotal;
 import io.whorl.cli.data.RawValue.RegisterContent;
@@ -117,7 +118,7 @@ record EntryPrinter(PrintingCommand command, String bucket, ValueFormat keys, Va
     boolean isLock(RawValue value) {
         return values == ValueFormat.TEXT
                 && value instanceof RegisterContent register
-                && RegistersAdapter.isLock(register.value());
+                && LockValues.isLock(register.value());
     }
 
     /** Returns the values of an ordinary key or of a register, latest first. */

@@ -6,16 +6,14 @@ import io.whorl.api.Held;
 import io.whorl.api.Holder;
 import io.whorl.api.Registers;
 import io.whorl.api.Scan;
+import io.whorl.backup.bucket.LockValues;
 import io.whorl.cli.command.ExitCodeHandler.CommandRejectedException;
 import io.whorl.cli.data.RawValue.RegisterContent;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
@@ -23,28 +21,7 @@ import java.util.stream.Stream;
  * lease has expired counts as absent, like one that was released.
  */
 record RegistersAdapter(WhorlClient client, Registers<RawKey, byte[]> registers) implements BucketAdapter {
-    /** The last eight bytes of a lock's value; see {@code LockOwnership} in the module whorl. */
-    private static final long LOCK_MARKER = 0xff77686c6f636bfeL;
-
     private static final int MAX_DELETE_ATTEMPTS = 100;
-    private static final int RANDOM_UUID_VERSION = 4;
-    private static final int RANDOM_UUID_VARIANT = 2;
-
-    /** A lock's value starts with its lease and a random UUID. Only the values of older releases lack the marker. */
-    static boolean isLock(byte[] value) {
-        ByteBuffer bytes = ByteBuffer.wrap(value);
-        if (value.length == 5 * Long.BYTES) {
-            return bytes.getLong(4 * Long.BYTES) == LOCK_MARKER;
-        } else if (value.length != 3 * Long.BYTES && value.length != 4 * Long.BYTES) {
-            return false;
-        }
-        long leaseNanos = bytes.getLong();
-        UUID owner = new UUID(bytes.getLong(), bytes.getLong());
-        return leaseNanos >= Duration.ofMillis(100).toNanos()
-                && leaseNanos <= Duration.ofDays(1).toNanos()
-                && owner.version() == RANDOM_UUID_VERSION
-                && owner.variant() == RANDOM_UUID_VARIANT;
-    }
 
     @Override
     public Optional<RawValue> get(RawKey key) {
@@ -52,7 +29,8 @@ record RegistersAdapter(WhorlClient client, Registers<RawKey, byte[]> registers)
     }
 
     private boolean isPresent(RawKey key, Held<byte[]> held) {
-        return !isLock(held.value()) || client.locks(registers.name()).isLocked(lockName(key));
+        return !LockValues.isLock(held.value())
+                || client.locks(registers.name()).isLocked(lockName(key));
     }
 
     private static RawValue content(Held<byte[]> held) {
@@ -84,7 +62,7 @@ record RegistersAdapter(WhorlClient client, Registers<RawKey, byte[]> registers)
     public void delete(RawKey key) {
         Optional<Held<byte[]>> current = registers.get(key);
         for (int attempt = 0; current.isPresent(); attempt++) {
-            if (isLock(current.get().value())) {
+            if (LockValues.isLock(current.get().value())) {
                 client.locks(registers.name()).forceRelease(lockName(key));
                 return;
             } else if (attempt == MAX_DELETE_ATTEMPTS) {
@@ -102,7 +80,7 @@ record RegistersAdapter(WhorlClient client, Registers<RawKey, byte[]> registers)
     }
 
     private void requireNoLock(byte[] value) {
-        if (isLock(value)) {
+        if (LockValues.isLock(value)) {
             throw new CommandRejectedException("this key of bucket '" + registers.name() + "' is a lock, which only"
                     + " its owner changes; 'whorl delete BUCKET KEY' takes it from the owner");
         }
