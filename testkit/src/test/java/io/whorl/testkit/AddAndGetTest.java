@@ -91,12 +91,15 @@ class AddAndGetTest {
                 .map(handle -> handle.expireAfter(WINDOW).keepingExpiry())
                 .toList();
         handles.get(0).add("across", 1_000_000);
+        // The later step is shorter than a window. A window counts from when its first add was called, so an add that
+        // is in flight for a whole window would open one that has already ended.
+        cluster.advance(WINDOW.multipliedBy(2).dividedBy(3));
         List<List<Long>> totals = ConcurrentCallers.run(16, thread -> {
             List<Long> own = new ArrayList<>();
             do {
                 own.add(handles.get(thread % handles.size()).addAndGet("across", 1));
                 if (thread == 0 && own.size() == 5) {
-                    cluster.advance(WINDOW.plusSeconds(10));
+                    cluster.advance(WINDOW.dividedBy(3));
                 }
             } while (own.get(own.size() - 1) > 1_000_000);
             return own;
