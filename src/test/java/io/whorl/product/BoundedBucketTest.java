@@ -53,6 +53,13 @@ class BoundedBucketTest {
         return await().atMost(TIMEOUT).until(() -> keys(bucket), keys -> keys.size() <= entries);
     }
 
+    /** A scan that overlaps an eviction can find few enough keys, and still some of the oldest. */
+    private static void awaitNewest(int atLeast, int atMost, long lowestKey, Bucket<Long, byte[]> bucket) {
+        await().atMost(TIMEOUT)
+                .untilAsserted(() ->
+                        assertThat(keys(bucket)).hasSizeBetween(atLeast, atMost).allMatch(key -> key >= lowestKey));
+    }
+
     private static long evictions(Whorl node) {
         return node.metrics().counters().get("evictions");
     }
@@ -118,7 +125,7 @@ class BoundedBucketTest {
 
             client.defineBucket("pages", bounded(160));
             assertThat(client.buckets().get("pages")).isEqualTo(bounded(160));
-            assertThat(awaitAtMost(160, pages)).hasSizeGreaterThan(130).allMatch(key -> key >= 220);
+            awaitNewest(131, 160, 220, pages);
 
             client.defineBucket("pages", bounded(4));
             assertThat(awaitAtMost(4, pages)).contains(399L);
@@ -139,9 +146,7 @@ class BoundedBucketTest {
             fill(pages(cluster.node(0)), 0, 150);
             cluster.crash(2);
             fill(pages(cluster.node(1)), 150, 600);
-            assertThat(awaitAtMost(100, pages(cluster.node(0))))
-                    .hasSizeGreaterThan(80)
-                    .allMatch(key -> key >= 480);
+            awaitNewest(81, 100, 480, pages(cluster.node(0)));
 
             cluster.restart(2);
             cluster.awaitConvergence();
@@ -169,9 +174,7 @@ class BoundedBucketTest {
             for (long key = 0; key < 170_000; key++) {
                 pages.put(key, small);
             }
-            assertThat(awaitAtMost(80_000, pages))
-                    .hasSizeGreaterThanOrEqualTo(75_000)
-                    .allMatch(key -> key >= 89_000);
+            awaitNewest(75_000, 80_000, 89_000, pages);
         }
     }
 

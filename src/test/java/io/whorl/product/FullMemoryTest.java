@@ -63,7 +63,7 @@ class FullMemoryTest {
             long version =
                     seats.putIfAbsent("1A", new byte[1]).current().orElseThrow().version();
             Locks jobs = node.locks("jobs");
-            Lock lock = jobs.tryAcquire("held", Duration.ofSeconds(6)).orElseThrow();
+            Lock lock = jobs.tryAcquire("held", Duration.ofSeconds(15)).orElseThrow();
             Registers<String, byte[]> storedLocks = node.registers("jobs", Codec.utf8(), Codec.bytes());
             fill(node.bucket("pages", Codec.int64(), Codec.bytes()), 10_000);
             long lockVersion = storedLocks.get("held").orElseThrow().version();

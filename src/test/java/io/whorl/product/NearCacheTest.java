@@ -208,9 +208,9 @@ class NearCacheTest {
 
     @Test
     void keeps_no_more_than_its_entries_and_prefers_keys_with_hits() {
-        Bucket<String, String> cached = on(1).cached(10, DAY);
-        cached.put("hot", "v");
+        on(1).put("hot", "v");
         cluster.awaitConvergence();
+        Bucket<String, String> cached = on(1).cached(10, DAY);
         warm(cached, "hot");
         List<String> cold = IntStream.range(0, 50).mapToObj(i -> "cold" + i).toList();
 
@@ -224,11 +224,11 @@ class NearCacheTest {
 
     @Test
     void callers_do_not_share_mutable_keys_or_values() {
-        Bucket<byte[], byte[]> cached =
-                cluster.node(1).bucket("files", Codec.bytes(), Codec.bytes()).cached(10, DAY);
+        Bucket<byte[], byte[]> files = cluster.node(1).bucket("files", Codec.bytes(), Codec.bytes());
         byte[] key = {1};
-        cached.put(key, new byte[] {7});
+        files.put(key, new byte[] {7});
         cluster.awaitConvergence();
+        Bucket<byte[], byte[]> cached = files.cached(10, DAY);
         eventually(() -> getsOf(() -> cached.get(key).orElseThrow()[0]++) == 0);
         key[0]++;
 

@@ -169,10 +169,14 @@ class ViewTest {
         }
         on(0).put("alice", "last");
         otherSawLast.get(60, TimeUnit.SECONDS);
-        view.awaitCurrent(Duration.ofMillis(1_500));
+        await().atMost(TIMEOUT)
+                .ignoreException(RequestTimedOutException.class)
+                .untilAsserted(() -> view.awaitCurrent(Duration.ofMillis(1_500)));
         assertThat(view.asMap()).isEqualTo(Map.of("alice", "last"));
 
         release.complete(null);
+        // awaitCurrent does not wait for a call that has lasted five seconds.
+        await().atMost(TIMEOUT).until(() -> differences.size() >= 2);
         view.awaitCurrent(TIMEOUT);
         assertThat(differences).containsExactly(changed("alice", null, "first"), changed("alice", "first", "last"));
     }

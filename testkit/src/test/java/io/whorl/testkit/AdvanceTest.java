@@ -108,6 +108,8 @@ class AdvanceTest {
     void an_isolated_owner_loses_its_lock_before_another_can_acquire_it() {
         Lock lock = cluster.node(0).locks("locks").acquire("job", LEASE, Duration.ZERO);
         cluster.isolate(0);
+        // A replica that missed the write counts the lease from when it learns of it.
+        assertThat(cluster.node(1).locks("locks").isLocked("job")).isTrue();
         cluster.advance(LEASE.dividedBy(2));
         assertThat(lock.isHeld()).isTrue();
         cluster.advance(LEASE);

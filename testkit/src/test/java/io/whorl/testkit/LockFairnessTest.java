@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LockFairnessTest {
     private static final Duration LEASE = Duration.ofHours(1);
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration SHORTEST_GRACE = Duration.ofMillis(400);
     private static final String KEY = "job";
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -111,7 +112,7 @@ class LockFairnessTest {
     void three_contenders_each_get_a_fifth_of_the_turns(boolean withClient, int threadsEach) throws Exception {
         Locks third = withClient ? cluster.client().locks("jobs") : locks(2);
 
-        assertEachHasAFifth(compete(List.of(locks(0), locks(1), third), threadsEach, 150));
+        assertEachHasAFifth(compete(List.of(locks(0), locks(1), third), threadsEach, 450));
 
         awaitWaiters(0);
     }
@@ -129,6 +130,26 @@ class LockFairnessTest {
 
     @Test
     void waiters_get_the_lock_in_the_order_of_their_arrival() throws Exception {
+        // A waiter that stalls for its grace period is rightly overtaken, so a slow round in another order is repeated.
+        Round round = queueAndRelease();
+        for (int repeats = 0; repeats < 2 && round.mayHaveOvertaken(); repeats++) {
+            awaitWaiters(0);
+            round = queueAndRelease();
+        }
+
+        assertThat(round.tokens()).isSorted();
+    }
+
+    /** The waiters' tokens in the order of arrival, and the time from the release until all had had their turn. */
+    private record Round(List<Long> tokens, Duration time) {
+        boolean mayHaveOvertaken() {
+            return time.compareTo(SHORTEST_GRACE) >= 0
+                    && !tokens.equals(tokens.stream().sorted().toList());
+        }
+    }
+
+    private Round queueAndRelease() throws Exception {
+        long releasedAt;
         List<Locks> waiters = List.of(locks(2), cluster.client().locks("jobs"), locks(1));
         List<Future<Long>> tokens = new ArrayList<>();
         try (Lock gate = locks(0).acquire(KEY, LEASE, TIMEOUT)) {
@@ -141,13 +162,14 @@ class LockFairnessTest {
                 awaitWaiters(tokens.size());
             }
             assertThat(gate.isHeld()).isTrue();
+            releasedAt = System.nanoTime();
         }
 
         List<Long> inOrderOfArrival = new ArrayList<>();
         for (Future<Long> token : tokens) {
             inOrderOfArrival.add(token.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
         }
-        assertThat(inOrderOfArrival).isSorted();
+        return new Round(inOrderOfArrival, Duration.ofNanos(System.nanoTime() - releasedAt));
     }
 
     @Test

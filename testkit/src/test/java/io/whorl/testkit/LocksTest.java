@@ -299,6 +299,8 @@ class LocksTest {
         try (TestCluster skipping = TestCluster.builder(3).partitions(8).start()) {
             Lock cutOff = skipping.node(0).locks("jobs").acquire("cut-off", LONG_LEASE, TIMEOUT);
             skipping.isolate(0);
+            // A replica that missed the write counts the lease from when it learns of it.
+            assertThat(skipping.node(1).locks("jobs").isLocked("cut-off")).isTrue();
 
             skipping.advance(LONG_LEASE.plusMinutes(1));
 

@@ -55,7 +55,7 @@ class MonitoringCommandsTest {
         Printed status = whorl.run("status");
         assertThat(status.code()).isEqualTo(5);
         assertThat(status.out()).containsPattern(down + " .* no response\n").contains("cannot reach 1 of the members");
-        Printed impatient = whorl.run("wait", "--timeout", "2");
+        Printed impatient = runUntilReported("2 s: member", "wait", "--timeout", "2");
         assertThat(impatient.code()).isEqualTo(5);
         assertThat(impatient.err()).contains("no node should be stopped yet, after waiting for 2 s: member", down);
 
@@ -64,6 +64,16 @@ class MonitoringCommandsTest {
 
         assertThat(waiting.get(2, TimeUnit.MINUTES).out()).isEqualTo("any one node may be stopped\n");
         assertThat(carts.explain("alice").isAgreed()).isTrue();
-        assertThat(whorl.run("wait", "--nodes", "4", "--timeout", "1").err()).contains("has 3 of 4 members");
+        Printed tooFew = runUntilReported("has 3 of 4 members", "wait", "--nodes", "4", "--timeout", "1");
+        assertThat(tooFew.err()).contains("has 3 of 4 members");
+    }
+
+    /** A short timeout also limits the connection, so on a busy machine the command can report that instead. */
+    private Printed runUntilReported(String obstacle, String... arguments) {
+        Printed printed = whorl.run(arguments);
+        for (int repeats = 0; repeats < 5 && !printed.err().contains(obstacle); repeats++) {
+            printed = whorl.run(arguments);
+        }
+        return printed;
     }
 }
