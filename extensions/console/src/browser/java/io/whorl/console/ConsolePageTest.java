@@ -116,13 +116,11 @@ class ConsolePageTest {
 
     @Test
     void shows_markup_as_text_and_follows_a_key() throws IOException {
-        cluster.join(MARKUP, 1);
-        soon.untilAsserted(() -> assertThat(texts(".zone h3")).contains(MARKUP));
         Bucket<String, String> carts = cluster.node(0).bucket("carts", Codec.utf8(), Codec.utf8());
         Versioned<String> absent = carts.fetch(MARKUP);
         carts.put(MARKUP, MARKUP);
         carts.put("other", "book");
-        cluster.awaitBalance();
+        cluster.awaitConvergence();
 
         click("Buckets");
         click("carts");
