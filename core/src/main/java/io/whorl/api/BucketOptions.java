@@ -329,6 +329,9 @@ public record BucketOptions(
          * below twice this size, by deleting the values that were written longest ago. Reading a value does not protect
          * it. The bound can be set, changed and removed for an existing bucket. By default a bucket has no bound.
          *
+         * <p>A node can exceed twice the size while it recounts after a restart or a lowered bound, and briefly during a
+         * repair.
+         *
          * @param bytes the size of the keys and values on one node, including the storage format's overhead
          * @throws IllegalArgumentException if the size is not positive
          */

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Orders the threads of one node or client that wait for the same lock. Only the first of them polls the lock and
- * stands in its {@link LockQueue}, so many waiting threads cost the cluster no more than one. Thread-safe.
+ * stands in its {@link LockQueue}, so any number of waiting threads costs as much as one. Thread-safe.
  */
 final class LocalLockTurns {
     private final Map<LockName, WaitingThreads> waiting = new ConcurrentHashMap<>();

@@ -30,7 +30,7 @@ import java.util.TreeSet;
 /**
  * The map that a simulated follower keeps of its bucket. It checks that no key goes back unannounced (C3).
  *
- * <p>A view removes the keys that a listing lacks. The subscriber of a plain stream is only told that deletes may have
+ * <p>A view removes the keys that a listing lacks. The subscriber of a plain stream only learns that deletes may have
  * been missed, so it marks its keys of that partition as doubtful until they are delivered again.
  */
 final class FollowerMap implements ChangeListener {
