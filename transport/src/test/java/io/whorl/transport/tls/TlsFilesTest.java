@@ -121,7 +121,7 @@ class TlsFilesTest {
     void names_a_damaged_object_and_its_line() {
         String whole = node.key() + node.certificate() + shop.certificate();
         assertRejected(whole.substring(0, whole.length() - 30), "is truncated", "END CERTIFICATE");
-        assertRejected(whole.replaceFirst("MI", "M!"), "from line 5", "damaged");
+        assertRejected(whole.replaceFirst("(BEGIN CERTIFICATE-----\\s+M)I", "$1!"), "from line 5", "damaged");
         assertRejected(
                 node.key() + TestAuthority.pem("CERTIFICATE", new byte[] {48, 3, 1}), "certificate cannot be read");
         assertRejected(
