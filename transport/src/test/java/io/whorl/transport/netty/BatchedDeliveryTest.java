@@ -16,11 +16,8 @@ import io.whorl.transport.RawPeer;
 import io.whorl.transport.TransportOptions;
 import io.whorl.transport.codec.HandshakeCodec;
 import io.whorl.transport.codec.MessageCodec;
-import io.whorl.transport.connection.Carrier;
 import io.whorl.transport.connection.ConnectionRegistry;
-import io.whorl.transport.connection.Dialer;
 import io.whorl.transport.frame.FrameKind;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -36,29 +33,6 @@ class BatchedDeliveryTest {
     private final ConnectionRegistry registry =
             new ConnectionRegistry(new InlineCarrier(), TransportOptions.defaults());
     private final EmbeddedChannel channel = new EmbeddedChannel();
-
-    /** Runs the registry's tasks on the test's thread, and never dials. */
-    private static final class InlineCarrier implements Carrier {
-        @Override
-        public Address address() {
-            return new Address("127.0.0.1", 1);
-        }
-
-        @Override
-        public void dial(Address to, Dialer dialer) {
-            throw new AssertionError("the test must not dial");
-        }
-
-        @Override
-        public void runOnRegistryThread(Runnable task) {
-            task.run();
-        }
-
-        @Override
-        public void schedule(Duration delay, Runnable task) {
-            // No time passes.
-        }
-    }
 
     private final class BatchRecordingSink implements Transport.Sink {
         @Override
