@@ -8,11 +8,16 @@ import io.whorl.api.Codec;
 import io.whorl.testkit.TestCluster;
 import io.whorl.testkit.TestClusterBuilder;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -70,8 +75,11 @@ class LeakTest {
                 .untilAsserted(() -> assertThat(ResourceFootprint.measure().directBytes())
                         .isLessThanOrEqualTo(before.directBytes() + MIB));
         ResourceFootprint after = ResourceFootprint.measure();
-        // Other processes have temporary files too, and may have deleted them since the baseline.
-        assertThat(before.temporaryFiles()).containsAll(after.temporaryFiles());
+        // Other processes create and delete temporary files too, but only a leaked file stays.
+        Set<String> created = new TreeSet<>(after.temporaryFiles());
+        created.removeAll(before.temporaryFiles());
+        await().atMost(Duration.ofMinutes(5))
+                .untilAsserted(() -> assertThat(created).noneMatch(file -> Files.exists(Path.of(file))));
         assertThat(after.nettyDirectBytes()).isLessThanOrEqualTo(halfWay.nettyDirectBytes() + 8 * MIB);
         assertThat(after.residentBytes() - halfWay.residentBytes())
                 .as(
@@ -79,7 +87,11 @@ class LeakTest {
                         before.residentBytes() / MIB)
                 .isLessThan(48 * MIB);
         for (String address : addresses) {
-            assertFree(address);
+            // Another process may have been given the port in the meantime, but only a leaked port stays bound.
+            await().pollDelay(Duration.ZERO)
+                    .atMost(Duration.ofMinutes(5))
+                    .ignoreException(BindException.class)
+                    .untilAsserted(() -> assertFree(address));
         }
     }
 

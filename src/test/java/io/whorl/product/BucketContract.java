@@ -56,6 +56,7 @@ abstract class BucketContract {
         Bucket<String, byte[]> sessions = entryPoint(4).bucket("sessions", Codec.utf8(), Codec.bytes());
         assertThat(sessions.options()).isEqualTo(options);
         sessions.put("k", new byte[] {1, 2});
+        cluster.awaitConvergence(); // with R = 1, any replica may answer
         assertThat(sessions.with(ReadOptions.quorum(1)).get("k")).isPresent();
         assertThatExceptionOfType(BucketMismatchException.class)
                 .isThrownBy(() -> entryPoint(2).createBucket("sessions", BucketOptions.defaults()))

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.awaitility.Awaitility.await;
 
 import io.whorl.BucketOperations;
 import io.whorl.Whorl;
@@ -157,8 +158,7 @@ class ContractTest extends BucketContract {
             if (calls.incrementAndGet() == 1) {
                 // The node is isolated between the fetch and the put, so the put cannot be sent.
                 cluster.isolate(0);
-                healing.set(CompletableFuture.runAsync(
-                        cluster::heal, CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS, threads)));
+                healing.set(CompletableFuture.runAsync(this::healAfterARejectedRequest, threads));
             }
             return Integer.toString(Integer.parseInt(old.orElseThrow()) + 1);
         };
@@ -170,6 +170,13 @@ class ContractTest extends BucketContract {
         healing.get().get(60, TimeUnit.SECONDS);
         cluster.awaitConvergence();
         assertThat(carts(1).fetch("counter").values()).containsExactly("1");
+    }
+
+    private void healAfterARejectedRequest() {
+        await().atMost(Duration.ofMinutes(1))
+                .pollInterval(Duration.ofMillis(5))
+                .until(() -> cluster.node(0).metrics().counters().get("failed_quorum_unavailable") > 0);
+        cluster.heal();
     }
 
     @Test

@@ -8,14 +8,17 @@ import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.api.StartFailedException;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -164,17 +167,17 @@ class CopiedClusterTest {
     }
 
     private static String[] freeAddresses() throws IOException {
-        String[] free = new String[3];
-        List<ServerSocket> sockets = new ArrayList<>();
-        for (int i = 0; i < free.length; i++) {
-            ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-            sockets.add(socket);
-            free[i] = "127.0.0.1:" + socket.getLocalPort();
+        // The ports are below the ephemeral range, so that another test cannot be given one while its node is down.
+        Set<String> free = new LinkedHashSet<>();
+        while (free.size() < 3) {
+            int port = ThreadLocalRandom.current().nextInt(20_000, 30_000);
+            try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+                free.add("127.0.0.1:" + socket.getLocalPort());
+            } catch (BindException e) {
+                continue; // in use by another node or process
+            }
         }
-        for (ServerSocket socket : sockets) {
-            socket.close();
-        }
-        return free;
+        return free.toArray(String[]::new);
     }
 
     private static void copy(Path from, Path to) throws IOException {

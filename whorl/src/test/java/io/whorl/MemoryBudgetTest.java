@@ -3,6 +3,7 @@ package io.whorl;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
@@ -81,9 +82,10 @@ class MemoryBudgetTest {
             bucket(first).put("key", "x".repeat(200_000));
             bucket(second).put("key", "y");
             assertThat(gauge(first, "storage_write_buffer_bytes")).isGreaterThan(200_000);
-            assertThat(gauge(second, "storage_memory_bytes"))
+            // A background write may change the gauge between the two reads.
+            await().untilAsserted(() -> assertThat(gauge(second, "storage_memory_bytes"))
                     .isEqualTo(gauge(first, "storage_memory_bytes"))
-                    .isGreaterThan(200_000);
+                    .isGreaterThan(200_000));
             first.close();
             assertThatThrownBy(() -> bucket(first).get("key")).isInstanceOf(NodeClosedException.class);
             assertThat(gauge(first, "storage_memory_bytes")).isZero();

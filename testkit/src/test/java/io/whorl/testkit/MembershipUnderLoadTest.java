@@ -108,10 +108,11 @@ class MembershipUnderLoadTest {
                 assertThat(cluster.node(0).members()).hasSize(3);
                 workload.assertNothingFailed();
                 workload.verify(nodes(cluster, 0, 1, 2));
-                assertThat(events)
-                        .contains(
-                                new NodeEvent.MemberLeaving(leaving.nodeId()),
-                                new NodeEvent.MemberLeft(leaving.nodeId()));
+                await().atMost(Duration.ofSeconds(60))
+                        .untilAsserted(() -> assertThat(events)
+                                .contains(
+                                        new NodeEvent.MemberLeaving(leaving.nodeId()),
+                                        new NodeEvent.MemberLeft(leaving.nodeId())));
             }
             assertThatExceptionOfType(StartFailedException.class).isThrownBy(() -> cluster.restart(3));
         }

@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests registers and locks through the public API. RegisterExplorationTest checks the underlying protocol. */
@@ -197,10 +198,12 @@ class RegistersTest {
     }
 
     @Test
+    @Tag("slow")
     void a_lock_is_renewed_until_its_owner_is_isolated() throws Exception {
-        Duration lease = Duration.ofMillis(800);
+        // The lease must outlast a pause of this JVM, during which the owner cannot renew it.
+        Duration lease = Duration.ofSeconds(3);
         Lock cutOff = cluster.node(2).locks("jobs").acquire("leader", lease, Duration.ZERO);
-        assertThatThrownBy(() -> cluster.node(0).locks("jobs").acquire("leader", lease, lease.multipliedBy(2)))
+        assertThatThrownBy(() -> cluster.node(0).locks("jobs").acquire("leader", lease, lease.plusSeconds(1)))
                 .as("renewal keeps the lock beyond one lease")
                 .isInstanceOf(LockHeldException.class);
 

@@ -9,6 +9,7 @@ import io.whorl.api.Codec;
 import io.whorl.api.NodeEvent;
 import io.whorl.api.Outcome;
 import io.whorl.api.WhorlException;
+import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("slow")
 class ShutdownUnderLoadTest {
     private static final int MAX_IN_FLIGHT = 200;
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     /** Writes through one node, with many requests in flight, until it is closed or a write fails. */
     private static final class PipelinedWriter implements AutoCloseable {
@@ -57,7 +59,11 @@ class ShutdownUnderLoadTest {
 
         void awaitProgress() {
             long target = written.get() + 1_000;
-            await().until(() -> stopped || written.get() >= target);
+            await().atMost(TIMEOUT).until(() -> stopped || written.get() >= target);
+        }
+
+        void awaitFailure() {
+            await().atMost(TIMEOUT).until(() -> !failures.isEmpty());
         }
 
         /** Stops writing, waits for the requests in flight, and returns the failures. */
@@ -69,7 +75,7 @@ class ShutdownUnderLoadTest {
         @Override
         public void close() {
             stopped = true;
-            await().until(() -> !thread.isAlive());
+            await().atMost(TIMEOUT).until(() -> !thread.isAlive());
         }
     }
 
@@ -103,6 +109,7 @@ class ShutdownUnderLoadTest {
         try (TestCluster cluster = TestCluster.start(4);
                 PipelinedWriter writer = new PipelinedWriter(cluster.node(0))) {
             shutdown.accept(cluster.node(0));
+            writer.awaitFailure();
             assertThat(writer.failures()).extracting(WhorlException::outcome).containsOnly(Outcome.NOT_APPLIED);
         }
     }

@@ -82,7 +82,7 @@ class StatusTest {
 
         cluster.crash(2);
         await().atMost(TIMEOUT).until(() -> member(lost).liveness() == Liveness.DEAD);
-        assertThat(events).contains(new NodeEvent.MemberDied(lost));
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(events).contains(new NodeEvent.MemberDied(lost)));
         for (int i = 0; i < 50; i++) {
             carts.put("key " + i, "pen");
         }

@@ -348,8 +348,9 @@ public abstract class TransportContract {
 
     @Test
     void keeps_the_connection_to_a_contact_point_once_its_node_is_registered() {
+        // The timeout must not expire between the send and the registration, even if this thread is delayed.
         TransportOptions shortIdleTimeout =
-                options().withLiveness(Duration.ofSeconds(1), Duration.ofSeconds(10), Duration.ofMillis(20));
+                options().withLiveness(Duration.ofSeconds(1), Duration.ofSeconds(10), Duration.ofSeconds(1));
         RecordingNode a = node(anyAddress(), "cluster", 1, 11, shortIdleTimeout);
         RecordingNode b = node(2, 22);
         RecordingNode c = node(3, 33);

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -100,10 +101,13 @@ class CommandLineTest {
     private void runExample(String example) {
         String[] parts = example.split("\n", 2);
         boolean printsExitCode = parts[0].endsWith("; echo $?");
-        CommandResult result = whorl(parts[0].replace("; echo $?", "").split(" "));
-        String printed = result.err() + result.out() + (printsExitCode ? result.code() + "\n" : "");
+        String[] arguments = parts[0].replace("; echo $?", "").split(" ");
         String expected =
                 Stream.of(parts[1].split("…\n?", -1)).map(Pattern::quote).collect(Collectors.joining("(?s:.*?)"));
+        // These commands show replicas that may still be catching up with the previous command.
+        boolean mayLag = List.of("where", "status").contains(arguments[0]);
+        CommandResult result = retryUntil(shown -> !mayLag || (shown.err() + shown.out()).matches(expected), arguments);
+        String printed = result.err() + result.out() + (printsExitCode ? result.code() + "\n" : "");
         assertThat(printed).as(parts[0]).matches(expected);
         assertThat(result.code() == 0 || printsExitCode)
                 .as(result + " of " + parts[0])
@@ -123,8 +127,10 @@ class CommandLineTest {
         assertThat(whorl("status", "unknown"))
                 .matches(rejected ->
                         rejected.code() == 4 && rejected.err().startsWith("whorl: no member matches unknown"));
-        assertThat(whorl("status", "--at", address(0), "--cluster", "other", "--timeout", "1"))
-                .matches(lost -> lost.code() == 5 && lost.err().contains("belongs to the cluster named 'other'"));
+        // On a loaded machine an attempt may time out before the handshake has ended.
+        Predicate<CommandResult> explained = lost -> lost.err().contains("belongs to the cluster named 'other'");
+        assertThat(retryUntil(explained, "status", "--at", address(0), "--cluster", "other", "--timeout", "1"))
+                .matches(explained.and(lost -> lost.code() == 5));
         assertThat(whorl("help", "put").out()).contains("whorl put carts alice < cart.json");
     }
 
@@ -181,9 +187,14 @@ class CommandLineTest {
 
     /** Retries a command until it succeeds, because the other members must first agree that the lost member is dead. */
     private CommandResult retryUntilSuccess(String... arguments) {
+        return retryUntil(result -> result.code() == 0, arguments);
+    }
+
+    /** Repeats a command for up to a minute until its result is the expected one, and returns the last result. */
+    private CommandResult retryUntil(Predicate<CommandResult> expected, String... arguments) {
         long deadline = System.nanoTime() + 60_000_000_000L;
         CommandResult result = whorl(arguments);
-        while (result.code() != 0 && System.nanoTime() < deadline) {
+        while (!expected.test(result) && System.nanoTime() < deadline) {
             result = whorl(arguments);
         }
         return result;

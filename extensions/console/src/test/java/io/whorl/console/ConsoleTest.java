@@ -129,13 +129,13 @@ class ConsoleTest {
     @Test
     void hides_values_by_default() throws Exception {
         carts(cluster.node(0)).put("alice", "hunter2");
-        cluster.node(0).counters("visits", Codec.utf8()).add("alice", 987_654);
+        cluster.node(0).counters("visits", Codec.utf8()).add("alice", 987_654_321_987L);
         cluster.node(0).registers("owners", Codec.utf8(), Codec.utf8()).putIfAbsent("alice", "hunter2");
         console = Console.start(cluster.node(0), "127.0.0.1", 0);
         for (String bucket : List.of("carts", "visits", "owners")) {
             for (String path :
                     List.of("api/keys?bucket=" + bucket, "api/key?bucket=" + bucket + "&id=" + id("alice"))) {
-                assertThat(get(path)).contains("alice").doesNotContain("hunter2", "987654");
+                assertThat(get(path)).contains("alice").doesNotContain("hunter2", "987654321987");
             }
         }
     }

@@ -14,9 +14,10 @@ class NettyMemoryTest {
         assertThat(NettyMemory.of(1 << 30, 1).chunkBytes()).isEqualTo(4 << 20);
         assertThat(NettyMemory.of(4 << 20, 1).chunkBytes()).isEqualTo(1 << 20);
         assertThat(NettyMemory.of(1, 1).chunkBytes()).isEqualTo(256 << 10);
-        NettyMemory shared = NettyMemory.of(8 << 20, 1_000);
+        long bytes = Runtime.getRuntime().availableProcessors() * (4L << 20);
+        NettyMemory shared = NettyMemory.of(bytes, 1_000);
         assertThat(shared.arenas()).isEqualTo(Runtime.getRuntime().availableProcessors());
-        assertThat((long) shared.chunkBytes() * shared.arenas() * 4).isLessThanOrEqualTo(8 << 20);
+        assertThat((long) shared.chunkBytes() * shared.arenas() * 4).isLessThanOrEqualTo(bytes);
     }
 
     @Test

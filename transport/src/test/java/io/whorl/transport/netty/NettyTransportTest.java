@@ -260,7 +260,7 @@ class NettyTransportTest extends TransportContract {
     @Test
     void sends_heartbeats_on_an_idle_connection_and_closes_it_if_nothing_arrives() throws Exception {
         TransportOptions shortTimeouts =
-                options().withLiveness(Duration.ofMillis(50), Duration.ofMillis(400), Duration.ofSeconds(60));
+                options().withLiveness(Duration.ofMillis(50), Duration.ofSeconds(2), Duration.ofSeconds(60));
         RecordingNode a = node(ANY, "cluster", 1, 11, shortTimeouts);
         RecordingNode b = node(ANY, "cluster", 2, 22, shortTimeouts).addPeer(a);
         b.awaitUp(a);

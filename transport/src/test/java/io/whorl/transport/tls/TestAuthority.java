@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -201,7 +202,9 @@ public final class TestAuthority {
     /** Writes a file. */
     public Path write(String file, String text) {
         try {
-            return Files.writeString(directory.resolve(file), text);
+            // A running node reloads its files, and must not find one half written.
+            Path draft = Files.writeString(directory.resolve(file + ".draft"), text);
+            return Files.move(draft, directory.resolve(file), StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

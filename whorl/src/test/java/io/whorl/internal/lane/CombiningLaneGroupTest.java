@@ -1,7 +1,10 @@
 package io.whorl.internal.lane;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -16,12 +19,13 @@ class CombiningLaneGroupTest extends LaneContract {
     void a_caller_that_finds_the_lane_idle_runs_the_task_itself() {
         LaneGroup lanes = open(1, 10, failure -> {});
         try {
-            Thread[] ranOn = new Thread[1];
-            // The lane's own thread may own the lane briefly, to check its timers.
-            for (int attempt = 0; attempt < 1_000 && ranOn[0] != Thread.currentThread(); attempt++) {
-                lanes.data().get(0).execute(() -> ranOn[0] = Thread.currentThread());
-            }
-            assertThat(ranOn[0]).isSameAs(Thread.currentThread());
+            // The lane's own thread may own the lane briefly, to check its timers. The pause between two attempts lets
+            // that thread release the lane.
+            await().pollInSameThread().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+                CompletableFuture<Thread> ranOn = new CompletableFuture<>();
+                lanes.data().get(0).execute(() -> ranOn.complete(Thread.currentThread()));
+                assertThat(ranOn).isCompletedWithValue(Thread.currentThread());
+            });
         } finally {
             lanes.close();
         }

@@ -250,7 +250,8 @@ abstract class LaneContract {
             }
         });
         submitter.start();
-        await().until(() -> ran.get() > 1_000);
+        // The submitter ends early if both inboxes are full, but it has then submitted at least this many tasks.
+        await().until(() -> ran.get() >= CAPACITY);
         group.close();
         int atClose = ran.get();
         await().until(() -> !submitter.isAlive());

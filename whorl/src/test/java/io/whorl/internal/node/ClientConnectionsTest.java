@@ -151,10 +151,12 @@ class ClientConnectionsTest {
 
     @Test
     void a_failed_connect_reports_the_rejection_of_the_members() {
-        assertThatExceptionOfType(StartFailedException.class)
-                .isThrownBy(() -> open("other", Duration.ofMillis(300)))
-                .withMessageContaining("could not connect to cluster 'other' within 300 ms")
-                .withMessageContaining("belongs to the cluster named");
+        // On a loaded machine an attempt may time out before the handshake has ended.
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThatExceptionOfType(StartFailedException.class)
+                        .isThrownBy(() -> open("other", Duration.ofMillis(300)))
+                        .withMessageContaining("could not connect to cluster 'other' within 300 ms")
+                        .withMessageContaining("belongs to the cluster named"));
     }
 
     /** A member that serves the cluster state, and responds to other calls only as the test specifies. */

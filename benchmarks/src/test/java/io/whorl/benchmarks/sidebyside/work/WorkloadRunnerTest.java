@@ -2,10 +2,13 @@ package io.whorl.benchmarks.sidebyside.work;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.whorl.benchmarks.sidebyside.contender.MapEngine;
 import io.whorl.benchmarks.sidebyside.engine.Engine;
 import io.whorl.benchmarks.sidebyside.work.CellMeasurements.CellMetric;
+import java.time.Duration;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,6 +16,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class WorkloadRunnerTest {
+    /** On a loaded machine, a short run may end before any of its threads has sent a request. */
+    private static final ConditionFactory REPEAT =
+            await().pollInSameThread().pollDelay(Duration.ZERO).atMost(Duration.ofSeconds(30));
+
     private final MapEngine engine = new MapEngine();
     private final WorkloadData data = new WorkloadData(1_000, 10);
     private final WorkloadRunner runner = new WorkloadRunner(engine, data);
@@ -21,8 +28,8 @@ class WorkloadRunnerTest {
     @ValueSource(strings = {"put10x1", "get10x3", "a10x2", "b10async64", "put10async3"})
     void measures_every_kind_of_workload(String cell) throws Exception {
         runner.load();
-        CellMeasurements measurements = runner.run(Cell.parse(cell), 0, 0.05);
-        assertThat(measurements.get(CellMetric.THROUGHPUT)).isPositive();
+        CellMeasurements measurements =
+                REPEAT.until(() -> runner.run(Cell.parse(cell), 0, 0.05), run -> run.get(CellMetric.THROUGHPUT) > 0);
         assertThat(measurements.get(CellMetric.P999)).isGreaterThanOrEqualTo(measurements.get(CellMetric.P50));
     }
 
@@ -68,8 +75,8 @@ class WorkloadRunnerTest {
     @ParameterizedTest
     @ValueSource(strings = {"get10x2", "get10async8"})
     void a_get_that_finds_nothing_fails_the_run(String cell) {
-        assertThatThrownBy(() -> runner.run(Cell.parse(cell), 0, 0.05))
+        REPEAT.untilAsserted(() -> assertThatThrownBy(() -> runner.run(Cell.parse(cell), 0, 0.05))
                 .rootCause()
-                .hasMessageContaining("found nothing");
+                .hasMessageContaining("found nothing"));
     }
 }

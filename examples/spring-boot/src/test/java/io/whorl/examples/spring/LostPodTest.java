@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -36,17 +37,20 @@ class LostPodTest {
     private KubernetesManifest manifest;
     private LocalPodLayout layout;
 
+    @BeforeEach
+    void lay_out_the_pods() throws IOException {
+        manifest = new KubernetesManifest();
+        layout = LocalPodLayout.allocate(PODS + 1, directory);
+    }
+
     @AfterEach
-    void kill_the_pods() {
+    void kill_the_pods() throws IOException {
         pods.values().forEach(PodProcess::kill);
+        layout.close();
     }
 
     private void start(int pod) throws IOException {
-        pods.put(
-                pod,
-                new PodProcess(
-                        layout.environment(manifest, pod),
-                        LocalPodLayout.freePorts(1).get(0)));
+        pods.put(pod, new PodProcess(layout.environment(manifest, pod), layout.httpPort(pod)));
     }
 
     private void awaitReady() {
@@ -67,8 +71,6 @@ class LostPodTest {
 
     @Test
     void sessions_survive_a_lost_pod_and_are_available_on_a_new_pod() throws IOException {
-        manifest = new KubernetesManifest();
-        layout = LocalPodLayout.allocate(PODS + 1, directory);
         for (int pod = 0; pod < PODS; pod++) {
             start(pod);
         }

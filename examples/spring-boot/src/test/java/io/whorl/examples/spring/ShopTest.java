@@ -2,6 +2,7 @@ package io.whorl.examples.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -37,12 +38,13 @@ class ShopTest {
     private final ExecutorService threads = Executors.newFixedThreadPool(PODS);
     private final List<Pod> running = new CopyOnWriteArrayList<>();
     private KubernetesManifest manifest;
+    private LocalPodLayout layout;
 
     /** Starts all pods concurrently, because they bootstrap the cluster together. */
     @BeforeEach
     void start_the_pods() throws Exception {
         manifest = new KubernetesManifest();
-        LocalPodLayout layout = LocalPodLayout.allocate(PODS, directory);
+        layout = LocalPodLayout.allocate(PODS, directory);
         List<Future<?>> starts = new ArrayList<>();
         for (int i = 0; i < PODS; i++) {
             Pod pod = new Pod(layout.environment(manifest, i));
@@ -55,9 +57,10 @@ class ShopTest {
     }
 
     @AfterEach
-    void stop_the_pods() {
+    void stop_the_pods() throws IOException {
         threads.shutdownNow();
         running.forEach(Pod::stop);
+        layout.close();
     }
 
     @Test

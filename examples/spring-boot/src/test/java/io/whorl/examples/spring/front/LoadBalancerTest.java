@@ -48,9 +48,8 @@ class LoadBalancerTest {
             exchange.close();
         });
         HttpServer stopped = serve(exchange -> exchange.close());
-        URI stoppedUri = uri(stopped);
-        stopped.stop(0);
-        HttpServer front = serve(new LoadBalancer(List.of(stoppedUri, uri(instance))));
+        HttpServer front = serve(new LoadBalancer(List.of(uri(stopped), uri(instance))));
+        stopped.stop(0); // not earlier, or the front could be given the same port
 
         for (int i = 0; i < 4; i++) {
             HttpResponse<String> response = post(front);
