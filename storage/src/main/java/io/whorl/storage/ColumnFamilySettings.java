@@ -68,7 +68,7 @@ record ColumnFamilySettings(
                         .setOptimizeFiltersForHits(!filtersLastLevel)
                         .setMemtableWholeKeyFiltering(true)
                         .setMemtablePrefixBloomSizeRatio(MEMTABLE_BLOOM_RATIO);
-            // Dot logs need no Bloom filter: they are scanned in order, never read by key, and deleted soon.
+            // Dot logs need no Bloom filter: they are deleted soon, and only keys that exist are looked up.
             case DOTS -> of(3, false, REPLICA_BYTES + ACTOR_BYTES);
             case HINTS -> of(2, true, 0);
             case META -> of(1, true, 0);

@@ -38,8 +38,8 @@ import org.rocksdb.RocksIterator;
  *       in effect when its page is dropped.
  * </ol>
  *
- * <p>Batches that only add entries run concurrently under the read lock, and their pages are indexed lazily. All other
- * operations hold the write lock.
+ * <p>Batches that only add entries run concurrently under the read lock, and their pages are indexed lazily. So do
+ * lookups that the index can answer. All other operations hold the write lock.
  */
 final class DotJournal {
 
@@ -58,6 +58,8 @@ final class DotJournal {
     private final StallAwareWriter writer;
     private final long maxBytes;
     private final ReadWriteLock lock = new ReentrantReadWriteLock(true);
+
+    /** Guarded like {@link #pendingPages}. */
     private final JournalIndex index = new JournalIndex();
 
     /** The stored pages that are not indexed yet. Guarded by the write lock, or by the read lock and its own monitor. */
@@ -228,6 +230,39 @@ final class DotJournal {
             }
         } finally {
             lock.writeLock().unlock();
+        }
+    }
+
+    /**
+     * Returns the value of a key, or null. Followers look up every recent entry, so such a lookup neither calls RocksDB
+     * nor waits for the batches that other lanes are adding.
+     */
+    byte[] get(byte[] key) throws RocksDBException {
+        lock.readLock().lock();
+        try {
+            byte[] recent = getIndexed(key);
+            if (recent != null) {
+                return recent;
+            }
+        } finally {
+            lock.readLock().unlock();
+        }
+        // A batch in flight may have the key, and its other changes may be visible already.
+        lock.writeLock().lock();
+        try {
+            byte[] recent = getIndexed(key);
+            return recent != null ? recent : rocks.db().get(rocks.family(Space.DOTS), rocks.readOptions(), key);
+        } finally {
+            lock.writeLock().unlock();
+        }
+    }
+
+    private byte[] getIndexed(byte[] key) {
+        synchronized (pendingPages) {
+            if (!pendingPages.isEmpty()) {
+                indexPendingPages();
+            }
+            return index.get(key);
         }
     }
 

@@ -113,9 +113,26 @@ final class JournalIndex {
             minPosition = Math.min(minPosition, page.position());
             if (index == size || pages[index].compare(offsets[index], page.bytes(), offset, end) != 0) {
                 shift(index, index + 1);
+            } else if (pages[index].position() > page.position()) {
+                return; // Concurrent batches can be indexed out of order, and recovery replays them by position.
             }
             pages[index] = page;
             offsets[index] = offset;
+        }
+
+        /** Returns the value of a key of this series, or null. */
+        byte[] get(byte[] key) {
+            // The counters usually have no gaps, so the distance from the highest one tells where the entry is.
+            long distance = maxCounter - (long) SeriesId.LONGS.get(key, SERIES_BYTES);
+            int index = distance >= 0 && distance < size ? size - 1 - (int) distance : size;
+            if (!hasKeyAt(index, key)) {
+                index = countBefore(key);
+            }
+            return hasKeyAt(index, key) ? pages[index].value(offsets[index]) : null;
+        }
+
+        private boolean hasKeyAt(int index, byte[] key) {
+            return index < size && pages[index].compare(offsets[index], key, 0, key.length) == 0;
         }
 
         void remove(byte[] from, byte[] to) {
@@ -185,6 +202,12 @@ final class JournalIndex {
             seriesInOrder.put(Arrays.copyOfRange(page.bytes(), offset, offset + SERIES_BYTES), series);
         }
         series.put(page, offset);
+    }
+
+    /** Returns the value of a key, or null if the index has no such entry. */
+    byte[] get(byte[] key) {
+        DotSeries series = key.length == JournalPage.KEY_BYTES ? seriesById.get(wanted.read(key, 0)) : null;
+        return series == null ? null : series.get(key);
     }
 
     /** Removes the entries from {@code from} (inclusive) to {@code to} (exclusive). */

@@ -24,7 +24,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
@@ -282,14 +281,11 @@ public final class RocksStorageEngine implements StorageEngine {
 
     @Override
     public byte[] get(Space space, byte[] key) {
-        if (space == Space.DOTS) {
-            try (Cursor entry = scan(space, key, Arrays.copyOf(key, key.length + 1))) {
-                return entry.next() ? entry.value() : null;
-            }
-        }
         int stripe = guard.enter();
         try {
-            return rocks.db().get(rocks.family(space), rocks.readOptions(), key);
+            return space == Space.DOTS
+                    ? journal.get(key)
+                    : rocks.db().get(rocks.family(space), rocks.readOptions(), key);
         } catch (RocksDBException e) {
             throw errors.translate("reading a value", e);
         } finally {

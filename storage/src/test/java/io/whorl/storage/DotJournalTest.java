@@ -164,6 +164,33 @@ class DotJournalTest {
     }
 
     @Test
+    void lanes_find_their_entries_by_key_while_others_write_and_the_journal_is_truncated() throws Exception {
+        ExecutorService lanes = Executors.newCachedThreadPool();
+        try (StorageEngine engine = open(directory)) {
+            engine.allowJournal();
+            List<Future<?>> futures = new ArrayList<>();
+            for (int lane = 0; lane < 4; lane++) {
+                int actor = lane;
+                futures.add(lanes.submit(() -> {
+                    for (int i = 1; i <= 500; i++) {
+                        engine.apply(new WriteBatch().put(Space.DOTS, key(actor, i), key(actor, i)));
+                        for (int counter : new int[] {i, Math.max(1, i - 3), 1}) {
+                            assertThat(engine.get(Space.DOTS, key(actor, counter)))
+                                    .isEqualTo(key(actor, counter));
+                        }
+                        assertThat(engine.get(Space.DOTS, key(actor, i + 1))).isNull();
+                    }
+                }));
+            }
+            for (Future<?> future : futures) {
+                future.get();
+            }
+        } finally {
+            lanes.shutdown();
+        }
+    }
+
+    @Test
     void a_scan_reads_from_a_snapshot() {
         try (StorageEngine engine = open(directory)) {
             engine.allowJournal();

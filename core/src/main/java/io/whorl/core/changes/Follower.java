@@ -26,17 +26,14 @@ import java.util.function.Consumer;
  * <p><b>Memory.</b> Each partition has at most one query or result at a time. The results of polls are small, and only
  * {@value #MAX_PAGES} partitions at a time may ask for a large page.
  *
- * <p><b>Rate.</b> A poll that returns a single change costs about as much as the write did. After {@value
- * #POLLS_PER_WINDOW} results in a tenth of a second, partitions therefore poll again only when that time is over. An
- * idle follower hears of a change at once, and a busy one receives many changes with each result.
+ * <p><b>Rate.</b> A partition that has received changes polls again when the {@link PollThrottle} permits. An idle
+ * follower hears of a change at once, and a busy one receives many changes with each result.
  */
 public final class Follower {
     /** The timeout for queries other than surveys. It exceeds the time for which a replica may park a poll. */
     public static final long QUERY_TIMEOUT_NANOS = 16_000_000_000L;
 
     private static final int MAX_PAGES = 8;
-    private static final int POLLS_PER_WINDOW = 100;
-    private static final long WINDOW_NANOS = 100_000_000L;
     private static final long MIN_RETRY_NANOS = 10_000_000L;
     private static final int MAX_RETRY_DOUBLINGS = 7;
 
@@ -57,11 +54,9 @@ public final class Follower {
     private final AtomicLongArray laggingSince;
 
     private final Deque<PartitionFollower> waitingForPage = new ArrayDeque<>();
-    private final List<PartitionFollower> throttled = new ArrayList<>();
+    private final PollThrottle throttle;
     private final List<CatchUpWait> waits = new ArrayList<>();
     private int pages;
-    private long windowStart;
-    private int pollsInWindow;
     private volatile boolean stopped;
 
     /** Creates a follower, which does nothing until it is started. */
@@ -79,10 +74,11 @@ public final class Follower {
         this.bugs = bugs;
         this.failures = new int[scope.partitions()];
         this.laggingSince = new AtomicLongArray(scope.partitions());
-        this.windowStart = lane.nanoTime();
+        this.throttle = new PollThrottle(lane);
+        long now = lane.nanoTime();
         for (int i = 0; i < scope.partitions(); i++) {
             partitions.add(new PartitionFollower(scope.firstPartition() + i, scope, options, listener, bugs));
-            laggingSince.set(i, windowStart);
+            laggingSince.set(i, now);
         }
     }
 
@@ -217,32 +213,11 @@ public final class Follower {
             return;
         }
         laggingSince.set(index(partition), CURRENT);
-        if (hasNewDots && result.covered().equals(result.seen()) && exceedsRate()) {
-            throttle(partition);
+        if (hasNewDots && result.covered().equals(result.seen()) && waits.isEmpty()) {
+            throttle.submit(() -> queryNext(partition));
         } else {
             queryNext(partition);
         }
-    }
-
-    private boolean exceedsRate() {
-        long now = lane.nanoTime();
-        if (now - windowStart >= WINDOW_NANOS) {
-            windowStart = now;
-            pollsInWindow = 0;
-        }
-        return ++pollsInWindow > POLLS_PER_WINDOW && waits.isEmpty();
-    }
-
-    private void throttle(PartitionFollower partition) {
-        if (throttled.isEmpty()) {
-            lane.schedule(Math.max(0, windowStart + WINDOW_NANOS - lane.nanoTime()), this::releaseThrottled);
-        }
-        throttled.add(partition);
-    }
-
-    private void releaseThrottled() {
-        throttled.forEach(this::queryNext);
-        throttled.clear();
     }
 
     private void onFailure(PartitionFollower partition, Failure failure) {
@@ -309,7 +284,7 @@ public final class Follower {
     public void awaitCurrent(long timeoutNanos, Callback<Void> callback) {
         CatchUpWait wait = new CatchUpWait(this, lane, partitions, callback, waits::remove);
         waits.add(wait);
-        releaseThrottled();
+        throttle.release();
         wait.start(timeoutNanos);
     }
 

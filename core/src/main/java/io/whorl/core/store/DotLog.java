@@ -13,11 +13,12 @@ import io.whorl.core.version.DotSet;
 import io.whorl.core.version.DotSet.DotSetBuilder;
 import io.whorl.core.version.MalformedBytesException;
 import io.whorl.core.version.Record;
+import io.whorl.core.version.Sibling;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -28,6 +29,12 @@ import java.util.function.Predicate;
 public final class DotLog {
     /** The maximum number of dots in one response, and so the number of log entries read for it. */
     private static final int MAX_DOTS_PER_RESPONSE = 4_096;
+
+    /**
+     * A range of up to this many dots is read by key. A follower asks for the few newest dots of each actor, which the
+     * storage engine has in memory, and opening a cursor costs more than looking them up.
+     */
+    private static final int MAX_DOTS_LOOKED_UP = 16;
 
     private final ReplicaId replica;
     private final StorageEngine storage;
@@ -229,19 +236,20 @@ public final class DotLog {
         if (missing.retiredThrough() != 0 || !dots().containsAll(missing)) {
             return new MissingRecords(List.of(), true, false);
         }
-        Map<ByteKey, DotSetBuilder> byKey = new TreeMap<>();
-        List<ByteKey> order = new ArrayList<>();
-        boolean more = collect(missing, byKey, order);
-        List<ReplicaMessage.KeyedRecord> entries = new ArrayList<>(order.size());
+        Map<ByteKey, List<Dot>> byKey = new LinkedHashMap<>();
+        boolean more = collect(missing, byKey);
+        List<ReplicaMessage.KeyedRecord> entries = new ArrayList<>(byKey.size());
         long bytes = 0;
-        for (ByteKey key : order) {
+        for (Map.Entry<ByteKey, List<Dot>> entry : byKey.entrySet()) {
             if (bytes >= maxBytes) {
                 return new MissingRecords(entries, false, true);
             }
-            Record record = records.apply(key.bytes());
+            byte[] key = entry.getKey().bytes();
+            List<Dot> keyDots = entry.getValue();
+            Record record = records.apply(key);
             entries.add(new ReplicaMessage.KeyedRecord(
-                    key.bytes(), record, byKey.get(key).build()));
-            bytes += key.bytes().length + bytes(record);
+                    key, record, keyDots.size() == 1 ? DotSet.of(keyDots.get(0)) : DotSet.of(keyDots)));
+            bytes += key.length + bytes(record);
         }
         return new MissingRecords(entries, false, more);
     }
@@ -270,32 +278,55 @@ public final class DotLog {
         return last;
     }
 
-    private boolean collect(DotSet missing, Map<ByteKey, DotSetBuilder> byKey, List<ByteKey> order) {
-        int read = 0;
+    /** Adds the dots to their keys. Returns true if there are more dots than a response may have. */
+    private boolean collect(DotSet missing, Map<ByteKey, List<Dot>> byKey) {
+        long capacity = MAX_DOTS_PER_RESPONSE;
         for (DotRange range : missing.ranges()) {
-            byte[] from = ReplicaKeys.dot(replica, range.actor(), range.from());
-            byte[] to = ReplicaKeys.after(ReplicaKeys.dot(replica, range.actor(), range.to()));
-            try (StorageEngine.Cursor cursor = storage.scan(Space.DOTS, from, to)) {
-                while (cursor.next()) {
-                    if (read++ == MAX_DOTS_PER_RESPONSE) {
-                        return true;
-                    }
-                    ByteKey key = new ByteKey(StoredValueCodec.openKey(cursor.value()));
-                    DotSetBuilder keyDots = byKey.get(key);
-                    if (keyDots == null) {
-                        keyDots = DotSet.builder();
-                        byKey.put(key, keyDots);
-                        order.add(key);
-                    }
-                    keyDots.add(ReplicaKeys.dotOf(cursor.key()));
-                }
+            long count = Math.min(capacity, range.to() - range.from() + 1);
+            if (count <= MAX_DOTS_LOOKED_UP) {
+                lookUp(range.actor(), range.from(), count, byKey);
+            } else {
+                scan(range.actor(), range.from(), count, byKey);
+            }
+            capacity -= count;
+            if (capacity == 0) {
+                return missing.size() > MAX_DOTS_PER_RESPONSE;
             }
         }
         return false;
     }
 
+    private void lookUp(Actor actor, long first, long count, Map<ByteKey, List<Dot>> byKey) {
+        for (long i = 0; i < count; i++) {
+            Dot dot = new Dot(actor, first + i);
+            byte[] entry = storage.get(Space.DOTS, ReplicaKeys.dot(replica, dot));
+            if (entry != null) {
+                addEntry(dot, entry, byKey);
+            }
+        }
+    }
+
+    private void scan(Actor actor, long first, long count, Map<ByteKey, List<Dot>> byKey) {
+        byte[] from = ReplicaKeys.dot(replica, actor, first);
+        byte[] to = ReplicaKeys.after(ReplicaKeys.dot(replica, actor, first + count - 1));
+        try (StorageEngine.Cursor cursor = storage.scan(Space.DOTS, from, to)) {
+            while (cursor.next()) {
+                addEntry(ReplicaKeys.dotOf(cursor.key()), cursor.value(), byKey);
+            }
+        }
+    }
+
+    private static void addEntry(Dot dot, byte[] entry, Map<ByteKey, List<Dot>> byKey) {
+        byKey.computeIfAbsent(new ByteKey(StoredValueCodec.openKey(entry)), key -> new ArrayList<>(1))
+                .add(dot);
+    }
+
     /** Returns the approximate size of a record in bytes. */
     static long bytes(Record record) {
-        return record.siblings().stream().mapToLong(s -> s.value().length + 32L).sum();
+        long bytes = 0;
+        for (Sibling sibling : record.siblings()) {
+            bytes += sibling.value().length + 32L;
+        }
+        return bytes;
     }
 }

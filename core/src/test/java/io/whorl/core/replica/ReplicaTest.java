@@ -296,6 +296,30 @@ class ReplicaTest {
         assertThat(pages).isGreaterThan(5);
     }
 
+    @Test
+    void a_pull_covers_at_most_4096_dots_whether_it_scans_them_or_looks_them_up() {
+        for (int i = 0; i < 4_200; i++) {
+            put(replica, "k" + i % 3, "v");
+        }
+        Actor actor = replica.seen().actors().get(0);
+        for (int lacking : new int[] {1, 16, 17, 4_095, 4_096, 4_097}) {
+            // The peer has dot 4,196 in the second case, which makes a long range and a short one.
+            for (DotSet gap : List.of(DotSet.empty(), DotSet.range(actor, 4_196, 4_196))) {
+                DotSet peer =
+                        DotSet.range(actor, 1, 4_200 - lacking - gap.size()).join(gap);
+                DotSet lacked = replica.seen().minus(peer);
+
+                MissingRecords missing = replica.repair().missing(peer, LARGE_PAGE_BYTES);
+
+                DotSet covered =
+                        missing.entries().stream().map(entry -> entry.dots()).reduce(DotSet.empty(), DotSet::join);
+                assertThat(lacked.containsAll(covered)).isTrue();
+                assertThat(covered.size()).isEqualTo(Math.min(4_096, lacked.size()));
+                assertThat(missing.more()).isEqualTo(lacked.size() > 4_096);
+            }
+        }
+    }
+
     private MissingRecords next(Replica behind) {
         return replica.repair().missing(behind.seen(), 200);
     }
