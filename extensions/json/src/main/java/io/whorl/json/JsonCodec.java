@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
@@ -32,6 +33,10 @@ import java.util.Objects;
  * it writes as ISO 8601 text. It ignores unknown fields, because two versions of an application run side by side during
  * a deployment. A missing field becomes null, zero or an empty {@code Optional}. The older version drops the fields that
  * it does not know when it writes a value back.
+ *
+ * <p>Of a record, the default mapper stores the components, and ignores other methods that are named like getters. A
+ * bean's property must be a public field, or have a getter and either a setter or a field of the same name. Other fields
+ * are not restored.
  *
  * <p>The codec decodes the first value that it encodes. A type that Jackson can write but not read is therefore rejected
  * before any value is stored.
@@ -87,6 +92,9 @@ public final class JsonCodec<T> implements Codec<T> {
         return JsonMapper.builder(
                         JsonFactory.builder().streamReadConstraints(anyString).build())
                 .addModules(new JavaTimeModule(), new Jdk8Module())
+                .accessorNaming(new RecordComponentNaming())
+                // Otherwise a second getter of the same list adds its elements again whenever the value is read.
+                .disable(MapperFeature.USE_GETTERS_AS_SETTERS)
                 .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                 .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
                 .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)

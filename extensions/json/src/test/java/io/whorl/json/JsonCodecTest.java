@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
@@ -17,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -40,6 +43,44 @@ class JsonCodecTest {
             if ("hunter2".equals(userName)) {
                 throw new IllegalArgumentException("not a name: " + userName);
             }
+        }
+    }
+
+    record Playlist(List<String> songs, boolean isShared) {
+        public List<String> getAll() {
+            return songs;
+        }
+
+        public String getFirst() {
+            return songs.get(0);
+        }
+
+        public boolean isEmpty() {
+            return songs.isEmpty();
+        }
+    }
+
+    record Invoice(@JsonProperty("net_price") int net, String note) {
+        @JsonProperty
+        public int getGross() {
+            return 2 * net;
+        }
+
+        @JsonIgnore
+        public String getNote() {
+            return "note: " + note;
+        }
+    }
+
+    static final class Album {
+        private final List<String> songs = new ArrayList<>();
+
+        public List<String> getSongs() {
+            return songs;
+        }
+
+        public List<String> getTracks() {
+            return songs;
         }
     }
 
@@ -82,6 +123,35 @@ class JsonCodecTest {
                 new BigDecimal("19.90"));
         Codec<Various> codec = JsonCodec.of(Various.class);
         assertThat(codec.decode(codec.encode(value))).isEqualTo(value);
+    }
+
+    @Test
+    void stores_only_the_components_of_a_record() {
+        Codec<Playlist> codec = JsonCodec.of(Playlist.class);
+        Playlist playlist = new Playlist(List.of("a"), true);
+        Playlist empty = new Playlist(List.of(), false);
+
+        assertThat(codec.encode(playlist)).asString(UTF_8).isEqualTo("{\"songs\":[\"a\"],\"isShared\":true}");
+        assertThat(codec.decode(codec.encode(playlist))).isEqualTo(playlist);
+        assertThat(codec.decode(codec.encode(empty))).isEqualTo(empty);
+    }
+
+    @Test
+    void respects_the_annotations_of_a_record() {
+        Codec<Invoice> codec = JsonCodec.of(Invoice.class);
+        byte[] json = codec.encode(new Invoice(3, "paid"));
+
+        assertThat(json).asString(UTF_8).contains("\"net_price\":3", "\"gross\":6");
+        assertThat(codec.decode(json)).isEqualTo(new Invoice(3, "paid"));
+    }
+
+    @Test
+    void a_second_getter_of_a_list_does_not_duplicate_its_elements() {
+        Codec<Album> codec = JsonCodec.of(Album.class);
+        Album album = new Album();
+        album.getSongs().add("a");
+
+        assertThat(codec.decode(codec.encode(album)).getSongs()).containsExactly("a");
     }
 
     @Test
