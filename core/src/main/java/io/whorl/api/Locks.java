@@ -14,6 +14,9 @@ import java.util.Optional;
  *
  * <p>No waiter starves. The nodes and clients that wait for a lock get it in the order of their arrival, and so do the
  * threads of each of them. A waiter that has died delays the next caller once, normally by less than a second.
+ *
+ * <p>Keep locks in a bucket of their own. If a key holds an ordinary register, every method throws
+ * {@link BucketMismatchException} and leaves the register unchanged.
  */
 public interface Locks {
 

@@ -223,6 +223,22 @@ class LockFairnessTest {
     }
 
     @Test
+    @Tag("slow")
+    void a_waiter_that_is_interrupted_before_its_entry_is_acknowledged_leaves_the_queue() {
+        locks(0).acquire(KEY, LEASE, TIMEOUT);
+        Locks distant = locks(1);
+        // Nodes 0 and 2 show the entry while the acknowledgement is still on its way to node 1.
+        cluster.slow(0, 1, Duration.ofMillis(200));
+        cluster.slow(2, 1, Duration.ofMillis(200));
+        Future<Lock> waiter = threads.submit(() -> distant.acquire(KEY, LEASE, TIMEOUT));
+        awaitWaiters(1);
+
+        waiter.cancel(true);
+
+        awaitWaiters(0);
+    }
+
+    @Test
     void a_waiter_gets_the_lock_of_an_owner_of_an_older_release_without_disturbing_it() throws Exception {
         byte[] oldOwner = ByteBuffer.allocate(3 * Long.BYTES)
                 .putLong(LEASE.toNanos())

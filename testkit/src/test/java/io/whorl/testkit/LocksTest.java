@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whorl.WhorlClient;
+import io.whorl.api.BucketMismatchException;
 import io.whorl.api.Codec;
+import io.whorl.api.Held;
 import io.whorl.api.Lock;
 import io.whorl.api.LockHeldException;
 import io.whorl.api.Locks;
@@ -13,11 +15,13 @@ import io.whorl.api.RequestInterruptedException;
 import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -333,5 +337,28 @@ class LocksTest {
         assertThatThrownBy(() -> locks(0).acquire("foreign", LONG_LEASE, Duration.ZERO))
                 .hasMessageContaining("another process");
         lock.close();
+    }
+
+    @ParameterizedTest(name = "{0} bytes")
+    @ValueSource(ints = {0, 8, 24, 32, 40, 100})
+    void no_call_on_a_lock_changes_an_ordinary_register(int size) {
+        for (byte filler : new byte[] {0, 'a', -1}) {
+            String key = "seat-" + size + "-" + filler;
+            byte[] value = new byte[size];
+            Arrays.fill(value, filler);
+            long version =
+                    registers(0).putIfAbsent(key, value).current().orElseThrow().version();
+
+            for (ThrowingCallable call : List.<ThrowingCallable>of(
+                    () -> locks(0).isLocked(key),
+                    () -> locks(1).tryAcquire(key, LONG_LEASE),
+                    () -> locks(2).acquire(key, LONG_LEASE, TIMEOUT),
+                    () -> cluster.client().locks("jobs").forceRelease(key))) {
+                assertThatThrownBy(call)
+                        .isInstanceOf(BucketMismatchException.class)
+                        .hasMessageContainingAll(key, "'jobs'", "not a lock");
+            }
+            assertThat(registers(0).get(key).map(Held::version)).contains(version);
+        }
     }
 }

@@ -13,7 +13,6 @@ import io.whorl.api.RequestKind;
 import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.StorageFullException;
 import io.whorl.core.message.Callback;
-import io.whorl.core.message.Failure;
 import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.register.RegisterResult;
 import io.whorl.internal.register.LocalLockTurns.LockName;
@@ -111,7 +110,7 @@ final class LockAcquisition {
         this.self = LockOwnership.newOwner(lease);
         this.wait = wait;
         this.deadline = System.nanoTime() + TimeUnit.NANOSECONDS.convert(wait);
-        this.queue = new LockQueue(ops, ops.encoding().key(key), locks.id());
+        this.queue = new LockQueue(ops, locks, ops.encoding().key(key), self);
     }
 
     Lock acquire() {
@@ -151,7 +150,7 @@ final class LockAcquisition {
             try {
                 lock = attemptUnlessClosing();
                 if (lock.isEmpty() && isFirstLocally && !isPastDeadline()) {
-                    queue.join(self);
+                    queue.join();
                 }
             } catch (QuorumUnavailableException
                     | RequestTimedOutException
@@ -282,27 +281,10 @@ final class LockAcquisition {
 
     /** Wraps the callback of a write that is about to be sent. */
     private Callback<RegisterResult> watch(Callback<RegisterResult> callback) {
-        CompletableFuture<Void> ended = new CompletableFuture<>();
-        lastWrite = ended;
+        WatchedCallback<RegisterResult> watched = new WatchedCallback<>(callback);
+        lastWrite = watched.ended();
         mayOwn = true;
-        return new Callback<>() {
-            @Override
-            public void onSuccess(RegisterResult result) {
-                callback.onSuccess(result);
-                ended.complete(null);
-            }
-
-            @Override
-            public void onFailure(Failure failure) {
-                callback.onFailure(failure);
-                ended.complete(null);
-            }
-
-            @Override
-            public boolean isAwaited() {
-                return callback.isAwaited();
-            }
-        };
+        return watched;
     }
 
     private void start(LockHandle lock) {

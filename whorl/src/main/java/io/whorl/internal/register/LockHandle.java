@@ -310,4 +310,9 @@ final class LockHandle implements Lock {
         release.start(version());
         return release;
     }
+
+    @Override
+    public String toString() {
+        return "Lock[" + key + " of " + ops.bucket().name() + ", token " + token() + "]";
+    }
 }

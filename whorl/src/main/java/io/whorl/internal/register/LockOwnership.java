@@ -13,6 +13,9 @@ import java.util.UUID;
  * @param process a random number that identifies the owner's JVM; 0 if the owner runs a version that does not write one
  */
 public record LockOwnership(long leaseNanos, UUID id, long process) {
+    static final Duration MIN_LEASE = Duration.ofMillis(100);
+    static final Duration MAX_LEASE = Duration.ofDays(1);
+
     private static final int BYTES = 5 * Long.BYTES;
 
     /**
@@ -60,7 +63,8 @@ public record LockOwnership(long leaseNanos, UUID id, long process) {
 
     /**
      * Returns a codec that writes five longs: the lease in nanoseconds, the two halves of the id, the process, and a marker.
-     * Older releases write and read only the first three.
+     * Older releases write and read only the first three. Decoding throws {@link ForeignValueException} for any other
+     * value, so that no call on a lock overwrites an application's register.
      */
     public static Codec<LockOwnership> codec() {
         return new Codec<>() {
@@ -77,11 +81,34 @@ public record LockOwnership(long leaseNanos, UUID id, long process) {
 
             @Override
             public LockOwnership decode(byte[] bytes) {
+                if (!isLock(bytes)) {
+                    throw new ForeignValueException();
+                }
                 ByteBuffer in = ByteBuffer.wrap(bytes);
                 long leaseNanos = in.getLong();
                 UUID id = new UUID(in.getLong(), in.getLong());
                 return new LockOwnership(leaseNanos, id, in.hasRemaining() ? in.getLong() : 0);
             }
         };
+    }
+
+    /** A value without the marker is recognized by its length, and by a lease that {@code acquire} accepts. */
+    private static boolean isLock(byte[] bytes) {
+        ByteBuffer in = ByteBuffer.wrap(bytes);
+        if (bytes.length >= BYTES) {
+            return in.getLong(bytes.length - Long.BYTES) == MARKER;
+        }
+        return (bytes.length == 3 * Long.BYTES || bytes.length == 4 * Long.BYTES)
+                && in.getLong(0) >= MIN_LEASE.toNanos()
+                && in.getLong(0) <= MAX_LEASE.toNanos();
+    }
+
+    /** Reports that a register holds an application's value instead of a lock. */
+    static final class ForeignValueException extends IllegalArgumentException {
+        private static final long serialVersionUID = 1L;
+
+        ForeignValueException() {
+            super("the value is not that of a lock");
+        }
     }
 }

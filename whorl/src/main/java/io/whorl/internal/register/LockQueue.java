@@ -9,12 +9,16 @@ import io.whorl.core.register.RegisterRange;
 import io.whorl.core.register.RegisterResult;
 import io.whorl.core.ring.KeyHash;
 import io.whorl.internal.request.Op;
+import io.whorl.internal.request.RequestSender;
 import io.whorl.internal.request.SingleRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.regex.Matcher;
@@ -55,6 +59,8 @@ final class LockQueue {
     private static final int MAX_STAGGERED_WAITERS = 8;
 
     private final RegisterOps<String, LockOwnership> ops;
+    private final LocalLocks locks;
+    private final LockOwnership caller;
     private final String prefix;
     private final int partition;
     private final String requester;
@@ -64,6 +70,12 @@ final class LockQueue {
 
     /** This caller's entry; null while it is not in the queue. */
     private LockWaiter own;
+
+    /**
+     * The entries that this caller may have written without learning the outcome, because it was interrupted or the
+     * write failed. Each future completes when the last write to that key has ended.
+     */
+    private final Map<String, CompletableFuture<Void>> unconfirmed = new HashMap<>();
 
     /** False if the member that serves this client runs a release that cannot list the waiters. */
     private boolean supported = true;
@@ -79,13 +91,15 @@ final class LockQueue {
 
     /**
      * @param lock the encoded name of the lock
-     * @param requesterId identifies this node or client
+     * @param caller the value of this caller's entry
      */
-    LockQueue(RegisterOps<String, LockOwnership> ops, byte[] lock, long requesterId) {
+    LockQueue(RegisterOps<String, LockOwnership> ops, LocalLocks locks, byte[] lock, LockOwnership caller) {
         this.ops = ops;
+        this.locks = locks;
+        this.caller = caller;
         this.prefix = KEY_START + HexFormat.of().toHexDigits(KeyHash.of(lock)) + "/";
         this.partition = ops.partition(lock);
-        this.requester = HexFormat.of().toHexDigits(requesterId);
+        this.requester = HexFormat.of().toHexDigits(locks.id());
     }
 
     /**
@@ -168,19 +182,20 @@ final class LockQueue {
     }
 
     /** Enters this caller at the end of the queue, unless it is in the queue already. */
-    void join(LockOwnership caller) {
+    void join() {
         if (own != null || !supported) {
             return;
         }
         long graceMillis = graceMillis();
         String key = keyInPartition(prefix + requester + "/" + graceMillis + "/");
-        RegisterResult result = send(ops.changeRequest(RegisterOperationType.PUT_IF_ABSENT, key, 0, caller));
+        RegisterResult result = write(RegisterOperationType.PUT_IF_ABSENT, key, 0);
         if (!result.applied()) {
             // The entry of an earlier call has not been removed yet. A new version moves it to the end.
-            result = send(ops.changeRequest(RegisterOperationType.REPLACE, key, result.version(), caller));
+            result = write(RegisterOperationType.REPLACE, key, result.version());
         }
         if (result.applied()) {
             own = new LockWaiter(key, result.version(), requester, graceMillis);
+            unconfirmed.remove(key);
         }
     }
 
@@ -202,8 +217,20 @@ final class LockQueue {
         return start + number;
     }
 
-    private RegisterResult send(RegisterOperation change) {
-        return ops.prepare(change).await();
+    private RegisterResult write(RegisterOperationType type, String key, long version) {
+        RegisterOperation change = ops.changeRequest(type, key, version, caller);
+        RequestSender<RegisterResult> sender = (gateway, callback) -> {
+            WatchedCallback<RegisterResult> watched = new WatchedCallback<>(callback);
+            unconfirmed.put(key, watched.ended());
+            ops.sender(change).send(gateway, watched);
+        };
+        return new SingleRequest<>(
+                        ops.requests(),
+                        "acquiring a lock",
+                        ops.timeoutNanos(),
+                        sender,
+                        Function.<RegisterResult>identity())
+                .await();
     }
 
     /** Starts to remove the waiters that this caller has overtaken by acquiring the lock. */
@@ -217,6 +244,8 @@ final class LockQueue {
             remove(own);
             own = null;
         }
+        unconfirmed.forEach((key, write) -> new LockRelease(ops, locks, key, caller).startAfter(write));
+        unconfirmed.clear();
     }
 
     /** Does not wait for the outcome: an entry that remains is overtaken like that of a dead waiter. */

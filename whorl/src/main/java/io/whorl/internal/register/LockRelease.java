@@ -17,7 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes an owner's value, or the revocation of that owner, from a lock's register, if it is there.
+ * Removes an owner's value, or the revocation of that owner, from a lock's register, if it is there. It removes a
+ * waiter's unconfirmed entry from the {@link LockQueue} in the same way.
  *
  * <p>The steps run on the timer lane. They need neither the caller's thread, which may be interrupted, nor the callback
  * executor, on which the caller may be waiting; and their requests are admitted while the node is closing. A failed

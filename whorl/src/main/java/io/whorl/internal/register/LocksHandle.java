@@ -1,19 +1,23 @@
 package io.whorl.internal.register;
 
+import static io.whorl.internal.register.LockOwnership.MAX_LEASE;
+import static io.whorl.internal.register.LockOwnership.MIN_LEASE;
+
+import io.whorl.api.BucketMismatchException;
+import io.whorl.api.CodecException;
 import io.whorl.api.DurationText;
 import io.whorl.api.Lock;
 import io.whorl.api.Locks;
+import io.whorl.internal.register.LockOwnership.ForeignValueException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.function.Supplier;
 
 /**
  * The handle of a bucket of locks. Each lock is a register that holds its owner and lease. {@link LockAcquisition}
  * decides when a lock can be taken over.
  */
 public final class LocksHandle implements Locks {
-    private static final Duration MIN_LEASE = Duration.ofMillis(100);
-    private static final Duration MAX_LEASE = Duration.ofDays(1);
-
     private final RegisterOps<String, LockOwnership> ops;
     private final LocalLocks locks;
 
@@ -39,17 +43,31 @@ public final class LocksHandle implements Locks {
             throw new IllegalArgumentException(
                     "the time to wait was " + DurationText.of(wait) + "; expected zero, to try once, or more");
         }
-        return new LockAcquisition(ops, locks, key, lease, wait).acquire();
+        return onLock(key, new LockAcquisition(ops, locks, key, lease, wait)::acquire);
     }
 
     @Override
     public boolean isLocked(String key) {
-        return LockState.read(ops, locks, key).owner().isPresent();
+        return onLock(key, () -> LockState.read(ops, locks, key)).owner().isPresent();
     }
 
     @Override
     public boolean forceRelease(String key) {
-        return new LockRevocation(ops, locks, key).run();
+        return onLock(key, new LockRevocation(ops, locks, key)::run);
+    }
+
+    /** Runs a call, and explains its failure if the key belongs to an application's register. */
+    private <T> T onLock(String key, Supplier<T> call) {
+        try {
+            return call.get();
+        } catch (CodecException e) {
+            if (e.getCause() instanceof ForeignValueException) {
+                throw new BucketMismatchException("key '" + key + "' of bucket '" + name()
+                        + "' holds an ordinary register, not a lock, and was left unchanged: open the bucket with"
+                        + " registers(..), and keep locks in a bucket of their own");
+            }
+            throw e;
+        }
     }
 
     @Override

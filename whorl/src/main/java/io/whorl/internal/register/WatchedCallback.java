@@ -1,0 +1,40 @@
+package io.whorl.internal.register;
+
+import io.whorl.core.message.Callback;
+import io.whorl.core.message.Failure;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Passes a request's outcome on, and reports that the request has ended, even if its caller has stopped waiting. An
+ * interrupted caller needs that to undo a write that is still in flight.
+ */
+final class WatchedCallback<T> implements Callback<T> {
+    private final Callback<T> callback;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+    WatchedCallback(Callback<T> callback) {
+        this.callback = callback;
+    }
+
+    /** Returns a future that completes normally when the request has succeeded or failed. */
+    CompletableFuture<Void> ended() {
+        return ended;
+    }
+
+    @Override
+    public void onSuccess(T result) {
+        callback.onSuccess(result);
+        ended.complete(null);
+    }
+
+    @Override
+    public void onFailure(Failure failure) {
+        callback.onFailure(failure);
+        ended.complete(null);
+    }
+
+    @Override
+    public boolean isAwaited() {
+        return callback.isAwaited();
+    }
+}
