@@ -44,6 +44,9 @@ public record BucketOptions(
     /** The maximum N of a bucket. */
     public static final int MAX_REPLICAS = 16;
 
+    /** The smallest bound of a bucket. Below it, hardly any entry fits, so the bucket would evict every write. */
+    public static final long MIN_BOUND_BYTES = 128;
+
     private static final Duration MAX_KEEP_CHANGES = Duration.ofDays(36_525);
 
     public BucketOptions {
@@ -196,9 +199,9 @@ public record BucketOptions(
     }
 
     private static long requireValidMaxBytes(long bytes) {
-        if (bytes < 1) {
-            throw new IllegalArgumentException(
-                    "maxBytes must be positive, but was " + bytes + "; for a bucket without a bound, do not set it");
+        if (bytes < MIN_BOUND_BYTES) {
+            throw new IllegalArgumentException("maxBytes must be at least " + MIN_BOUND_BYTES + ", but was " + bytes
+                    + "; it counts bytes, not entries or megabytes. For a bucket without a bound, do not set it");
         }
         return bytes;
     }
@@ -333,7 +336,7 @@ public record BucketOptions(
          * repair.
          *
          * @param bytes the size of the keys and values on one node, including the storage format's overhead
-         * @throws IllegalArgumentException if the size is not positive
+         * @throws IllegalArgumentException if the size is below {@link #MIN_BOUND_BYTES}
          */
         public Builder maxBytes(long bytes) {
             this.maxBytes = OptionalLong.of(requireValidMaxBytes(bytes));

@@ -75,20 +75,24 @@ class BucketAndRequestOptionsTest {
     void limits_are_validated_and_survive_a_builder() {
         BucketOptions options = BucketOptions.builder()
                 .replicas(5)
-                .maxBytes(1)
+                .maxBytes(128)
                 .keepChanges(Duration.ofNanos(1_500_000))
                 .build();
         assertThat(options.keepChanges()).contains(Duration.ofMillis(1));
         assertThat(options.toBuilder().build()).isEqualTo(options);
         assertThat(options.toBuilder().unbounded().keepNoChanges().build())
                 .isEqualTo(BucketOptions.builder().replicas(5).build());
-        assertThatThrownBy(() -> BucketOptions.builder().maxBytes(0)).hasMessageContaining("maxBytes must be positive");
+        for (long bytes : new long[] {-1, 0, 10, 127}) {
+            assertThatThrownBy(() -> BucketOptions.builder().maxBytes(bytes))
+                    .hasMessageContaining("maxBytes must be at least 128, but was " + bytes);
+        }
         assertThatThrownBy(() -> BucketOptions.builder().keepChanges(Duration.ZERO))
                 .hasMessageContaining("keepChanges must be from");
-        assertThatThrownBy(() -> BucketOptions.builder().maxBytes(1).counters().build())
-                .hasMessageContaining("reset a count");
         assertThatThrownBy(
-                        () -> BucketOptions.builder().maxBytes(1).linearizable().build())
+                        () -> BucketOptions.builder().maxBytes(128).counters().build())
+                .hasMessageContaining("reset a count");
+        assertThatThrownBy(() ->
+                        BucketOptions.builder().maxBytes(128).linearizable().build())
                 .hasMessageContaining("registers");
         assertThatThrownBy(() -> BucketOptions.builder()
                         .keepChanges(Duration.ofHours(1))

@@ -46,6 +46,9 @@ public final class ConfiguredBuckets {
     private static final WhorlProperties.Bucket CACHE_DEFAULTS =
             new WhorlProperties.Bucket(null, null, null, null, null, null, null, false, false, false);
 
+    /** A smaller bound is almost certainly a number whose unit was forgotten, and would evict nearly everything. */
+    private static final DataSize MIN_SIZE = DataSize.ofKilobytes(1);
+
     private final WhorlProperties.Cache cache;
     private final boolean hasCaches;
     private final Map<String, WhorlProperties.Bucket> buckets = new TreeMap<>();
@@ -121,9 +124,10 @@ public final class ConfiguredBuckets {
     }
 
     private static void checkSize(String property, @Nullable DataSize size) {
-        if (size != null && size.toBytes() < 1 && !size.equals(WhorlProperties.UNBOUNDED)) {
+        if (size != null && size.compareTo(MIN_SIZE) < 0 && !size.equals(WhorlProperties.UNBOUNDED)) {
             throw new IllegalArgumentException(
-                    property + " must be a positive size, such as 64MB, or -1 for no bound, but was " + size);
+                    property + " must be a size of at least 1KB, such as 64MB, or -1 for no bound, but was " + size
+                            + ". A number without a unit means bytes");
         }
     }
 

@@ -485,7 +485,9 @@ public final class MessageGenerator {
                 flag(),
                 counters,
                 false,
-                counters || flag() ? OptionalLong.empty() : OptionalLong.of(1 + upTo(1 << 30)),
+                counters || flag()
+                        ? OptionalLong.empty()
+                        : OptionalLong.of(BucketOptions.MIN_BOUND_BYTES + upTo(1 << 30)),
                 flag() ? Optional.empty() : Optional.of(Duration.ofMillis(1 + upTo(1 << 20))));
     }
 

@@ -14,6 +14,8 @@ import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -81,14 +83,15 @@ class CacheBoundTest {
         });
     }
 
-    @Test
-    void a_size_of_zero_fails_the_start() {
+    @ParameterizedTest
+    @CsvSource({"whorl.cache.max-bytes, 0", "whorl.cache.max-bytes, 64", "whorl.buckets.cache-pages.max-bytes, 1000"})
+    void a_size_of_zero_or_a_forgotten_unit_fails_the_start(String property, String size) {
         application
-                .withPropertyValues("whorl.cache.max-bytes=0")
+                .withPropertyValues(property + "=" + size)
                 .run(context -> assertThat(context)
                         .getFailure()
                         .rootCause()
-                        .hasMessageContaining("whorl.cache.max-bytes must be a positive size"));
+                        .hasMessageContaining(property + " must be a size of at least 1KB"));
     }
 
     @Test
