@@ -21,6 +21,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** The production environment, with real files, sockets and threads. */
 final class ProductionEnvironment implements NodeEnvironment {
@@ -80,12 +81,14 @@ final class ProductionEnvironment implements NodeEnvironment {
     private LaneGroup lanes(
             Config config, ThreadFactory threads, Consumer<Throwable> failures, Optional<NettyTransport> transport) {
         int count = config.get(HostOptions.LANES);
-        List<Executor> loops = transport.map(NettyTransport::loops).orElse(List.of());
-        if (transport.isPresent() && layout(config).handsOff()) {
-            return CombiningLaneGroup.handingOff(
-                    count, threads, INBOX_CAPACITY, failures, loops, transport.get()::currentLoop);
+        if (transport.isEmpty()) {
+            return new CombiningLaneGroup(count, threads, INBOX_CAPACITY, failures);
         }
-        return new CombiningLaneGroup(count, threads, INBOX_CAPACITY, failures, loops);
+        List<Executor> loops = transport.get().loops();
+        Supplier<Executor> currentLoop = transport.get()::currentLoop;
+        return layout(config).handsOff()
+                ? CombiningLaneGroup.handingOff(count, threads, INBOX_CAPACITY, failures, loops, currentLoop)
+                : CombiningLaneGroup.onEventLoops(count, threads, INBOX_CAPACITY, failures, loops, currentLoop);
     }
 
     private Optional<NettyTransport> transport(Config config, Function<String, ThreadFactory> threads) {

@@ -82,6 +82,21 @@ public final class CombiningLaneGroup implements LaneGroup {
                 count, threads, capacity, failures, loops, lanes -> new HandOffPolicy(lanes, currentLoop));
     }
 
+    /**
+     * Starts lanes that an event loop runs after it has read from all its sockets, however many lanes have work. The
+     * parameters are those of {@link #handingOff}.
+     */
+    public static CombiningLaneGroup onEventLoops(
+            int count,
+            ThreadFactory threads,
+            int capacity,
+            Consumer<Throwable> failures,
+            List<? extends Executor> loops,
+            Supplier<Executor> currentLoop) {
+        return new CombiningLaneGroup(
+                count, threads, capacity, failures, loops, lanes -> HandOffPolicy.never(currentLoop));
+    }
+
     @Override
     public Lane cluster() {
         return cluster;

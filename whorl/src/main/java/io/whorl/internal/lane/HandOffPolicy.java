@@ -14,11 +14,12 @@ import java.util.function.Supplier;
  * as soon as the load ends.
  *
  * <p>An event loop that ran each task at once would never see a second lane with work, however many messages were
- * waiting in its sockets. An event loop therefore first distributes all that it has read, and decides afterwards.
+ * waiting in its sockets. An event loop therefore first distributes all that it has read, and decides afterwards. That
+ * also pays off if it never hands off, because the writes from all its sockets then share one group commit.
  */
 final class HandOffPolicy {
-    /** Never hands off. Without processors to spare, another thread could not run at the same time anyway. */
-    static final HandOffPolicy NEVER = new HandOffPolicy(List.of(), () -> null);
+    /** Never hands off, and knows no event loop. */
+    static final HandOffPolicy NEVER = never(() -> null);
 
     private final List<CombiningLane> lanes;
     private final Supplier<Executor> currentLoop;
@@ -30,6 +31,11 @@ final class HandOffPolicy {
     HandOffPolicy(List<CombiningLane> lanes, Supplier<Executor> currentLoop) {
         this.lanes = lanes;
         this.currentLoop = currentLoop;
+    }
+
+    /** Returns a policy that never hands off. Without processors to spare, no other thread could run anyway. */
+    static HandOffPolicy never(Supplier<Executor> currentLoop) {
+        return new HandOffPolicy(List.of(), currentLoop);
     }
 
     /** Returns true if the lane's own thread should run the lane's tasks. */
