@@ -108,10 +108,15 @@ final class BucketMirror {
             if (progress.isStopped()) {
                 throw new IllegalStateException("the mirror is closed");
             } else if (status.state() == MirrorState.BLOCKED) {
-                throw new BackupException(status.problem().orElseThrow());
+                throw new BackupException("the mirror of bucket '" + name + "' is blocked: "
+                        + status.problem().orElseThrow());
             } else if (deadline - System.nanoTime() <= 0) {
                 throw new BackupException("bucket '" + name + "' of the spare is not current yet: "
-                        + status.problem().orElse(standsBy ? "another mirror writes it" : "changes are outstanding"));
+                        + status.problem()
+                                .orElse(
+                                        standsBy
+                                                ? "another mirror writes it"
+                                                : "changes are outstanding, or a cluster has not responded"));
             }
             TimeUnit.MILLISECONDS.sleep(SESSION_POLL_MILLIS);
         }

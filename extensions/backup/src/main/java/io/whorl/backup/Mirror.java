@@ -3,6 +3,7 @@ package io.whorl.backup;
 import io.whorl.BucketOperations;
 import io.whorl.backup.mirror.MirrorGuard;
 import io.whorl.backup.mirror.MirrorRejectedException;
+import io.whorl.backup.mirror.MirrorSourceException;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -55,8 +56,9 @@ public final class Mirror {
 
     /**
      * Returns a copy of this mirror that takes over buckets of the spare which hold other data. <b>Keys that the source
-     * lacks are removed from them.</b> This applies only to buckets that are {@linkplain #bucket named}, as they are
-     * when the mirror starts, and never to a source bucket that is empty.
+     * lacks are removed from them.</b> The mirror copies and compares everything instead of resuming, so it also undoes
+     * what others have written to a mirrored bucket. This applies only to buckets that are {@linkplain #bucket named},
+     * as they are when the mirror starts, and never to a source bucket that is empty.
      */
     public Mirror overwrite() {
         return new Mirror(source, buckets, true);
@@ -84,6 +86,8 @@ public final class Mirror {
             buckets.forEach(guard::check);
         } catch (MirrorRejectedException e) {
             throw new BackupException(e.getMessage(), e);
+        } catch (MirrorSourceException e) {
+            throw e.failure();
         }
         return RunningMirror.start(guard, buckets);
     }

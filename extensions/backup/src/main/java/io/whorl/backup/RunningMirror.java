@@ -2,6 +2,7 @@ package io.whorl.backup;
 
 import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.WhorlException;
+import io.whorl.backup.mirror.CheckpointStore;
 import io.whorl.backup.mirror.MirrorGuard;
 import java.time.Duration;
 import java.util.Comparator;
@@ -73,7 +74,9 @@ public final class RunningMirror implements AutoCloseable {
         return guard.source().buckets().entrySet().stream()
                 .filter(bucket -> {
                     boolean holdsRegisters = bucket.getValue().linearizable();
-                    if (holdsRegisters && reportedRegisters.add(bucket.getKey())) {
+                    if (holdsRegisters
+                            && !CheckpointStore.isOwnBucket(bucket.getKey())
+                            && reportedRegisters.add(bucket.getKey())) {
                         LOG.warn("The mirror leaves out bucket '{}', which holds registers or locks", bucket.getKey());
                     }
                     return !holdsRegisters;

@@ -16,6 +16,7 @@ import io.whorl.api.Codec;
 import io.whorl.api.Counters;
 import io.whorl.api.KeyEvent;
 import io.whorl.api.Registers;
+import io.whorl.api.RequestKind;
 import io.whorl.api.Subscription;
 import io.whorl.api.Versioned;
 import io.whorl.api.View;
@@ -25,6 +26,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -33,6 +35,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 @Timeout(300)
@@ -72,6 +76,25 @@ class MirrorTest {
 
     private static void awaitState(RunningMirror mirror, MirrorState state) {
         await().atMost(LONG).until(() -> mirror.status().get("carts").state() == state);
+    }
+
+    private void awaitSavedToken() {
+        Registers<String, String> checkpoints = spare.registers("whorl-mirror", Codec.utf8(), Codec.utf8());
+        await("a token is saved")
+                .atMost(LONG)
+                .until(() -> !checkpoints.get("carts").orElseThrow().value().endsWith(" "));
+    }
+
+    /** Leaves a position from which a later mirror has nothing to copy. */
+    private void mirrorTwoCarts() {
+        source.createBucket(
+                "carts",
+                BucketOptions.builder().keepChanges(Duration.ofHours(1)).build());
+        carts(source).putAll(Map.of("alice", "book", "bob", "pen"));
+        try (RunningMirror mirror = Mirror.of(source).to(spare)) {
+            mirror.awaitCurrent(LONG);
+            awaitSavedToken();
+        }
     }
 
     private static void assertRejected(Mirror mirror, BucketOperations target, String message) {
@@ -165,10 +188,7 @@ class MirrorTest {
         visits(source).add("gone", 1);
         try (RunningMirror mirror = Mirror.of(source).to(spare)) {
             mirror.awaitCurrent(LONG);
-            Registers<String, String> checkpoints = spare.registers("whorl-mirror", Codec.utf8(), Codec.utf8());
-            await("a token is saved")
-                    .atMost(LONG)
-                    .until(() -> !checkpoints.get("carts").orElseThrow().value().endsWith(" "));
+            awaitSavedToken();
         }
         carts(source).delete("deleted");
         carts(source).delete("both", first);
@@ -179,6 +199,64 @@ class MirrorTest {
         assertThat(contents(spare)).isEqualTo(Map.of("kept", "1", "both", "second"));
         assertThat(carts(spare).fetch("both").values()).containsExactly("second");
         assertThat(visits(spare).scan().stream()).containsExactly(Map.entry("home", 7L));
+    }
+
+    @Test
+    void overwriting_undoes_what_others_have_written_to_a_mirrored_bucket() {
+        mirrorTwoCarts();
+        carts(spare).delete("alice");
+        carts(spare).putAll(Map.of("bob", "drill", "carol", "drill"));
+
+        catchUp(Mirror.of(source).bucket("carts").overwrite(), spare);
+
+        assertThat(contents(spare)).isEqualTo(Map.of("alice", "book", "bob", "pen"));
+    }
+
+    @Test
+    void overwriting_never_erases_a_mirrored_bucket_for_an_empty_source() {
+        mirrorTwoCarts();
+        carts(source).clear();
+
+        assertRejected(Mirror.of(source).bucket("carts").overwrite(), spare, "is empty");
+        assertThat(contents(spare)).hasSize(2);
+    }
+
+    @Test
+    void a_bucket_that_was_cleared_in_the_spare_is_copied_again() {
+        mirrorTwoCarts();
+        carts(spare).clear();
+
+        catchUp(Mirror.of(source), spare);
+
+        assertThat(contents(spare)).isEqualTo(Map.of("alice", "book", "bob", "pen"));
+    }
+
+    @Test
+    void the_checks_do_not_send_a_request_for_each_key() {
+        Map<String, String> many = IntStream.range(0, 500).boxed().collect(Collectors.toMap(i -> "k" + i, i -> "v"));
+        carts(source).put("alice", "book");
+        carts(spare).putAll(many);
+        long before = spare.metrics().requests(RequestKind.GET).total();
+
+        assertRejected(Mirror.of(source).bucket("carts"), spare, "no mirror has written");
+
+        assertThat(spare.metrics().requests(RequestKind.GET).total() - before).isLessThan(50);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"source", "spare"})
+    void a_problem_names_its_cluster(String failing) {
+        carts(source).put("alice", "book");
+        try (RunningMirror mirror = Mirror.of(source).bucket("carts").to(spare)) {
+            mirror.awaitCurrent(LONG);
+
+            (failing.equals("source") ? source : spare).close();
+
+            String problem = await().atMost(LONG)
+                    .until(() -> mirror.status().get("carts").problem(), Optional::isPresent)
+                    .orElseThrow();
+            assertThat(problem).startsWith("in the " + failing + ", ");
+        }
     }
 
     @Test

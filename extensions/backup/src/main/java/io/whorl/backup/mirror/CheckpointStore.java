@@ -25,6 +25,11 @@ public final class CheckpointStore {
         this.bucket = bucket;
     }
 
+    /** Returns true for the buckets in which mirrors keep their checkpoints and locks. */
+    public static boolean isOwnBucket(String name) {
+        return name.equals(CHECKPOINTS) || name.equals(LOCKS);
+    }
+
     /** Acquires the bucket's lock, unless another mirror holds it. */
     public Optional<Lock> tryLock() {
         return spare.locks(LOCKS).tryAcquire(bucket, LEASE);
@@ -42,13 +47,14 @@ public final class CheckpointStore {
                 : Optional.empty();
     }
 
-    /** Makes a new session the owner. The position is kept if it belongs to these two buckets. */
-    MirrorCheckpoint claim(String sourceId, String spareId) {
+    /** Makes a new session the owner. The position is kept if that is asked for, and it belongs to these two buckets. */
+    MirrorCheckpoint claim(String sourceId, String spareId, boolean keepsPosition) {
         String owner = UUID.randomUUID().toString();
         return registers()
                 .update(
                         bucket,
-                        stored -> stored.filter(checkpoint -> checkpoint.connects(sourceId, spareId)
+                        stored -> stored.filter(checkpoint -> keepsPosition
+                                        && checkpoint.connects(sourceId, spareId)
                                         && !checkpoint.token().isEmpty())
                                 .orElseGet(() -> MirrorCheckpoint.fromBeginning(sourceId, spareId))
                                 .ownedBy(owner))

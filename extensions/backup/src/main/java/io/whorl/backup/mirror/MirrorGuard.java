@@ -1,5 +1,7 @@
 package io.whorl.backup.mirror;
 
+import static io.whorl.backup.mirror.MirrorSourceException.fromSource;
+
 import io.whorl.BucketOperations;
 import io.whorl.ClusterMember;
 import io.whorl.Whorl;
@@ -10,6 +12,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -24,6 +27,9 @@ public final class MirrorGuard {
 
     /** The permission to overwrite holds only for the two buckets that had the name at the first check. */
     private final Map<String, List<String>> idsAtStart = new ConcurrentHashMap<>();
+
+    /** The buckets whose overwrite has begun. From then on their checkpoints say what is left to do. */
+    private final Set<String> overwritten = ConcurrentHashMap.newKeySet();
 
     public MirrorGuard(BucketOperations source, BucketOperations spare, boolean overwrites) {
         this.source = source;
@@ -66,10 +72,11 @@ public final class MirrorGuard {
      * Returns the id of the source's bucket.
      *
      * @throws MirrorRejectedException if the bucket must not be mirrored
+     * @throws MirrorSourceException if a request to the source fails
      */
     public String check(String name) {
-        String sourceId = source.bucketIds().get(name);
-        BucketOptions options = source.buckets().get(name);
+        String sourceId = fromSource(source::bucketIds).get(name);
+        BucketOptions options = fromSource(source::buckets).get(name);
         if (sourceId == null || options == null) {
             throw new MirrorRejectedException("the source has no bucket '" + name
                     + "'. If it was dropped, the spare keeps its copy until you drop it there too");
@@ -94,8 +101,10 @@ public final class MirrorGuard {
         Optional<MirrorCheckpoint> checkpoint = new CheckpointStore(spare, name)
                 .read()
                 .filter(stored -> stored.spareId().equals(spareId));
-        if (checkpoint.filter(stored -> stored.connects(sourceId, spareId)).isPresent()
-                || MirroredBucket.open(spare, name, existing).isEmpty()) {
+        boolean resumes =
+                checkpoint.filter(stored -> stored.connects(sourceId, spareId)).isPresent()
+                        && !isOverwriteDue(name, sourceId, spareId);
+        if (resumes || MirroredBucket.open(spare, name, existing).isEmpty()) {
             return sourceId;
         }
         if (!mayOverwrite) {
@@ -106,11 +115,23 @@ public final class MirrorGuard {
                     + ", and is left as it is. To replace that data, drop the bucket in the spare, or start the"
                     + " mirror for this bucket with overwrite(), or --overwrite");
         }
-        if (MirroredBucket.open(source, name, options).isEmpty()) {
+        if (fromSource(() -> MirroredBucket.open(source, name, options).isEmpty())) {
             throw new MirrorRejectedException("bucket '" + name + "' of the source is empty, so overwriting would"
                     + " only erase the spare's data. If you want that, drop the bucket in the spare");
         }
         return sourceId;
+    }
+
+    /**
+     * Returns true if the next session must discard the saved position. An application may have written to the spare
+     * since it was saved, and the source's stream knows nothing of that.
+     */
+    boolean isOverwriteDue(String name, String sourceId, String spareId) {
+        return List.of(sourceId, spareId).equals(idsAtStart.get(name)) && !overwritten.contains(name);
+    }
+
+    void onOverwriteBegun(String name) {
+        overwritten.add(name);
     }
 
     private static void requireSameKind(String name, BucketOptions options, BucketOptions existing) {
@@ -125,20 +146,22 @@ public final class MirrorGuard {
 
     /** Two mirrors in opposite directions would pass every change back and forth, and undo newer ones. */
     private void requireOneWay(String name, String sourceId, String spareId) {
+        if (fromSource(() -> isMirroredBack(name, sourceId, spareId))) {
+            throw new MirrorRejectedException("bucket '" + name + "' is being mirrored in the opposite direction."
+                    + " A mirror goes one way; stop the other one first");
+        }
+    }
+
+    private boolean isMirroredBack(String name, String sourceId, String spareId) {
         CheckpointStore reverse = new CheckpointStore(source, name);
-        boolean isMirroredBack;
         try {
-            isMirroredBack = reverse.read()
+            return reverse.read()
                             .filter(stored -> stored.connects(spareId, sourceId))
                             .isPresent()
                     && reverse.isLocked();
         } catch (AccessDeniedException e) {
             // A client with the right to read only the mirrored buckets cannot tell.
-            isMirroredBack = false;
-        }
-        if (isMirroredBack) {
-            throw new MirrorRejectedException("bucket '" + name + "' is being mirrored in the opposite direction."
-                    + " A mirror goes one way; stop the other one first");
+            return false;
         }
     }
 }

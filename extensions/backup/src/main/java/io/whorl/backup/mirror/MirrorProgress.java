@@ -51,7 +51,9 @@ public final class MirrorProgress {
             if (previous == null) {
                 LOG.warn("The mirror of bucket '{}' is retrying: {}", bucket, problem);
             }
-        } else if (previous == null || previous.getClass() != thrown.getClass()) {
+        } else if (previous == null
+                || MirrorFailures.isTransient(previous)
+                || previous.getClass() != thrown.getClass()) {
             if (MirrorFailures.isExpected(thrown)) {
                 LOG.error("The mirror of bucket '{}' is blocked: {}", bucket, problem);
             } else {

@@ -1,5 +1,7 @@
 package io.whorl.backup.mirror;
 
+import static io.whorl.backup.mirror.MirrorSourceException.fromSource;
+
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Changes;
 import io.whorl.api.KeyEvent;
@@ -104,23 +106,27 @@ public final class MirrorSession implements AutoCloseable {
         this.lock = lock;
         this.progress = progress;
         String sourceId = guard.check(name);
-        BucketOptions options = present(guard.source().buckets().get(name));
+        BucketOptions options = present(fromSource(guard.source()::buckets).get(name));
         if (!guard.spare().buckets().containsKey(name)) {
             guard.spare().createBucket(name, options);
         }
-        this.checkpoint =
-                checkpoints.claim(sourceId, present(guard.spare().bucketIds().get(name)));
-        this.source = MirroredBucket.open(guard.source(), name, options);
+        String spareId = present(guard.spare().bucketIds().get(name));
+        this.source = fromSource(() -> MirroredBucket.open(guard.source(), name, options));
         this.spare = MirroredBucket.open(
                 guard.spare(), name, present(guard.spare().buckets().get(name)));
+        // An empty bucket may have been cleared, so a saved position does not describe it.
+        boolean isEmpty = spare.isEmpty();
+        this.checkpoint =
+                checkpoints.claim(sourceId, spareId, !isEmpty && !guard.isOverwriteDue(name, sourceId, spareId));
+        guard.onOverwriteBegun(name);
         // A handle stays bound to its bucket, so from here on no request can reach a namesake.
         if (!bucketsAreUnchanged()) {
             throw dropped();
         }
-        if (checkpoint.needsComparison() && spare.isEmpty()) {
+        if (isEmpty) {
             checkpoint = checkpoint.at("", false);
         }
-        this.stream = subscribe(source);
+        this.stream = fromSource(() -> subscribe(source));
         this.subscribedAt = System.nanoTime();
         this.checkedAt = subscribedAt;
         if (checkpoint.needsComparison()) {
@@ -238,7 +244,8 @@ public final class MirrorSession implements AutoCloseable {
 
     private boolean bucketsAreUnchanged() {
         return checkpoint.connects(
-                guard.source().bucketIds().get(name), guard.spare().bucketIds().get(name));
+                fromSource(guard.source()::bucketIds).get(name),
+                guard.spare().bucketIds().get(name));
     }
 
     private void requireUnchangedBuckets() {
@@ -253,7 +260,7 @@ public final class MirrorSession implements AutoCloseable {
             requireActive();
             try {
                 return request.get();
-            } catch (WhorlException e) {
+            } catch (WhorlException | MirrorSourceException e) {
                 if (!MirrorFailures.isTransient(e)) {
                     if (bucketsAreUnchanged()) {
                         throw e;
@@ -370,7 +377,7 @@ public final class MirrorSession implements AutoCloseable {
 
     /** Writes those keys whose values in the spare differ from the source's. */
     private void repair(List<ByteBuffer> keys, List<KeyCopy> actual) {
-        List<KeyCopy> expected = retry(() -> source.readFromReachable(keys));
+        List<KeyCopy> expected = retry(() -> fromSource(() -> source.readFromReachable(keys)));
         List<KeyCopy> differing = new ArrayList<>();
         for (int i = 0; i < keys.size(); i++) {
             if (!expected.get(i).hasSameValues(actual.get(i))) {

@@ -67,7 +67,7 @@ abstract sealed class MirroredBucket<V> permits MirroredValues, MirroredCounters
     abstract void write(List<KeyCopy> copies, LongSupplier clock);
 
     final boolean isEmpty() {
-        return scan().limit(1).count() == 0;
+        return scan().pageSize(1).keys().findAny().isEmpty();
     }
 
     /** Reads from every replica, and fails if one does not respond. */
