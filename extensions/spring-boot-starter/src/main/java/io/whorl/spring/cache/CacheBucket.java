@@ -2,6 +2,7 @@ package io.whorl.spring.cache;
 
 import io.whorl.api.AsyncBucket;
 import io.whorl.api.Bucket;
+import io.whorl.api.BucketMismatchException;
 import io.whorl.api.CausalContext;
 import io.whorl.api.Page;
 import io.whorl.api.PartialFailureException;
@@ -22,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -31,7 +33,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The bucket of one cache, addressed by stored keys. Opening a bucket may wait for the cluster, so it runs on an
- * executor, and the next request retries it after a failure. Thread-safe.
+ * executor, and the next request retries it after a failure. A request that finds the bucket dropped opens it again, which
+ * creates it. Thread-safe.
  *
  * <p>A delete needs half of the key's replica nodes, so during a network partition it fails for some keys on each side,
  * while gets and puts continue. An eviction then overwrites the entry with an <i>eviction marker</i> instead: an empty
@@ -73,8 +76,12 @@ final class CacheBucket {
 
     /** Starts opening the bucket, unless it is already open or being opened. */
     CompletableFuture<Bucket<Object, byte[]>> open() {
+        return openPlain().thenApply(chooseHandle);
+    }
+
+    private CompletableFuture<Bucket<Object, byte[]>> openPlain() {
         CompletableFuture<Bucket<Object, byte[]>> current = opened;
-        return (current == null || current.isCompletedExceptionally() ? reopen() : current).thenApply(chooseHandle);
+        return current == null || current.isCompletedExceptionally() ? reopen() : current;
     }
 
     private synchronized CompletableFuture<Bucket<Object, byte[]>> reopen() {
@@ -89,27 +96,59 @@ final class CacheBucket {
         return BlockingPolicy.await(open());
     }
 
+    /** Sends a request, and repeats it once if the bucket was dropped. */
+    private <T> T call(Function<Bucket<Object, byte[]>, T> request) {
+        CompletableFuture<Bucket<Object, byte[]>> used = openPlain();
+        Bucket<Object, byte[]> bucket = chooseHandle.apply(BlockingPolicy.await(used));
+        try {
+            return request.apply(bucket);
+        } catch (BucketMismatchException e) {
+            discard(used);
+            return request.apply(handle());
+        }
+    }
+
+    private <T> CompletableFuture<T> callAsync(Function<Bucket<Object, byte[]>, CompletableFuture<T>> request) {
+        CompletableFuture<Bucket<Object, byte[]>> used = openPlain();
+        return used.thenApply(chooseHandle).thenCompose(request).exceptionallyCompose(failure -> {
+            if (used.isCompletedExceptionally() || !(cause(failure) instanceof BucketMismatchException)) {
+                return CompletableFuture.failedFuture(failure);
+            }
+            discard(used);
+            return open().thenCompose(request);
+        });
+    }
+
+    private synchronized void discard(CompletableFuture<Bucket<Object, byte[]>> dropped) {
+        if (opened == dropped) {
+            opened = null;
+        }
+    }
+
     Optional<byte[]> read(String location) {
-        return handle().get(new StoredCacheKey(location));
+        return call(bucket -> bucket.get(new StoredCacheKey(location)));
     }
 
     CompletableFuture<Optional<byte[]>> readAsync(String location) {
-        return open().thenCompose(bucket -> bucket.async().get(new StoredCacheKey(location)));
+        return callAsync(bucket -> bucket.async().get(new StoredCacheKey(location)));
     }
 
     /** Stores an entry, or deletes the key if the entry is empty. */
     void write(String location, Optional<byte[]> entry) {
         StoredCacheKey key = new StoredCacheKey(location);
-        entry.ifPresentOrElse(bytes -> put(key, bytes), () -> evict(handle(), key));
+        call(bucket -> {
+            entry.ifPresentOrElse(bytes -> put(bucket, key, bytes), () -> evict(bucket, key));
+            return entry;
+        });
     }
 
-    private void put(Object key, byte[] entry) {
+    private void put(Bucket<Object, byte[]> bucket, Object key, byte[] entry) {
         onPut.run();
         try {
-            handle().put(key, entry);
+            bucket.put(key, entry);
         } catch (StorageFullException e) {
             warnOnce(e);
-            evict(handle(), key);
+            evict(bucket, key);
         }
     }
 
@@ -172,7 +211,7 @@ final class CacheBucket {
 
     CompletableFuture<?> writeAsync(String location, Optional<byte[]> entry) {
         StoredCacheKey key = new StoredCacheKey(location);
-        return open().thenCompose(bucket ->
+        return callAsync(bucket ->
                 entry.isPresent() ? putAsync(bucket.async(), key, entry.get()) : evictAsync(bucket.async(), key));
     }
 
@@ -184,12 +223,12 @@ final class CacheBucket {
     Optional<byte[]> writeIfAbsent(String location, byte[] entry, Predicate<byte[]> usable) {
         onPut.run();
         try {
-            handle().resolvedBy(Resolver.latest()).update(new StoredCacheKey(location), current -> {
+            call(bucket -> bucket.resolvedBy(Resolver.latest()).update(new StoredCacheKey(location), current -> {
                 if (current.filter(usable).isPresent()) {
                     throw new EntryExistsException(current.get());
                 }
                 return entry;
-            });
+            }));
             return Optional.empty();
         } catch (EntryExistsException e) {
             return Optional.of(e.entry);
@@ -218,7 +257,10 @@ final class CacheBucket {
      * @return true if there were entries
      */
     boolean clear() {
-        Bucket<Object, byte[]> bucket = handle();
+        return call(CacheBucket::evictEntries);
+    }
+
+    private static boolean evictEntries(Bucket<Object, byte[]> bucket) {
         boolean hadEntries = false;
         Optional<String> next = Optional.empty();
         do {

@@ -23,8 +23,11 @@ final class NearCacheSwitch {
     private final Executor executor;
     private final long retryNanos;
     private final AtomicLong lastAttempt = new AtomicLong();
-    private volatile @Nullable Bucket<Object, byte[]> cached;
+    private volatile @Nullable CachedHandle current;
     private volatile boolean failed;
+
+    /** A near cache belongs to one plain handle, because a bucket that was dropped is opened again. */
+    private record CachedHandle(Bucket<Object, byte[]> plain, Bucket<Object, byte[]> cached) {}
 
     /** @param executor runs the further attempts */
     NearCacheSwitch(WhorlProperties.Near properties, Executor executor, Duration retryInterval) {
@@ -35,12 +38,12 @@ final class NearCacheSwitch {
 
     /** Makes one attempt if a near cache is configured, and blocks for it. Throws nothing if the attempt fails. */
     void attempt(Bucket<Object, byte[]> plain) {
-        if (properties.entries() == 0 || cached != null) {
+        if (properties.entries() == 0 || cachedHandleOf(plain) != null) {
             return;
         }
         lastAttempt.set(System.nanoTime());
         try {
-            cached = plain.cached(properties.entries(), properties.atMost());
+            current = new CachedHandle(plain, plain.cached(properties.entries(), properties.atMost()));
         } catch (WhorlException e) {
             if (!failed) {
                 LOG.warn(
@@ -54,7 +57,7 @@ final class NearCacheSwitch {
 
     /** Returns the handle to use. Never blocks, but starts another attempt in the background if one is due. */
     Bucket<Object, byte[]> choose(Bucket<Object, byte[]> plain) {
-        Bucket<Object, byte[]> near = cached;
+        Bucket<Object, byte[]> near = cachedHandleOf(plain);
         if (near != null) {
             return near;
         }
@@ -66,5 +69,10 @@ final class NearCacheSwitch {
             }
         }
         return plain;
+    }
+
+    private @Nullable Bucket<Object, byte[]> cachedHandleOf(Bucket<Object, byte[]> plain) {
+        CachedHandle known = current;
+        return known != null && known.plain() == plain ? known.cached() : null;
     }
 }

@@ -12,7 +12,9 @@ import io.whorl.spring.WhorlAutoConfiguration;
 import io.whorl.spring.WhorlProperties;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -62,6 +64,40 @@ class NearCacheSwitchTest {
             node.bucket("cache-prices", Codec.bytes(), Codec.bytes()).clear();
             await().atMost(Duration.ofSeconds(30)).until(() -> prices.get("book") == null);
         });
+    }
+
+    @ParameterizedTest
+    @Tag("slow")
+    @ValueSource(ints = {0, 100})
+    void a_cache_whose_bucket_is_dropped_starts_empty_again(int nearEntries) {
+        application
+                .withPropertyValues("whorl.cache.near.entries=" + nearEntries)
+                .run(context -> {
+                    Whorl node = context.getBean(Whorl.class);
+                    Cache prices = context.getBean(CacheManager.class).getCache("prices");
+                    // Each read has a key of its own, because a near cache learns of the drop only a moment later.
+                    List<Runnable> firstCalls = List.of(
+                            () -> assertThat(prices.get("pen")).isNull(),
+                            () -> assertThat(prices.retrieve("ink").join()).isNull(),
+                            () -> prices.put("pen", "2"),
+                            () -> assertThat(prices.putIfAbsent("pen", "2")).isNull(),
+                            () -> prices.evict("pen"),
+                            prices::clear);
+
+                    for (Runnable firstCall : firstCalls) {
+                        prices.put("book", "10");
+                        node.dropBucket("cache-prices");
+                        firstCall.run();
+                        assertThat(node.buckets().get("cache-prices").maxBytes())
+                                .isPresent();
+                        assertThat(prices.get("book")).isNull();
+                    }
+
+                    if (nearEntries > 0) {
+                        prices.put("book", "11");
+                        awaitHit(node, prices, "11");
+                    }
+                });
     }
 
     @ParameterizedTest
