@@ -36,7 +36,9 @@ final class CatchUpWait {
 
     private Lane.Timer timer;
     private boolean ended;
-    private String lastProblem = "the changes have not been delivered yet";
+
+    /** Why the latest survey of a partition has failed, if it has. */
+    private final Map<PartitionFollower, String> problems = new LinkedHashMap<>();
 
     /** @param onEnd called when the wait ends, unless {@link #onProgress} or {@link #fail} ends it */
     CatchUpWait(
@@ -62,13 +64,25 @@ final class CatchUpWait {
                     partitions - behind.size(),
                     partitions,
                     behind.size() + " of " + partitions + " partitions were not current before the timeout: "
-                            + lastProblem));
+                            + reason()));
         });
         behind.keySet().forEach(this::survey);
         if (behind.isEmpty() && end()) {
             onEnd.accept(this);
             callback.onSuccess(null);
         }
+    }
+
+    /** A survey has a timeout of its own, so one that gets no response may not have failed yet. */
+    private String reason() {
+        return behind.keySet().stream()
+                .filter(problems::containsKey)
+                .map(problems::get)
+                .findFirst()
+                .orElse(
+                        behind.containsValue(List.of())
+                                ? "no member has responded for some of them; are the members running and reachable?"
+                                : "the changes have not been delivered yet");
     }
 
     private void survey(PartitionFollower partition) {
@@ -88,6 +102,7 @@ final class CatchUpWait {
                     "too few replicas of partition " + partition.partition() + " can be reached for a read quorum");
             return;
         }
+        problems.remove(partition);
         behind.computeIfPresent(
                 partition,
                 (key, targets) -> List.of(targets.isEmpty() ? result.seen() : targets.get(0), result.seen()));
@@ -108,7 +123,7 @@ final class CatchUpWait {
     }
 
     private void retry(PartitionFollower partition, String problem) {
-        lastProblem = problem;
+        problems.put(partition, problem);
         lane.schedule(RETRY_NANOS, () -> survey(partition));
     }
 
