@@ -7,16 +7,10 @@ import com.google.common.collect.testing.features.CollectionSize;
 import com.google.common.collect.testing.features.MapFeature;
 import io.whorl.api.Codec;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.Map;
-import junit.framework.Test;
-import junit.framework.TestCase;
-import junit.framework.TestSuite;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.DynamicContainer;
 import org.junit.jupiter.api.DynamicNode;
-import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
@@ -55,19 +49,10 @@ class RegisterMapContractTest {
                 return map;
             }
         };
-        return toDynamic(ConcurrentMapTestSuiteBuilder.using(maps)
+        return GuavaSuites.toDynamic(ConcurrentMapTestSuiteBuilder.using(maps)
                 .named("Registers.asMap")
                 .withFeatures(
                         MapFeature.GENERAL_PURPOSE, CollectionFeature.SUPPORTS_ITERATOR_REMOVE, CollectionSize.ANY)
                 .createTestSuite());
-    }
-
-    private static DynamicNode toDynamic(Test test) {
-        if (test instanceof TestSuite suite) {
-            return DynamicContainer.dynamicContainer(
-                    suite.getName(), Collections.list(suite.tests()).stream().map(RegisterMapContractTest::toDynamic));
-        }
-        TestCase single = (TestCase) test;
-        return DynamicTest.dynamicTest(single.getName(), single::runBare);
     }
 }

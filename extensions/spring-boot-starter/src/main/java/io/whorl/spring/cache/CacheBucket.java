@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The bucket of one cache, addressed by stored keys. Opening a bucket may wait for the cluster, so it runs on an
- * executor, and the next request retries it after a failure. A request that finds the bucket dropped opens it again, which
- * creates it. Thread-safe.
+ * executor, and the next request retries it after a failure. A request that finds the bucket dropped opens it again,
+ * which creates it. Thread-safe.
  *
  * <p>A delete needs half of the key's replica nodes, so during a network partition it fails for some keys on each side,
  * while gets and puts continue. An eviction then overwrites the entry with an <i>eviction marker</i> instead: an empty
