@@ -47,7 +47,7 @@ class ArchitectureTest {
             List.of("state"),
             List.of("message"),
             List.of("spi", "meter"),
-            List.of("agreement", "commit"),
+            List.of("agreement", "commit", "keyindex"),
             List.of("store"),
             List.of("membership", "liveness", "replica", "quorum"),
             List.of("repair", "handoff", "retirement"),

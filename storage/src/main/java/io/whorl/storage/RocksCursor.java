@@ -27,6 +27,8 @@ final class RocksCursor implements Cursor {
     /** The read-ahead size for one-time scans, which would otherwise read files block by block. */
     private static final long READ_AHEAD_BYTES = 64 << 10;
 
+    private static final byte[] NO_BYTES = {};
+
     /** The direction of a cursor, and its use of the block cache. */
     enum ScanMode {
         ASCENDING,
@@ -153,6 +155,17 @@ final class RocksCursor implements Cursor {
             requireValid();
             byte[] start = new byte[ValuePrefix.MAX_BYTES];
             return ValuePrefix.copyOf(start, iterator.value(start));
+        } finally {
+            guard.exit(stripe);
+        }
+    }
+
+    @Override
+    public int valueLength() {
+        int stripe = enter();
+        try {
+            requireValid();
+            return iterator.value(NO_BYTES); // copies what fits, and returns the whole length
         } finally {
             guard.exit(stripe);
         }

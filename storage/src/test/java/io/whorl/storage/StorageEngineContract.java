@@ -82,6 +82,7 @@ public abstract class StorageEngineContract {
             try (Cursor cursor = engine.scan(Space.RECORDS, START, null)) {
                 assertThat(cursor.next()).isTrue();
                 assertPrefixOf(value, cursor.valuePrefix());
+                assertThat(cursor.valueLength()).isEqualTo(length);
             }
         }
         engine.apply(new WriteBatch().delete(Space.RECORDS, key));

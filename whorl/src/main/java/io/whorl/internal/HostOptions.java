@@ -10,6 +10,7 @@ import io.whorl.core.config.ConfigOption;
 import io.whorl.core.config.InboxLimits;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.handoff.HintOptions;
+import io.whorl.core.keyindex.KeyIndexLimits;
 import io.whorl.core.ring.Address;
 import io.whorl.internal.call.AccessFile;
 import io.whorl.storage.HeapLimit;
@@ -110,9 +111,17 @@ public final class HostOptions {
                         NodeOptions.INBOX,
                         new InboxLimits(InboxLimits.DEFAULT.messages(), memory.inboxBytes(config.get(LANES))))
                 .with(NodeOptions.ADMISSION, AdmissionLimits.DEFAULT.withBytes(memory.callerBytes()))
+                .with(NodeOptions.KEY_INDEXES, keyIndexLimits(config))
                 .with(
                         NodeOptions.HINTS,
                         HintOptions.DEFAULT.withBounds(config.get(HINT_BYTES_PER_TARGET), hintBytes(config)));
+    }
+
+    /** A node without a data directory needs no key indexes, because its scans do not touch the values. */
+    private static KeyIndexLimits keyIndexLimits(Config config) {
+        return config.find(DATA_DIRECTORY).isEmpty()
+                ? KeyIndexLimits.NONE
+                : KeyIndexLimits.of(config.get(MEMORY).keyIndexBytes(config.get(LANES)));
     }
 
     /** Returns a limit for the storage engine of a node without a data directory. */

@@ -124,4 +124,12 @@ public final class NodeMemory {
     public long inboxBytes(int lanes) {
         return messageBytes() / nodes / 4 / lanes;
     }
+
+    /**
+     * Returns the bytes for the key indexes of each of {@code lanes} lanes, which come on top of the budget. More keys
+     * would be of little use, because a scan also needs the first bytes of each record from the record cache.
+     */
+    public long keyIndexBytes(int lanes) {
+        return cacheBytes() / nodes / 8 / lanes;
+    }
 }

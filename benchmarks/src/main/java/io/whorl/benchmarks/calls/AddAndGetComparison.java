@@ -10,44 +10,31 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Compares {@code addAndGet} with an {@code update} that increments a number. The calls use all nodes in turn, and go to
- * one key or are spread over many.
+ * Compares {@code addAndGet} with an {@code update} that increments a number. The calls use all nodes in turn.
+ *
+ * @param callers the number of threads
+ * @param keys the number of keys over which the calls are spread
+ * @param callsPerRound the number of calls that all threads together make in one round
  */
-final class AddAndGetComparison implements CallComparison {
-    private static final int CALLS = 3_000;
-    private static final int CALLERS = 16;
-    private static final int MANY_KEYS = 1_000;
-
-    @Override
-    public String name() {
-        return "addAndGet";
-    }
-
+record AddAndGetComparison(String name, int callers, int keys, int callsPerRound) implements CallComparison {
     @Override
     public void run(List<Whorl> nodes, PairedComparison comparison) throws InterruptedException {
-        compare(nodes, comparison, CALLERS, 1);
-        compare(nodes, comparison, CALLERS, MANY_KEYS);
-        compare(nodes, comparison, 1, MANY_KEYS);
-    }
-
-    private static void compare(List<Whorl> nodes, PairedComparison comparison, int callers, int keys)
-            throws InterruptedException {
         List<Counters<Long>> counters = nodes.stream()
                 .map(node -> node.counters("counters", Codec.int64()))
                 .toList();
         List<Bucket<Long, Long>> numbers = nodes.stream()
                 .map(node -> node.bucket("numbers", Codec.int64(), Codec.int64()))
                 .toList();
-        List<Integer> calls = IntStream.range(0, CALLS).boxed().toList();
+        List<Integer> calls = IntStream.range(0, callsPerRound).boxed().toList();
         comparison.compare(
                 callers + " callers, " + keys + " keys: addAndGet",
-                CALLS,
+                callsPerRound,
                 () -> ManyKeysBenchmark.runInThreads(
                         callers,
                         calls,
                         call -> counters.get(call % nodes.size()).addAndGet((long) call % keys, 1)),
                 "update",
-                CALLS,
+                callsPerRound,
                 () -> ManyKeysBenchmark.runInThreads(
                         callers,
                         calls,

@@ -17,11 +17,11 @@ import java.util.stream.IntStream;
  * causes an eviction. The puts use all nodes in turn.
  */
 final class BoundedPutComparison implements CallComparison {
-    private static final int PUTS = 10_000;
+    private static final int PUTS = 25_000;
     private static final int CALLERS = 16;
     private static final int VALUE_BYTES = 1_000;
 
-    /** The warm-up rounds fill the bucket. */
+    /** The first warm-up round fills the bucket. */
     private static final long MAX_BYTES = 16L << 20;
 
     @Override

@@ -19,10 +19,14 @@ public final class CallsBenchmark {
     private static final int PAIRS = 7;
 
     private static final List<CallComparison> COMPARISONS = List.of(
-            new AddAndGetComparison(),
+            new AddAndGetComparison("addAndGet", 16, 1_000, 20_000),
+            new AddAndGetComparison("addAndGetOneKey", 16, 1, 3_000),
+            new AddAndGetComparison("addAndGetOneCaller", 1, 1_000, 4_000),
             new BoundedPutComparison(),
-            new ImportComparison(),
-            new WithoutValuesComparison());
+            new ImportComparison("import", 1_000_000),
+            new ImportComparison("importFewRows", 100_000),
+            new WithoutValuesComparison("withoutValues", 2_000),
+            new WithoutValuesComparison("withoutValuesFewKeys", 300));
 
     private CallsBenchmark() {}
 

@@ -16,16 +16,12 @@ import java.util.Map;
 
 /**
  * Compares the import of a CSV table by its key with {@code putAll} calls of 10,000 entries that store the same JSON
- * objects. The system property {@code rows} sets the size of the table (default 1,000,000).
+ * objects.
+ *
+ * @param rows the size of the table
  */
-final class ImportComparison implements CallComparison {
-    private static final int ROWS = Integer.getInteger("rows", 1_000_000);
+record ImportComparison(String name, int rows) implements CallComparison {
     private static final int ENTRIES_PER_PUT_ALL = 10_000;
-
-    @Override
-    public String name() {
-        return "import";
-    }
 
     @Override
     public void run(List<Whorl> nodes, PairedComparison comparison) throws InterruptedException {
@@ -37,11 +33,11 @@ final class ImportComparison implements CallComparison {
             try {
                 writeTable(file);
                 comparison.compare(
-                        ROWS + " rows: import",
-                        ROWS,
+                        rows + " rows: import",
+                        rows,
                         () -> Import.from(file).key("id").into(node, "imported"),
                         "putAll",
-                        ROWS,
+                        rows,
                         () -> putAll(put));
             } finally {
                 Files.delete(file);
@@ -51,22 +47,22 @@ final class ImportComparison implements CallComparison {
         }
     }
 
-    private static void writeTable(Path file) throws IOException {
+    private void writeTable(Path file) throws IOException {
         try (Writer out = Files.newBufferedWriter(file)) {
             out.write("id,name,email\n");
-            for (int id = 0; id < ROWS; id++) {
+            for (int id = 0; id < rows; id++) {
                 out.write(id + ",User " + id + ",user" + id + "@example.org\n");
             }
         }
     }
 
-    private static void putAll(Bucket<String, String> bucket) {
+    private void putAll(Bucket<String, String> bucket) {
         Map<String, String> entries = new LinkedHashMap<>();
-        for (int id = 0; id < ROWS; id++) {
+        for (int id = 0; id < rows; id++) {
             entries.put(
                     Integer.toString(id),
                     "{\"id\":\"" + id + "\",\"name\":\"User " + id + "\",\"email\":\"user" + id + "@example.org\"}");
-            if (entries.size() == ENTRIES_PER_PUT_ALL || id == ROWS - 1) {
+            if (entries.size() == ENTRIES_PER_PUT_ALL || id == rows - 1) {
                 bucket.putAll(entries);
                 entries.clear();
             }

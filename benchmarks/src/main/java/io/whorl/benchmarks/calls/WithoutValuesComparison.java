@@ -7,46 +7,47 @@ import io.whorl.benchmarks.many.ManyKeysBenchmark;
 import io.whorl.benchmarks.many.PairedComparison;
 import java.util.List;
 import java.util.Random;
-import java.util.stream.IntStream;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
  * Compares {@code containsKey} with {@code get}, and {@code keys()} with {@code stream()}, on incompressible values of
- * 100 KB. It does so on a bucket that is smaller than a node's block cache, and on one that is larger.
+ * 100 KB. All calls use one node, which has a replica of every key, so no value crosses the network.
+ *
+ * <p>The number of keys matters. A scan makes a request for each of the 256 partitions, with or without values. With
+ * few keys, those requests are most of what {@code keys()} costs, and the values fit in the block cache.
+ *
+ * <p>The nodes have written the values since they started, so they have the keys and the first bytes of each record in
+ * memory. After a restart, they first have to read them from disk, along with the values.
+ *
+ * @param keys the number of keys in the bucket
  */
-final class WithoutValuesComparison implements CallComparison {
+record WithoutValuesComparison(String name, int keys) implements CallComparison {
     private static final int VALUE_BYTES = 100_000;
-    private static final int FEW_KEYS = 300;
-    private static final int MANY_KEYS = 2_000;
     private static final int CALLERS = 16;
-    private static final int GETS = 2_000;
+    private static final int GETS = 6_000;
+
+    /** A round of {@code stream()} repeats the scan until it has returned about this many entries. */
+    private static final int STREAMED_ENTRIES = 2_000;
 
     /** How many times more calls the variant without values makes, so that the rounds take about equally long. */
     private static final int REPEATS = 10;
 
     @Override
-    public String name() {
-        return "withoutValues";
-    }
-
-    @Override
     public void run(List<Whorl> nodes, PairedComparison comparison) throws InterruptedException {
-        for (int keys : new int[] {FEW_KEYS, MANY_KEYS}) {
-            Bucket<Long, byte[]> bucket = nodes.get(0).bucket("large-" + keys, Codec.int64(), Codec.bytes());
-            Random random = new Random(keys);
-            byte[] value = new byte[VALUE_BYTES];
-            for (long key = 0; key < keys; key++) {
-                random.nextBytes(value);
-                bucket.put(key, value);
-            }
-            compareReads(bucket, keys, comparison);
-            compareScans(bucket, keys, comparison);
+        Bucket<Long, byte[]> bucket = nodes.get(0).bucket("large", Codec.int64(), Codec.bytes());
+        Random random = new Random(keys);
+        byte[] value = new byte[VALUE_BYTES];
+        for (long key = 0; key < keys; key++) {
+            random.nextBytes(value);
+            bucket.put(key, value);
         }
+        compareReads(bucket, comparison);
+        compareScans(bucket, comparison);
     }
 
-    private static void compareReads(Bucket<Long, byte[]> bucket, int keys, PairedComparison comparison)
-            throws InterruptedException {
+    private void compareReads(Bucket<Long, byte[]> bucket, PairedComparison comparison) throws InterruptedException {
         List<Long> checks = LongStream.range(0, REPEATS * GETS)
                 .mapToObj(call -> call % keys)
                 .toList();
@@ -59,22 +60,23 @@ final class WithoutValuesComparison implements CallComparison {
                 () -> ManyKeysBenchmark.runInThreads(CALLERS, checks.subList(0, GETS), bucket::get));
     }
 
-    private static void compareScans(Bucket<Long, byte[]> bucket, int keys, PairedComparison comparison)
-            throws InterruptedException {
+    private void compareScans(Bucket<Long, byte[]> bucket, PairedComparison comparison) throws InterruptedException {
+        int scans = Math.max(1, STREAMED_ENTRIES / keys);
         comparison.compare(
                 keys + " keys: keys()",
-                REPEATS * keys,
-                () -> IntStream.range(0, REPEATS)
-                        .forEach(scan -> drain(bucket.scan().keys(), keys)),
+                REPEATS * scans * keys,
+                () -> drain(REPEATS * scans, () -> bucket.scan().keys()),
                 "stream()",
-                keys,
-                () -> drain(bucket.scan().stream(), keys));
+                scans * keys,
+                () -> drain(scans, () -> bucket.scan().stream()));
     }
 
-    private static void drain(Stream<?> scan, int keys) {
-        long found = scan.count();
-        if (found != keys) {
-            throw new IllegalStateException("the scan returned " + found + " keys instead of " + keys);
+    private void drain(int scans, Supplier<Stream<?>> scan) {
+        for (int i = 0; i < scans; i++) {
+            long found = scan.get().count();
+            if (found != keys) {
+                throw new IllegalStateException("the scan returned " + found + " keys instead of " + keys);
+            }
         }
     }
 }

@@ -108,6 +108,8 @@ public enum PlantedBug {
     DESCENDING_PAGE_BEYOND_END,
     /** A range that scans jump over because it was empty stays in use after a record is put into it. */
     PUT_INTO_EMPTY_RANGE,
+    /** A put does not add its key to the index from which scans without values take the keys. */
+    PUT_NOT_INDEXED,
     /** A read that asks only whether a key exists repairs replicas with its record, which has no values. */
     REPAIRED_WITHOUT_VALUES,
     /** The writes of a batch are applied one at a time. */

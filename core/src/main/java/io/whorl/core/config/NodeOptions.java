@@ -7,6 +7,7 @@ import static io.whorl.core.config.ConfigOption.positive;
 import io.whorl.api.DurationText;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.handoff.HintOptions;
+import io.whorl.core.keyindex.KeyIndexLimits;
 import io.whorl.core.liveness.LivenessSettings;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.ClusterLevel;
@@ -127,6 +128,9 @@ public final class NodeOptions {
 
     /** How many requests from callers on this node may be in flight on one lane. */
     public static final ConfigOption<AdmissionLimits> ADMISSION = of("admission", AdmissionLimits.DEFAULT);
+
+    /** How many keys of large records one lane keeps in memory, for scans without values. */
+    public static final ConfigOption<KeyIndexLimits> KEY_INDEXES = of("keyIndexes", KeyIndexLimits.NONE);
 
     /** How far a timestamp may be ahead of the local clock and still advance this node's timestamps. */
     public static final ConfigOption<Long> MAX_CLOCK_AHEAD_MILLIS = positive("maxClockAheadMillis", 60_000L);

@@ -5,6 +5,7 @@ import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.commit.GroupCommit;
 import io.whorl.core.commit.SyncScheduler;
+import io.whorl.core.keyindex.KeyIndexBudget;
 import io.whorl.core.message.KeyedMutation;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.ReplicaMessage;
@@ -135,6 +136,11 @@ public final class Replica implements SyncScheduler.Participant {
     /** Makes the replica read and write its records with the codec of its lane. */
     public void shareCodec(LaneRecordCodec codec) {
         store.records().shareCodec(codec);
+    }
+
+    /** Makes the replica keep its keys in memory while its records are large, within the budget of its lane. */
+    public void indexKeys(KeyIndexBudget budget) {
+        store.records().indexKeys(budget, isUntouched());
     }
 
     /**

@@ -171,6 +171,15 @@ final class MonitoredStorage implements StorageEngine {
             }
 
             @Override
+            public int valueLength() {
+                try {
+                    return cursor.valueLength();
+                } catch (StorageException e) {
+                    throw reported(e);
+                }
+            }
+
+            @Override
             public long tombstonesSkipped() {
                 try {
                     return cursor.tombstonesSkipped();

@@ -3,6 +3,8 @@ package io.whorl.core.shard;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.commit.GroupCommit;
 import io.whorl.core.commit.SyncScheduler;
+import io.whorl.core.config.NodeOptions;
+import io.whorl.core.keyindex.KeyIndexBudget;
 import io.whorl.core.repair.AntiEntropy;
 import io.whorl.core.repair.ReplicaPeers;
 import io.whorl.core.repair.ReplicaRecovery;
@@ -62,6 +64,7 @@ final class ReplicaRoster {
     private final LaneRetirement retirement;
     private final SyncScheduler syncs;
     private final LaneRecordCodec codec = new LaneRecordCodec();
+    private final KeyIndexBudget keyIndexes;
     private final GroupCommit commits;
     private final DirectReader directReads;
     /** The next generation of each replica that this incarnation has dropped. It increases with every drop. */
@@ -97,6 +100,7 @@ final class ReplicaRoster {
         this.recovery = recovery;
         this.retirement = retirement;
         this.syncs = replicaContext.syncs();
+        this.keyIndexes = new KeyIndexBudget(context.options().get(NodeOptions.KEY_INDEXES));
         this.commits = replicaContext.commits();
         this.directReads = directReads;
     }
@@ -343,6 +347,7 @@ final class ReplicaRoster {
                 : Replica.create(id, bucket, storage, actor, retirement.retiredActors(), bugs);
         retirement.applyTo(replica);
         replica.shareCodec(codec);
+        replica.indexKeys(keyIndexes);
         replica.commitWith(commits, syncs::markDirty);
         replicas.add(replica);
         directReads.add(replica);

@@ -222,6 +222,11 @@ public interface StorageEngine extends AutoCloseable {
             return ValuePrefix.whole(value());
         }
 
+        /** Returns the length of the current entry's value, if possible without copying the value. */
+        default int valueLength() {
+            return value().length;
+        }
+
         /**
          * Returns a counter that {@link #next} increases by the number of deleted entries that it has to step over.
          * Only the difference across one call on the same thread has a meaning. It is always 0 in an engine that removes

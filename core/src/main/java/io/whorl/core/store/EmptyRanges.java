@@ -270,6 +270,11 @@ final class EmptyRanges {
         }
 
         @Override
+        public int valueLength() {
+            return section.valueLength();
+        }
+
+        @Override
         public void close() {
             if (section != null) {
                 section.close();

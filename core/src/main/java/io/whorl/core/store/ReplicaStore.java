@@ -330,7 +330,7 @@ public final class ReplicaStore {
         }
         if (removable) {
             if (!stored.isEmpty()) {
-                batch.delete(Space.RECORDS, records.storageKey(key));
+                records.delete(key, batch);
             }
             ownContexts.update(key, DotSet.empty(), batch);
             stage(key, Record.empty());

@@ -2,6 +2,8 @@ package io.whorl.core.store;
 
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.keyindex.KeyIndex;
+import io.whorl.core.keyindex.KeyIndexBudget;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
@@ -13,6 +15,7 @@ import io.whorl.core.store.StoredValueCodec.LaneRecordCodec;
 import io.whorl.core.version.ByteReader;
 import io.whorl.core.version.MalformedBytesException;
 import io.whorl.core.version.Record;
+import io.whorl.core.version.RecordCodec;
 import io.whorl.core.version.RetiredIncarnations;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -62,6 +65,9 @@ public final class StoredRecords {
     /** Null until the first scan, because a node has thousands of replicas and most are never scanned. */
     private EmptyRanges emptyRanges;
 
+    /** Null unless the lane keeps key indexes. */
+    private KeyIndex keyIndex;
+
     StoredRecords(ReplicaId replica, StorageEngine storage, PlantedBugs bugs) {
         this.replica = replica;
         this.storage = storage;
@@ -71,6 +77,15 @@ public final class StoredRecords {
     /** Uses the codec that the other replicas of the lane use. */
     public void shareCodec(LaneRecordCodec shared) {
         codec = shared;
+    }
+
+    /**
+     * Keeps the keys in memory while the records are large, as far as the budget allows.
+     *
+     * @param empty true if the replica is known to have no records
+     */
+    public void indexKeys(KeyIndexBudget budget, boolean empty) {
+        keyIndex = budget.isEnabled() ? new KeyIndex(budget, storage, bugs, empty) : null;
     }
 
     /** Returns the stripped record of a key, or the empty record if the key is absent. */
@@ -137,7 +152,20 @@ public final class StoredRecords {
 
     /** Adds a stripped record to a batch. */
     void put(byte[] key, Record stripped, WriteBatch batch) {
-        codec.put(batch, storageKey(key), stripped);
+        byte[] storageKey = storageKey(key);
+        if (keyIndex != null && keyIndex.covers(storageKey)) {
+            keyIndex.onPut(storageKey, RecordCodec.size(stripped));
+        }
+        codec.put(batch, storageKey, stripped);
+    }
+
+    /** Adds the removal of a key's record to a batch. */
+    void delete(byte[] key, WriteBatch batch) {
+        byte[] storageKey = storageKey(key);
+        if (keyIndex != null) {
+            keyIndex.onDelete(storageKey);
+        }
+        batch.delete(Space.RECORDS, storageKey);
     }
 
     /** Remembers a record that a staged step has written, until the group commit applies it. */
@@ -252,11 +280,16 @@ public final class StoredRecords {
         byte[] to = range.to() == null
                 ? ReplicaKeys.end(ReplicaKeys.replica(replica))
                 : ReplicaKeys.record(replica, range.to());
-        emptyRanges = emptyRanges == null ? new EmptyRanges() : emptyRanges;
-        try (StorageEngine.Cursor cursor =
-                emptyRanges.scan(from, to, range.descending(), (first, end) -> openCursor(range, first, end))) {
+        try (StorageEngine.Cursor cursor = keyIndex != null && range.detail() == RecordDetail.PRESENCE
+                ? keyIndex.scan(from, to, range.descending(), () -> scanStorage(range, from, to))
+                : scanStorage(range, from, to)) {
             return page(cursor, range.maxRecords(), range.maxBytes(), range.detail());
         }
+    }
+
+    private StorageEngine.Cursor scanStorage(RecordRange range, byte[] from, byte[] to) {
+        emptyRanges = emptyRanges == null ? new EmptyRanges() : emptyRanges;
+        return emptyRanges.scan(from, to, range.descending(), (first, end) -> openCursor(range, first, end));
     }
 
     private StorageEngine.Cursor openCursor(RecordRange range, byte[] from, byte[] to) {

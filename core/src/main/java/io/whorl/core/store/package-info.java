@@ -5,7 +5,7 @@
  *
  * <p>Entry class: {@link io.whorl.core.store.ReplicaStore}. {@link io.whorl.core.store.StoredReplicas} finds and erases
  * replicas that are not open, and {@link io.whorl.core.store.StoredRegisters} stores registers. Imports {@code commit},
- * {@code spi}, {@code message}, {@code ring}, {@code version} and {@code bugs}.
+ * {@code keyindex}, {@code spi}, {@code message}, {@code ring}, {@code version} and {@code bugs}.
  *
  * <p>Invariants: records and seen-set change in one batch; the seen-set is the checkpoint joined with the dot log;
  * bytes that cannot be read are never treated as an absent record; only {@link io.whorl.core.store.LockFreeReader} is

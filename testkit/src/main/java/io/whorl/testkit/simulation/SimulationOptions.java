@@ -8,6 +8,7 @@ import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.handoff.HintOptions;
+import io.whorl.core.keyindex.KeyIndexLimits;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.EffectiveQuorums;
@@ -215,6 +216,8 @@ public record SimulationOptions(
                 .withNanos(NodeOptions.SYNC_INTERVAL, syncInterval)
                 .with(NodeOptions.DOT_LOG_LIMIT, dotLogLimit)
                 .with(NodeOptions.REPAIR_BATCH_BYTES, repairBatchBytes)
+                // About 20 keys, and the size of a record with a short value: indexes often start and end.
+                .with(NodeOptions.KEY_INDEXES, new KeyIndexLimits(1 << 10, 32))
                 .with(NodeOptions.REPAIR_BYTES_PER_SECOND, repairBytesPerSecond)
                 .with(NodeOptions.ZONE, zone(index))
                 .with(NodeOptions.MOVES_AT_ONCE, maxConcurrentMoves)
