@@ -239,9 +239,14 @@ final class BootstrapElection {
     /** Describes what the bootstrap is waiting for, for the log. */
     String waitingFor(Predicate<NodeId> isConnected) {
         String description;
-        if (isCollector()) {
+        int voteCount = initialMembers(isConnected).size();
+        if (isCollector() && voteCount >= requiredVotes()) {
+            description = "this node has the " + requiredVotes() + " bootstrap votes that it needs, and waits for the"
+                    + " other contact points " + others() + " to respond, because one of them may already belong to a"
+                    + " cluster";
+        } else if (isCollector()) {
             description = "this node is bootstrapping the cluster and has "
-                    + initialMembers(isConnected).size() + " of the " + requiredVotes()
+                    + voteCount + " of the " + requiredVotes()
                     + " bootstrap votes that it needs; start the other contact points " + others()
                     + ", all at once, or set foundingNodes(1) for the first start of this node alone";
         } else if (isShared()) {

@@ -44,7 +44,8 @@ final class ChangeFailures {
                 + requester
                 + " cannot reach " + missing.stream().map(state::describe).toList()
                 + ". Start them; if a majority of the voters is permanently lost, call recoverFrom on a surviving node"
-                + " to appoint new voters. Reads and writes of existing buckets continue";
+                + " to appoint new voters. Reads and writes need no voters, but they too fail while too few"
+                + " nodes are reachable for their quorum";
     }
 
     static Failure timedOut(ClusterChange change) {

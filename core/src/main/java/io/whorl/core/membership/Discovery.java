@@ -106,6 +106,9 @@ final class Discovery {
 
     /** Describes what discovery is waiting for, for the log and for the error of a start that times out. */
     String waitingFor() {
+        if (currentState.isAdopting()) {
+            return "this node has bootstrapped or found the cluster, and is writing the cluster's state to its storage";
+        }
         return deferralReason.orElseGet(() -> election.waitingFor(context::isConnected));
     }
 

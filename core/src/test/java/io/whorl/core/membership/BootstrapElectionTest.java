@@ -124,6 +124,31 @@ class BootstrapElectionTest {
     }
 
     @Test
+    void a_node_with_all_votes_does_not_ask_for_more_while_it_writes_the_first_state() {
+        List<WorldNode> nodes = three();
+        nodes.get(0).start();
+        nodes.get(1).start();
+        world.run(2_000);
+        nodes.get(0).storage.holdsSyncs = true;
+        nodes.get(2).start();
+        world.run(5_000);
+
+        assertThat(nodes.get(0).waitingFor()).contains("is writing the cluster's state");
+    }
+
+    @Test
+    void a_node_with_enough_votes_says_that_it_waits_for_a_silent_contact_point() {
+        List<WorldNode> nodes = three();
+        nodes.get(0).options = config -> config.with(NodeOptions.FOUNDING_NODES, 1);
+        nodes.get(0).start();
+        world.run(10);
+
+        assertThat(nodes.get(0).waitingFor())
+                .contains("has the 1 bootstrap votes", "to respond")
+                .doesNotContain("start the other");
+    }
+
+    @Test
     void a_node_that_restarts_without_its_disk_counts_once() {
         List<WorldNode> nodes = three();
         nodes.get(0).start();
