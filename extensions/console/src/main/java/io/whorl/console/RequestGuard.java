@@ -46,6 +46,11 @@ final class RequestGuard {
         }
         String path = Objects.requireNonNullElse(exchange.getRequestURI().getRawPath(), "");
         // Compared in constant time.
+        if (MessageDigest.isEqual(bytes(rootPath), bytes(path + "/"))) {
+            // The page's links need the final slash. The location is relative, because a proxy may add a prefix.
+            exchange.getResponseHeaders().set("Location", rootPath.substring(1));
+            throw new RequestRejection(302, "The address of the console ends with a slash.");
+        }
         if (path.length() < rootPath.length()
                 || !MessageDigest.isEqual(bytes(rootPath), bytes(path.substring(0, rootPath.length())))) {
             throw new RequestRejection(

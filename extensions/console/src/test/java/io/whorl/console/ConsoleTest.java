@@ -107,6 +107,17 @@ class ConsoleTest {
     }
 
     @Test
+    void redirects_an_address_that_has_lost_its_final_slash() throws Exception {
+        start(cluster.node(0), false);
+        String token = console.uri().getPath().replace("/", "");
+
+        assertThat(request("/" + token).statusCode()).isEqualTo(302);
+        assertThat(request("/" + token).headers().firstValue("Location")).contains(token + "/");
+        assertThat(request("/" + token.substring(0, token.length() - 1)).statusCode())
+                .isEqualTo(403);
+    }
+
+    @Test
     void rejects_another_host_name_unless_it_is_configured() throws Exception {
         console = Console.builder(cluster.node(0)).hostNames("Proxy.test").start();
         String root = console.uri().getPath();
