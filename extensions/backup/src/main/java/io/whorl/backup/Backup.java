@@ -42,6 +42,9 @@ import java.util.function.Consumer;
  * saved with their versions, and are restored only {@linkplain Restore#withRegisters on request}. Locks are not saved.
  */
 public final class Backup {
+    /** The name of the file that a running backup locks. */
+    static final String LOCK = "lock";
+
     private final BucketOperations cluster;
     private final Optional<List<String>> selectedBuckets;
     private final Optional<Path> since;
@@ -92,7 +95,8 @@ public final class Backup {
 
     /**
      * Runs the backup and waits for it to finish. If the backup fails or the process exits, repeating the call resumes
-     * the backup and logs a warning.
+     * the backup and logs a warning. A backup that is rejected at the start, for example for lack of a right, creates
+     * nothing.
      *
      * @param directory a directory for this backup only; it is created if it does not exist
      * @throws BackupException if the directory contains other files, a finished backup, or an unfinished backup of
@@ -103,15 +107,24 @@ public final class Backup {
      */
     public BackupReport to(Path directory) {
         try {
+            BackupPlanner planner = new BackupPlanner(cluster, selectedBuckets, directory);
+            planner.requireNoFinishedBackup();
+            Optional<FullBackup> full =
+                    since.isPresent() ? Optional.of(FullBackup.openVerified(since.get())) : Optional.empty();
+            // The lock file is never deleted, because another process may have opened it and be about to lock it. A
+            // backup that is going to be rejected therefore must not create it.
+            if (!Files.exists(directory.resolve(LOCK))) {
+                planner.requireFeasible(full);
+            }
             createPrivateDirectory(directory);
             try (FileChannel file = FileChannel.open(
-                            directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+                            directory.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
                     FileLock lock = lock(file)) {
                 if (lock == null) {
                     throw new BackupException(
                             directory + " is being written by another backup; choose another directory");
                 }
-                return write(directory);
+                return write(directory, planner, full);
             }
         } catch (IOException e) {
             throw new UncheckedIOException("the backup to " + directory + " failed: " + e, e);
@@ -147,7 +160,7 @@ public final class Backup {
                 .orElseThrow(() -> new BackupException(directory + " has no finished backup"
                         + (Files.exists(directory.resolve(BackupManifest.PLAN))
                                 ? "; run the backup again with the same directory to finish it"
-                                : "")));
+                                : Files.notExists(directory) ? ", because it does not exist" : "")));
     }
 
     /** Reads a part file, and fails unless it matches the summary in the manifest. */
@@ -178,15 +191,7 @@ public final class Backup {
         }
     }
 
-    private BackupReport write(Path directory) throws IOException {
-        Optional<BackupManifest> existing = BackupManifest.read(directory, BackupManifest.FINISHED);
-        if (existing.isPresent()) {
-            throw new BackupException(directory + " already contains the backup of "
-                    + existing.get().begun() + "; use a separate directory for each backup");
-        }
-        Optional<FullBackup> full =
-                since.isPresent() ? Optional.of(FullBackup.openVerified(since.get())) : Optional.empty();
-        BackupPlanner planner = new BackupPlanner(cluster, selectedBuckets, directory);
+    private BackupReport write(Path directory, BackupPlanner planner, Optional<FullBackup> full) throws IOException {
         BackupManifest plan = planner.plan(full);
         AtomicLong keys = new AtomicLong();
         List<BackupManifest.SavedBucket> saved = new ArrayList<>();

@@ -5,6 +5,7 @@ import io.whorl.ClusterMember;
 import io.whorl.NodeOperations;
 import io.whorl.WhorlClient;
 import io.whorl.api.BucketOptions;
+import io.whorl.backup.bucket.BucketReader;
 import io.whorl.backup.bucket.RegisterReader;
 import io.whorl.backup.bucket.RequestRetrier;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -35,6 +37,8 @@ final class BackupPlanner {
     private final Optional<List<String>> selectedBuckets;
     private final Path directory;
     private final Map<String, String> ids;
+    /** Null until the first use. */
+    private SortedMap<String, BucketOptions> savable;
 
     /** @param selectedBuckets the buckets to save, or empty for all buckets */
     BackupPlanner(BucketOperations cluster, Optional<List<String>> selectedBuckets, Path directory) {
@@ -44,8 +48,29 @@ final class BackupPlanner {
         this.ids = RequestRetrier.retry(cluster::bucketIds);
     }
 
+    /** Fails if the directory, the selected buckets or the client's rights rule out the backup. Writes nothing. */
+    void requireFeasible(Optional<FullBackup> full) throws IOException {
+        if (Files.isDirectory(directory)) {
+            if (!Files.exists(directory.resolve(BackupManifest.PLAN))) {
+                requireEmptyDirectory();
+            }
+        } else if (Files.exists(directory)) {
+            throw new BackupException(directory + " is a file; choose an empty or new directory");
+        }
+        hintsHeld(); // requires the right to watch
+        // Whether registers are readable is found out by reading them, so this call checks that right too.
+        SortedMap<String, BucketOptions> existing = savableBuckets();
+        for (BackupManifest.SavedBucket bucket :
+                describe(selectedBuckets.orElseGet(() -> List.copyOf(existing.keySet())), existing, full)) {
+            if (cluster instanceof WhorlClient && !bucket.options().linearizable()) {
+                BucketReader.requireReadable(cluster, bucket.name(), bucket.options());
+            }
+        }
+    }
+
     /** Creates the plan and writes it to the directory. */
     BackupManifest plan(Optional<FullBackup> full) throws IOException {
+        requireNoFinishedBackup();
         SortedMap<String, BucketOptions> existing = savableBuckets();
         Optional<FullBackup.BaseReference> reference =
                 full.isPresent() ? Optional.of(full.get().reference(directory)) : Optional.empty();
@@ -59,6 +84,20 @@ final class BackupPlanner {
             requireEmptyDirectory();
         }
         names.addAll(selectedBuckets.orElseGet(() -> List.copyOf(existing.keySet())));
+        List<BackupManifest.SavedBucket> buckets = describe(names, existing, full);
+        boolean resumes = unfinished.isPresent() && keepOrDiscardParts(unfinished.get());
+        Instant begun = resumes ? unfinished.get().begun() : Instant.now();
+        BackupManifest plan = new BackupManifest(
+                begun, begun, resumes ? unfinished.get().hintsHeld() : hintsHeld(), buckets, reference);
+        plan.write(directory, BackupManifest.PLAN);
+        OriginFile.write(directory, ids);
+        warnOfLostData(names);
+        return plan;
+    }
+
+    /** Returns the plan's entries for the buckets. Fails if one is missing, or does not fit the full backup. */
+    private List<BackupManifest.SavedBucket> describe(
+            Collection<String> names, SortedMap<String, BucketOptions> existing, Optional<FullBackup> full) {
         List<BackupManifest.SavedBucket> buckets = new ArrayList<>();
         for (String name : names) {
             if (!existing.containsKey(name)) {
@@ -72,14 +111,17 @@ final class BackupPlanner {
             throw new BackupException("the backup in " + full.get().directory()
                     + " is from a cluster with a different partition count; create a new full backup");
         }
-        boolean resumes = unfinished.isPresent() && keepOrDiscardParts(unfinished.get());
-        Instant begun = resumes ? unfinished.get().begun() : Instant.now();
-        BackupManifest plan = new BackupManifest(
-                begun, begun, resumes ? unfinished.get().hintsHeld() : hintsHeld(), buckets, reference);
-        plan.write(directory, BackupManifest.PLAN);
-        OriginFile.write(directory, ids);
-        warnOfLostData(names);
-        return plan;
+        return buckets;
+    }
+
+    void requireNoFinishedBackup() throws IOException {
+        Optional<BackupManifest> finished = Files.isDirectory(directory)
+                ? BackupManifest.read(directory, BackupManifest.FINISHED)
+                : Optional.empty();
+        if (finished.isPresent()) {
+            throw new BackupException(directory + " already contains the backup of "
+                    + finished.get().begun() + "; use a separate directory for each backup");
+        }
     }
 
     /** Fails if a bucket was dropped since the plan was made, whether or not its name is in use again. */
@@ -153,7 +195,7 @@ final class BackupPlanner {
     private void requireEmptyDirectory() throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             if (files.anyMatch(
-                    file -> !file.endsWith("lock") && !file.toString().endsWith(".unfinished"))) {
+                    file -> !file.endsWith(Backup.LOCK) && !file.toString().endsWith(".unfinished"))) {
                 throw new BackupException(directory + " contains other files; choose an empty or new directory");
             }
         }
@@ -161,6 +203,13 @@ final class BackupPlanner {
 
     /** Returns all buckets, except for registers that a client cannot read during a rolling upgrade. */
     private SortedMap<String, BucketOptions> savableBuckets() {
+        if (savable == null) {
+            savable = findSavableBuckets();
+        }
+        return savable;
+    }
+
+    private SortedMap<String, BucketOptions> findSavableBuckets() {
         SortedMap<String, BucketOptions> buckets = new TreeMap<>(RequestRetrier.retry(cluster::buckets));
         List<String> unreadable = selectedBuckets.orElseGet(() -> List.copyOf(buckets.keySet())).stream()
                 .filter(name -> buckets.containsKey(name) && buckets.get(name).linearizable())

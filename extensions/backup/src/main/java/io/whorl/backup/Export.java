@@ -14,6 +14,7 @@ import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -81,6 +82,11 @@ public final class Export {
         BucketOptions options = Import.bucketOptions(cluster, name);
         if (Files.exists(file)) {
             throw new BackupException(file + " already exists; choose another name, or delete it first");
+        }
+        if (!Files.isDirectory(file.toAbsolutePath().getParent())) {
+            throw new UncheckedIOException(
+                    "the export to " + file + " failed, because its directory does not exist; create it first",
+                    new NoSuchFileException(String.valueOf(file.getParent())));
         }
         Path temporary = DurableFiles.temporaryPath(file);
         try {

@@ -12,7 +12,6 @@ import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
@@ -82,7 +81,7 @@ public final class Import {
      * @throws IllegalArgumentException if the name is blank
      */
     public Import key(String column) {
-        return with(new ColumnChoice(columns.part(), name(column), columns.value(), columns.ignoresExpires()));
+        return with(columns.withKey(column));
     }
 
     /**
@@ -92,7 +91,7 @@ public final class Import {
      * @throws IllegalArgumentException if the name is blank
      */
     public Import value(String column) {
-        return with(new ColumnChoice(columns.part(), columns.key(), name(column), columns.ignoresExpires()));
+        return with(columns.withValue(column));
     }
 
     /**
@@ -102,19 +101,23 @@ public final class Import {
      * @throws IllegalArgumentException if the name is blank
      */
     public Import part(String column) {
-        return with(new ColumnChoice(name(column), columns.key(), columns.value(), columns.ignoresExpires()));
+        return with(columns.withPart(column));
+    }
+
+    /**
+     * Returns a copy of this import that fills {@linkplain BucketOperations#sets sets}: each row adds the text of the
+     * given column or field to the set that the column {@link #key} names. Elements that the sets already have stay.
+     * This option cannot be combined with {@link #part} or {@link #value}.
+     *
+     * @throws IllegalArgumentException if the name is blank
+     */
+    public Import element(String column) {
+        return with(columns.withElement(column));
     }
 
     /** Returns a copy of this import in which a column named {@code expires} does not set the expiry. */
     public Import ignoreExpires() {
-        return with(new ColumnChoice(columns.part(), columns.key(), columns.value(), true));
-    }
-
-    private static Optional<String> name(String column) {
-        if (Objects.requireNonNull(column, "column").isBlank()) {
-            throw new IllegalArgumentException("the name of a column must not be blank");
-        }
-        return Optional.of(column);
+        return with(columns.ignoringExpires());
     }
 
     private Import with(ColumnChoice choice) {
@@ -168,10 +171,7 @@ public final class Import {
         Optional<TextFormat> format = input.format()
                 .or(() -> input.file().filter(TextFormat::hasExtension).map(TextFormat::of));
         BucketOptions options = bucketOptions(cluster, bucket);
-        if (columns.part().isPresent() && !options.partitionKeys()) {
-            throw new BackupException(
-                    "the keys of bucket '" + bucket + "' have only one part; leave out part(…), or --part");
-        }
+        requireSuitableColumns(bucket, options);
         try (InputStream pipe = openIfPipe();
                 TextFile text = pipe != null || input.stream().isPresent()
                         ? TextFile.of(input.stream().orElse(pipe), input.charset())
@@ -183,6 +183,22 @@ public final class Import {
             throw new BackupException(input.name() + ", " + e.getMessage(), e);
         } catch (IOException e) {
             throw new UncheckedIOException("the import of " + input.name() + " failed: " + e, e);
+        }
+    }
+
+    private void requireSuitableColumns(String bucket, BucketOptions options) {
+        if (columns.element().isPresent()) {
+            if (!options.partitionKeys() || options.counters()) {
+                throw new BackupException(
+                        "bucket '" + bucket + "' was not created for sets; leave out element(…), or --element");
+            }
+            if (columns.part().isPresent() || columns.value().isPresent()) {
+                throw new BackupException("the element of a set has neither a part nor a value. "
+                        + ColumnChoice.SETS_ADVICE + ", and no other column");
+            }
+        } else if (columns.part().isPresent() && !options.partitionKeys()) {
+            throw new BackupException(
+                    "the keys of bucket '" + bucket + "' have only one part; leave out part(…), or --part");
         }
     }
 
@@ -202,8 +218,8 @@ public final class Import {
         SortedMap<String, BucketOptions> buckets = RequestRetrier.retry(cluster::buckets);
         BucketOptions options = buckets.get(bucket);
         if (options == null) {
-            throw new BackupException("the cluster has no bucket '" + bucket + "'; it has " + buckets.keySet()
-                    + ". Create it first, or correct the name");
+            throw new BackupException("the cluster has no bucket '" + bucket + "'; it has "
+                    + (buckets.isEmpty() ? "none" : buckets.keySet()) + ". Create it first, or correct the name");
         }
         if (options.linearizable()) {
             throw new BackupException("the bucket '" + bucket + "' has registers or locks, which an export or an import"

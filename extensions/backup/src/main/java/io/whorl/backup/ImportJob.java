@@ -42,6 +42,7 @@ final class ImportJob {
     private long keys;
     private int batches;
     private int titleRows;
+    private boolean storesOnlyKeys;
     private long firstExpiredLine;
     private long firstCounterExpiryLine;
 
@@ -84,6 +85,12 @@ final class ImportJob {
                     + ". Import it again when it is complete");
         }
         warnOfSkipped(keepsExisting);
+        if (storesOnlyKeys) {
+            LOG.warn(
+                    "{} has only the two parts of a key, and each row was stored as a JSON value. {}",
+                    name,
+                    ColumnChoice.SETS_ADVICE);
+        }
         return new ImportReport(written, expired, kept, titleRows);
     }
 
@@ -165,6 +172,7 @@ final class ImportJob {
                 count++;
             }
             titleRows = entries.titleRows();
+            storesOnlyKeys = count > 0 && entries.storesOnlyKeys();
         }
         return count;
     }

@@ -227,7 +227,7 @@ public final class Prune {
             }
             deleteIfEmpty(folder);
         }
-        for (String name : List.of(RestoreLog.NAME, OriginFile.NAME, BackupManifest.PLAN, "lock")) {
+        for (String name : List.of(RestoreLog.NAME, OriginFile.NAME, BackupManifest.PLAN, Backup.LOCK)) {
             Files.deleteIfExists(directory.resolve(name));
         }
         boolean deleted = Files.deleteIfExists(directory.resolve(BackupManifest.FINISHED));

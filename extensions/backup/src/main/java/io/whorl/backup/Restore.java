@@ -123,6 +123,25 @@ public final class Restore {
     }
 
     /**
+     * Returns the names of the buckets that this restore would write to. Reads only the backup's manifest.
+     *
+     * @throws BackupException if the directory has no finished backup, or if the requested bucket is missing from it or
+     *     has registers although {@link #withRegisters} was not called
+     * @throws UncheckedIOException if the manifest cannot be read
+     */
+    public List<String> targetBuckets() {
+        try {
+            BackupManifest manifest = Backup.readFinishedManifest(directory);
+            return selectBuckets(manifest).stream()
+                    .map(index ->
+                            targetName.orElse(manifest.buckets().get(index).name()))
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException("the backup in " + directory + " cannot be read: " + e, e);
+        }
+    }
+
+    /**
      * Runs the restore and waits for it to finish. Missing buckets are created with their saved options, and existing
      * buckets keep their current options. After a failure, the restore can be repeated or {@linkplain #resume resumed}.
      *
@@ -144,12 +163,8 @@ public final class Restore {
     public SortedMap<String, Long> into(BucketOperations cluster) {
         try {
             BackupManifest manifest = Backup.readFinishedManifest(directory);
-            List<String> names = manifest.buckets().stream()
-                    .map(BackupManifest.SavedBucket::name)
-                    .toList();
-            if (bucket.isPresent() && !names.contains(bucket.get())) {
-                throw new BackupException(directory + " has no bucket '" + bucket.get() + "'; it has " + names);
-            }
+            List<Integer> bucketIndexes = selectBuckets(manifest);
+            warnOfRegisters(manifest);
             Optional<FullBackup> full = FullBackup.of(directory, manifest);
             if (full.isPresent()) {
                 Backup.verify(full.get().directory());
@@ -159,7 +174,6 @@ public final class Restore {
             AtomicLong totalKeys = new AtomicLong();
             Set<String> tooLarge;
             try (BackupWorkerPool workers = BackupWorkerPool.withMaxThreads("whorl-restore")) {
-                List<Integer> bucketIndexes = selectBuckets(manifest);
                 tooLarge = verify(manifest, bucketIndexes, full, cluster, workers);
                 List<BackupManifest.SavedBucket> buckets =
                         bucketIndexes.stream().map(manifest.buckets()::get).toList();
@@ -193,10 +207,15 @@ public final class Restore {
         }
     }
 
-    /** Returns the indexes of the buckets to restore, and reports the registers that are left out. */
+    /** Returns the indexes of the buckets to restore. */
     private List<Integer> selectBuckets(BackupManifest manifest) {
+        List<String> names = manifest.buckets().stream()
+                .map(BackupManifest.SavedBucket::name)
+                .toList();
+        if (bucket.isPresent() && !names.contains(bucket.get())) {
+            throw new BackupException(directory + " has no bucket '" + bucket.get() + "'; it has " + names);
+        }
         List<Integer> selected = new ArrayList<>();
-        SortedMap<String, Long> leftOut = new TreeMap<>();
         for (int i = 0; i < manifest.buckets().size(); i++) {
             BackupManifest.SavedBucket saved = manifest.buckets().get(i);
             if (bucket.isPresent() && !bucket.get().equals(saved.name())) {
@@ -208,7 +227,16 @@ public final class Restore {
                 throw new BackupException("bucket '" + saved.name() + "' has " + saved.keys() + " registers, which"
                         + " were left out: restoring them undoes the decisions that were made since the backup. To"
                         + " restore them, use withRegisters(), or --registers");
-            } else if (saved.keys() > 0) {
+            }
+        }
+        return selected;
+    }
+
+    /** Reports the registers that a restore of all buckets leaves out. */
+    private void warnOfRegisters(BackupManifest manifest) {
+        SortedMap<String, Long> leftOut = new TreeMap<>();
+        for (BackupManifest.SavedBucket saved : manifest.buckets()) {
+            if (bucket.isEmpty() && !writesRegisters && saved.options().linearizable() && saved.keys() > 0) {
                 leftOut.put(saved.name(), saved.keys());
             }
         }
@@ -219,7 +247,6 @@ public final class Restore {
                     leftOut.values().stream().mapToLong(Long::longValue).sum(),
                     leftOut);
         }
-        return selected;
     }
 
     /**

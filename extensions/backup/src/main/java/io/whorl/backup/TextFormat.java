@@ -26,6 +26,14 @@ public enum TextFormat {
         if (name.endsWith(".jsonl") || name.endsWith(".ndjson") || name.endsWith(".json")) {
             return JSON_LINES;
         }
+        if (name.matches(".*\\.(xls[xmb]?|ods|numbers)")) {
+            throw new BackupException(file + " is a workbook, which is not supported; use a .csv file, which"
+                    + " spreadsheets can open and save");
+        }
+        if (name.matches(".*\\.(zip|tar|tgz|7z|bz2|xz|zst)")) {
+            throw new BackupException(file + " is an archive or has a compression that is not supported; use a .csv or"
+                    + " .jsonl file, either as it is or compressed with gzip");
+        }
         throw new BackupException(
                 "the format of " + file + " is unknown: use the extension .jsonl or .csv, or specify the format"
                         + " with format(…), or --format in an import");

@@ -19,6 +19,7 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -246,6 +247,62 @@ class TableImportTest {
         assertThat(stock.get("lamp")).isEqualTo(-5);
         assertThat(orders.get(CompositeKey.of("north", "lamp"))).contains("-5");
         assertRejected(of(table).part("shop").key("item"), "only one part");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "user,tag,note\nann,red,x\nann,blue,y\nbob,red,z\n",
+                "{\"user\":\"ann\",\"tag\":\"red\",\"note\":[1]} {\"tag\":\"blue\",\"user\":\"ann\"} {\"user\":\"bob\",\"tag\":\"red\"}"
+            })
+    void elements_are_added_to_sets_without_a_value(String table) {
+        var tags = node.sets(name + "-sets", Codec.utf8(), Codec.utf8());
+        tags.add("ann", "green");
+
+        assertThat(of(table).key("user").element("tag").into(node, tags.name())).isEqualTo(3);
+
+        assertThat(tags.stream("ann")).containsExactly("blue", "green", "red");
+        assertThat(tags.stream("bob")).containsExactly("red");
+        assertThat(node.bucket(tags.name(), Codec.composite(Codec.utf8(), Codec.utf8()), Codec.utf8()).scan().stream())
+                .allMatch(entry -> entry.getValue().isEmpty());
+    }
+
+    @Test
+    void mistakes_in_an_import_of_sets_name_the_right_option() {
+        String table = "user,tag\nann,red\n";
+        assertRejected(of(table).key("user").element("tag"), "not created for sets");
+
+        var tags = node.sets(name + "-sets", Codec.utf8(), Codec.utf8());
+        name = tags.name();
+        assertRejected(of(table).key("user").value("tag"), "no column 'part'", "--part", "--element");
+        assertRejected(of(table).element("tag"), "no column 'key'", "--key");
+        assertRejected(of(table).key("user").element("label"), "no column 'label'", "--element");
+        assertRejected(of(table).key("user").element("tag").value("tag"), "neither a part nor a value");
+        assertRejected(of(table + ",blue\n").key("user").element("tag"), "line 3", "the key is empty");
+        assertRejected(of("{\"user\":\"\",\"tag\":1}").key("user").element("tag"), "the key is empty");
+        assertThat(tags.size("ann")).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"user,tag\nann,red\n", "{\"user\":\"ann\",\"tag\":\"red\"}"})
+    void rows_that_have_only_a_composite_key_get_a_warning_about_sets(String table) {
+        String sets = node.sets(name + "-sets", Codec.utf8(), Codec.utf8()).name();
+
+        assertThat(StderrCapture.during(() -> of(table).part("user").key("tag").into(node, sets)))
+                .contains("--element");
+        assertThat(StderrCapture.during(
+                        () -> of(table).key("user").element("tag").into(node, sets)))
+                .doesNotContain("--element");
+    }
+
+    @Test
+    void workbooks_and_other_compressions_are_named() {
+        assertRejected(Import.from(Path.of("users.XLSX")).key("id"), "is a workbook");
+        assertRejected(Import.from(Path.of("users.tar.gz")).key("id"), "is an archive");
+        assertRejected(Import.from(Path.of("users.csv.zst")).key("id"), "gzip");
+        for (String magic : List.of("425a6839", "fd377a58", "28b52ffd", "377abcaf")) {
+            assertRejected(of(HexFormat.of().parseHex(magic + "00ff")).key("id"), "not with gzip");
+        }
     }
 
     @Test

@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.whorl.Tls;
 import io.whorl.Whorl;
 import io.whorl.WhorlBuilder;
+import io.whorl.api.BucketOptions;
 import io.whorl.api.StartFailedException;
 import io.whorl.cli.CommandRunner.Printed;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -39,6 +42,41 @@ class CertCommandTest {
     private Printed status(Whorl node, String... options) throws Exception {
         Path config = Files.writeString(directory.resolve("whorl.properties"), "at=" + node.address());
         return CommandRunner.with(options).run("status", "--config", config.toString());
+    }
+
+    @Test
+    @Tag("slow")
+    void a_rejected_backup_leaves_nothing_behind() throws Exception {
+        whorl.out("cert", certs(), "n1.nodes.shop");
+        whorl.out("cert", certs(), "watcher.shop", "reader.shop", "ops.shop", "--client");
+        Path access = Files.writeString(
+                directory.resolve("access"),
+                "watcher.shop watch\nreader.shop read *\nops.shop watch\nops.shop read *\n");
+        Path backup = directory.resolve("backups").resolve("monday");
+        Path occupied = Files.createDirectory(directory.resolve("occupied"));
+        Path letter = Files.createFile(occupied.resolve("letter"));
+        try (Whorl node = node("n1.nodes.shop").access(access).start()) {
+            node.createBucket("carts", BucketOptions.defaults());
+            Path config = Files.writeString(directory.resolve("whorl.properties"), "at=" + node.address());
+            Function<String, CommandRunner> as = name -> CommandRunner.with(
+                    "--config", config.toString(), "--tls", certs() + "/" + name + ".pem", "--timeout", "60");
+            for (String name : List.of("watcher.shop", "reader.shop")) {
+                assertThat(as.apply(name).run("backup", backup.toString()).err())
+                        .contains("access denied");
+            }
+            CommandRunner ops = as.apply("ops.shop");
+            assertThat(ops.run("backup", backup.toString(), "--bucket", "cart").err())
+                    .contains("no bucket 'cart'");
+            assertThat(ops.run("backup", backup.toString(), "--since", occupied.toString())
+                            .err())
+                    .contains("has no finished backup");
+            assertThat(ops.run("backup", occupied.toString()).err()).contains("contains other files");
+            assertThat(ops.run("backup", letter.toString()).err()).contains("is a file");
+
+            assertThat(backup.getParent()).doesNotExist();
+            assertThat(occupied.toFile().list()).containsExactly("letter");
+            assertThat(ops.out("backup", backup.toString())).contains("in 1 buckets");
+        }
     }
 
     @Test

@@ -245,6 +245,28 @@ class CommandLineTest {
     }
 
     @Test
+    void restore_and_prune_check_their_arguments_before_they_ask() {
+        String backup = directory.resolve("monday").toString();
+        String missing = directory.resolve("missing").toString();
+        whorl("bucket", "create", "carts");
+        whorl("backup", backup);
+        operator = Optional.of(prompt -> {
+            prompts.add(prompt);
+            return "n";
+        });
+
+        assertThat(whorl("restore", missing).err()).contains("does not exist");
+        assertThat(whorl("restore", backup, "--bucket", "cart", "--as", "carts").err())
+                .contains("has no bucket 'cart'");
+        assertThat(whorl("prune", missing, "--keep", "1").err()).contains("is not a directory");
+        assertThat(whorl("prune", directory.toString(), "--keep", "0").code()).isEqualTo(2);
+        assertThat(prompts).isEmpty();
+
+        assertThat(whorl("restore", backup).code()).isEqualTo(4);
+        assertThat(prompts).singleElement().asString().contains("[carts]");
+    }
+
+    @Test
     void restores_registers_only_with_the_flag() {
         String backup = directory.resolve("monday").toString();
         whorl("bucket", "create", "seats", "--registers");

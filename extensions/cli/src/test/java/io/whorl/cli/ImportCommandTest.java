@@ -51,6 +51,15 @@ class ImportCommandTest {
     }
 
     @Test
+    void an_export_into_a_missing_directory_says_so() {
+        Printed rejected = whorl.run(
+                "export", "users", directory.resolve("missing/users.csv").toString());
+
+        assertThat(rejected.code()).isEqualTo(4);
+        assertThat(rejected.err()).contains("its directory does not exist").doesNotContain(".unfinished");
+    }
+
+    @Test
     void names_the_columns_and_the_flags_and_counts_expired_rows() throws IOException {
         String file = Files.writeString(directory.resolve("users.txt"), "id,name,expires\n1,Ann,\n2,Bo,2020-01-01\n")
                 .toString();
@@ -112,5 +121,20 @@ class ImportCommandTest {
         }
         assertThat(Files.readString(output)).contains("standard input, line 2000002", "first on line 7");
         assertThat(process.exitValue()).isEqualTo(4);
+    }
+
+    @Test
+    void fills_sets_as_put_does() throws IOException {
+        String file = Files.writeString(directory.resolve("tags.csv"), "user,tag\nann,red\nann,blue\n")
+                .toString();
+        assertThat(whorl.run("import", "tags", file, "--key", "user").err()).contains("'whorl bucket create'");
+        whorl.out("bucket", "create", "tags", "--sets");
+        assertThat(whorl.run("import", "tags", file, "--key", "user").err())
+                .contains("--element")
+                .doesNotContain("(…)");
+
+        whorl.out("import", "tags", file, "--key", "user", "--element", "tag");
+
+        assertThat(whorl.out("get", "tags", "ann").lines()).containsExactly("blue", "red");
     }
 }

@@ -42,6 +42,15 @@ public final class BucketReader {
                 .toList();
     }
 
+    /** Reads at most one key of one part, and thereby fails if the caller lacks the right to read the bucket. */
+    public static void requireReadable(BucketOperations cluster, String name, BucketOptions options) {
+        RawKeyCodec keys = new RawKeyCodec(options.partitionKeys());
+        Scan<ByteBuffer, ?> scan = options.counters()
+                ? cluster.counters(name, keys).scanVersions()
+                : cluster.bucket(name, keys, Codec.bytes()).scanVersions();
+        RequestRetrier.retry(scan.split(MAX_PARTS).get(0).limit(1)::page);
+    }
+
     static <V> EntrySource source(
             Scan<ByteBuffer, V> part, ScanThrottle throttle, Function<Map.Entry<ByteBuffer, V>, BackupEntry> toEntry) {
         return entries -> {

@@ -2,37 +2,91 @@ package io.whorl.backup.text;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
  * The columns of a table, or the fields of JSON objects, that the user has chosen. If none is chosen, the file must be
  * in the export layout.
  *
+ * @param element the column with the elements of sets. The column {@code key} then names the set, so it supplies the
+ *     partition key of the stored key, and the element supplies the sort key
  * @param ignoresExpires true if a column {@code expires} does not set the expiry
  */
 public record ColumnChoice(
-        Optional<String> part, Optional<String> key, Optional<String> value, boolean ignoresExpires) {
+        Optional<String> part,
+        Optional<String> key,
+        Optional<String> value,
+        Optional<String> element,
+        boolean ignoresExpires) {
     public static final ColumnChoice NONE =
-            new ColumnChoice(Optional.empty(), Optional.empty(), Optional.empty(), false);
+            new ColumnChoice(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false);
 
     /** The advice for a file that is not in the export layout. */
     static final String ADVICE = "To import your own columns, choose the key with key(…), or --key, which stores each"
             + " row as a JSON object; add value(…), or --value, to store one column alone";
 
+    /** The advice for an import into a bucket with composite keys, which may be a bucket of sets. */
+    public static final String SETS_ADVICE = "If the bucket holds sets, choose the set's column with key(…), or --key,"
+            + " and the element's with element(…), or --element";
+
+    public ColumnChoice withPart(String name) {
+        return new ColumnChoice(column(name), key, value, element, ignoresExpires);
+    }
+
+    public ColumnChoice withKey(String name) {
+        return new ColumnChoice(part, column(name), value, element, ignoresExpires);
+    }
+
+    public ColumnChoice withValue(String name) {
+        return new ColumnChoice(part, key, column(name), element, ignoresExpires);
+    }
+
+    public ColumnChoice withElement(String name) {
+        return new ColumnChoice(part, key, value, column(name), ignoresExpires);
+    }
+
+    public ColumnChoice ignoringExpires() {
+        return new ColumnChoice(part, key, value, element, true);
+    }
+
+    private static Optional<String> column(String name) {
+        if (Objects.requireNonNull(name, "column").isBlank()) {
+            throw new IllegalArgumentException("the name of a column must not be blank");
+        }
+        return Optional.of(name);
+    }
+
     /** Returns true if the file is a table, not an export. */
     public boolean isTable() {
-        return part.isPresent() || key.isPresent() || value.isPresent();
+        return part.isPresent() || key.isPresent() || value.isPresent() || element.isPresent();
     }
 
+    /** Returns the name of the column with the partition key of a composite key. */
     String partName() {
-        return part.orElse(TextLayout.PART);
+        return element.isPresent() ? key.orElse(TextLayout.KEY) : part.orElse(TextLayout.PART);
     }
 
+    /** Returns the name of the column with the key, or with the sort key of a composite key. */
     String keyName() {
-        return key.orElse(TextLayout.KEY);
+        return element.or(() -> key).orElse(TextLayout.KEY);
     }
 
-    /** Returns the name of the value's column, or empty if the whole row is the value. */
+    /** Returns true if the value is the whole row as a JSON object. */
+    boolean storesRow(boolean counters) {
+        return valueName(counters).isEmpty() && element.isEmpty();
+    }
+
+    /** Returns true if these are just the columns of a composite key, and each row is nevertheless stored as a value. */
+    boolean storesOnlyKeys(List<String> names, TextLayout layout) {
+        return layout.composite()
+                && storesRow(layout.counters())
+                && names.stream()
+                        .map(ColumnChoice::normalize)
+                        .allMatch(name -> name.equals(normalize(partName())) || name.equals(normalize(keyName())));
+    }
+
+    /** Returns the name of the value's column. Is empty if the value is the whole row, and for the elements of sets. */
     Optional<String> valueName(boolean counters) {
         return counters ? value.or(() -> Optional.of(TextLayout.COUNT)) : value;
     }
@@ -76,7 +130,19 @@ public record ColumnChoice(
 
     /** Returns the advice for a column that is missing. */
     String adviceFor(String missing) {
-        String option = missing.equals(keyName()) ? "key" : missing.equals(partName()) ? "part" : "value";
+        if (element.isPresent()) {
+            return chooseWith(missing.equals(keyName()) ? "element" : "key");
+        }
+        if (missing.equals(keyName())) {
+            return chooseWith("key");
+        }
+        if (!missing.equals(partName())) {
+            return chooseWith("value");
+        }
+        return chooseWith("part") + (part.isPresent() ? "" : ". " + SETS_ADVICE);
+    }
+
+    private static String chooseWith(String option) {
         return "Choose one of them with " + option + "(…), or --" + option;
     }
 

@@ -21,10 +21,12 @@ final class CsvTableReader extends CsvReader {
     private final TextLayout layout;
     private final int part;
     private final int key;
-    /** -1 if the whole row is the value. */
+    /** -1 if no single column is the value. */
     private final int value;
 
     private final int expires;
+    private final boolean storesRow;
+    private final boolean storesOnlyKeys;
 
     CsvTableReader(TextFile file, CsvHeader header, BucketOptions options, ColumnChoice columns) {
         super(file, header, columns);
@@ -34,6 +36,8 @@ final class CsvTableReader extends CsvReader {
                 .map(name -> name.getBytes(StandardCharsets.UTF_8))
                 .toList();
         layout = TextLayout.of(options, false);
+        storesRow = columns.storesRow(layout.counters());
+        storesOnlyKeys = columns.storesOnlyKeys(names, layout);
         try {
             key = require(columns.keyName(), columns);
             part = layout.composite() ? require(columns.partName(), columns) : -1;
@@ -43,7 +47,7 @@ final class CsvTableReader extends CsvReader {
             expires = columns.ignoresExpires() ? -1 : ColumnChoice.indexOf(names, TextLayout.EXPIRES);
             Set<String> distinct = new HashSet<>();
             for (String name : names) {
-                if (value < 0 && !name.isEmpty() && !distinct.add(name)) {
+                if (storesRow && !name.isEmpty() && !distinct.add(name)) {
                     throw ColumnChoice.duplicate(name);
                 }
             }
@@ -67,6 +71,11 @@ final class CsvTableReader extends CsvReader {
     }
 
     @Override
+    public boolean storesOnlyKeys() {
+        return storesOnlyKeys;
+    }
+
+    @Override
     public ParsedEntry next() throws IOException {
         CsvRow row = nextRow();
         if (row == null) {
@@ -74,12 +83,13 @@ final class CsvTableReader extends CsvReader {
         }
         requireShapeOfHeader(row);
         try {
-            if (row.isBlank(key)) {
+            if (row.isBlank(key) || part >= 0 && row.isBlank(part)) {
                 throw TextLayout.emptyKey();
             }
             List<byte[]> cells = row.cells();
             byte[] keyBytes = layout.parseKey(part < 0 ? null : cells.get(part), cells.get(key));
-            byte[] valueBytes = layout.parseValue(value < 0 ? toObject(row) : cells.get(value));
+            byte[] valueBytes =
+                    layout.parseValue(storesRow ? toObject(row) : value < 0 ? TextLayout.NO_VALUE : cells.get(value));
             return new ParsedEntry(new BackupEntry(keyBytes, expiry(row, expires), List.of(valueBytes)), row.line());
         } catch (IllegalArgumentException e) {
             throw new InvalidTextException(row.line(), e.getMessage());

@@ -40,6 +40,11 @@ public interface EntryReader extends AutoCloseable {
         return 0;
     }
 
+    /** Returns true if the rows read so far look like elements of sets, but were given a value. */
+    default boolean storesOnlyKeys() {
+        return false;
+    }
+
     @Override
     void close() throws IOException;
 }

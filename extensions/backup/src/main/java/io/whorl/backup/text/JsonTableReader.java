@@ -18,6 +18,8 @@ final class JsonTableReader extends JsonReader {
     private final ColumnChoice columns;
     private final Optional<String> valueName;
     private final Set<String> normalizedChosenNames = new HashSet<>();
+    private final boolean storesRow;
+    private boolean storesOnlyKeys = true;
 
     /** A field that may be one of the chosen ones, with the result of {@link #readValue}. */
     private record ChosenField(JsonToken token, byte[] text) {}
@@ -27,6 +29,7 @@ final class JsonTableReader extends JsonReader {
         this.layout = TextLayout.of(options, false);
         this.columns = columns;
         this.valueName = columns.valueName(layout.counters());
+        this.storesRow = columns.storesRow(layout.counters());
         for (String name : List.of(
                 columns.keyName(), columns.partName(), valueName.orElse(columns.keyName()), TextLayout.EXPIRES)) {
             normalizedChosenNames.add(ColumnChoice.normalize(name));
@@ -38,7 +41,13 @@ final class JsonTableReader extends JsonReader {
         Map<String, ChosenField> fields = readFields();
         byte[] key = keyText(fields, columns.keyName());
         byte[] part = layout.composite() ? keyText(fields, columns.partName()) : null;
-        byte[] value = valueName.isPresent() ? valueText(fields, valueName.get()) : object.take();
+        if (part != null && part.length == 0) {
+            throw TextLayout.emptyKey();
+        }
+        byte[] value = storesRow
+                ? object.take()
+                : valueName.map(name -> valueText(fields, name)).orElse(TextLayout.NO_VALUE);
+        storesOnlyKeys = storesOnlyKeys && columns.storesOnlyKeys(names, layout);
         int expires = columns.ignoresExpires() ? -1 : ColumnChoice.indexOf(names, TextLayout.EXPIRES);
         return new BackupEntry(
                 layout.parseKey(part, key),
@@ -46,6 +55,11 @@ final class JsonTableReader extends JsonReader {
                         ? BackupEntry.BUCKET_DEFAULT_EXPIRY
                         : columns.parseExpiry(fields.get(names.get(expires)).text()),
                 List.of(layout.parseValue(value)));
+    }
+
+    @Override
+    public boolean storesOnlyKeys() {
+        return storesOnlyKeys;
     }
 
     /** Reads the object, and copies it if it is the value. Fields that are not chosen map to null. */
@@ -65,7 +79,7 @@ final class JsonTableReader extends JsonReader {
             if (chosenBytes > TextLayout.MAX_BASE64_BYTES) {
                 throw new IllegalArgumentException("the object exceeds the maximum value size");
             }
-            if (valueName.isEmpty()) {
+            if (storesRow) {
                 object.write(fields.isEmpty() ? '{' : ',');
                 copyField(name, field);
             } else if (field == null) {
@@ -73,7 +87,7 @@ final class JsonTableReader extends JsonReader {
             }
             fields.put(name, field);
         }
-        if (valueName.isEmpty()) {
+        if (storesRow) {
             object.write('}');
         }
         return fields;

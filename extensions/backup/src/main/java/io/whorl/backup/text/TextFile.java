@@ -99,6 +99,8 @@ public final class TextFile implements AutoCloseable {
             case "504b0304", "d0cf11e0" ->
                 throw new InvalidTextException(
                         1, "this is a workbook or a zip archive, not text. Save the sheet as CSV, or unpack the file");
+            case "425a6839", "fd377a58", "28b52ffd", "377abcaf" -> // bzip2, xz, Zstandard, 7-Zip
+                throw new InvalidTextException(1, "this is compressed, but not with gzip. Unpack the file");
             case "fffe0000" -> Charset.forName("UTF-32LE");
             case "0000feff" -> Charset.forName("UTF-32BE");
             default -> {

@@ -33,6 +33,9 @@ public record TextLayout(boolean composite, boolean counters, boolean base64, bo
     /** Enough for the largest value in Base64, plus surrounding spaces. */
     static final int MAX_BASE64_BYTES = 11 << 20;
 
+    /** The stored value of a set's element. */
+    static final byte[] NO_VALUE = new byte[0];
+
     private static final int MAX_KEY_BYTES = 64 << 10;
     private static final int MAX_COUNT_BYTES = 1 << 10;
 

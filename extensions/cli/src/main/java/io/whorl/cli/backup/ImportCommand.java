@@ -23,6 +23,7 @@ import picocli.CommandLine.Parameters;
             "  whorl import carts carts.csv",
             "  whorl import users users.csv --key id",
             "  whorl import emails users.jsonl.gz --key id --value email",
+            "  whorl import tags tags.csv --key user --element tag",
             "  cat users.tsv | whorl import users - --key id",
             "  whorl import carts old.csv --charset windows-1252"
         })
@@ -65,6 +66,12 @@ public final class ImportCommand extends ClusterCommand {
 
     @Option(names = "--part", paramLabel = "COLUMN", description = "The column or field with the partition key.")
     private String part;
+
+    @Option(
+            names = "--element",
+            paramLabel = "COLUMN",
+            description = "Add this column or field to the set that --key names.")
+    private String element;
 
     @Option(names = "--ignore-expires", description = "Do not take the expiry from a column named expires.")
     private boolean ignoreExpires;
@@ -111,6 +118,7 @@ public final class ImportCommand extends ClusterCommand {
         source = key != null ? source.key(key) : source;
         source = value != null ? source.value(value) : source;
         source = part != null ? source.part(part) : source;
+        source = element != null ? source.element(element) : source;
         source = ignoreExpires ? source.ignoreExpires() : source;
         source = keepExisting ? source.keepExisting() : source;
         source = charset != null ? source.charset(charset) : source;

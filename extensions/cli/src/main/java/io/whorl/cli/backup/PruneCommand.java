@@ -3,6 +3,7 @@ package io.whorl.cli.backup;
 import io.whorl.backup.Prune;
 import io.whorl.cli.command.ConfirmationPrompt;
 import io.whorl.cli.command.ExitCodeHandler;
+import io.whorl.cli.command.ExitCodeHandler.CommandRejectedException;
 import io.whorl.cli.command.PrintingCommand;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -41,6 +42,13 @@ public final class PruneCommand extends PrintingCommand {
 
     @Override
     public Integer call() {
+        if (keep < 1) {
+            throw new IllegalArgumentException("--keep must be at least 1, but was " + keep);
+        }
+        if (!Files.isDirectory(directory)) {
+            throw new CommandRejectedException(
+                    directory + " is not a directory; name the directory that has one subdirectory per backup");
+        }
         if (!confirmation.confirm(
                 this, "All but the newest " + keep + " backups in " + directory + " will be deleted.")) {
             return ExitCodeHandler.REJECTED;

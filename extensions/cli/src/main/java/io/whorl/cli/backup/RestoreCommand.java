@@ -5,6 +5,7 @@ import io.whorl.backup.Restore;
 import io.whorl.cli.command.DestructiveCommand;
 import io.whorl.cli.command.ExitCodeHandler;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.SortedMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -55,14 +56,6 @@ public final class RestoreCommand extends DestructiveCommand {
             throw new IllegalArgumentException(
                     "--as requires --bucket, to select the bucket that is restored under the new name");
         }
-        String target = targetName != null ? targetName : bucket;
-        boolean replaces = !keepExisting
-                && (target == null
-                        ? !client.buckets().isEmpty()
-                        : client.buckets().containsKey(target));
-        if (replaces && !confirm("The current values of the keys in the backup will be replaced.")) {
-            return ExitCodeHandler.REJECTED;
-        }
         Restore restore = Restore.from(directory);
         if (bucket != null) {
             restore = targetName == null ? restore.bucket(bucket) : restore.bucketAs(bucket, targetName);
@@ -70,6 +63,15 @@ public final class RestoreCommand extends DestructiveCommand {
         restore = keepExisting ? restore.keepExisting() : restore;
         restore = registers ? restore.withRegisters() : restore;
         restore = resume ? restore.resume() : restore;
+        List<String> targets = restore.targetBuckets();
+        List<String> existing = keepExisting
+                ? List.of()
+                : targets.stream().filter(client.buckets()::containsKey).toList();
+        if (!existing.isEmpty()
+                && !confirm("The current values of the keys in the backup will be replaced. This affects the buckets "
+                        + existing + ".")) {
+            return ExitCodeHandler.REJECTED;
+        }
         SortedMap<String, Long> keys;
         try (ProgressBar progress = new ProgressBar(this)) {
             keys = restore.progress(writes.start(progress)).into(client);

@@ -197,7 +197,7 @@ public final class BucketCommand {
             } catch (BucketMismatchException e) {
                 throw new CommandRejectedException("the bucket exists with other options ("
                         + new BucketDescription(name, requireBucket(client, name))
-                        + "); use 'whorl bucket change', or another name");
+                        + "); use 'whorl bucket change' for the replicas, quorums and limits, or else another name");
             }
             describe(this, client, name);
             return 0;
