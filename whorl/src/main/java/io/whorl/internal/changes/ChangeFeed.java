@@ -3,6 +3,7 @@ package io.whorl.internal.changes;
 import io.whorl.api.Outcome;
 import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.RequestTimedOutException;
+import io.whorl.api.WhorlException;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.changes.ChangeListener;
 import io.whorl.core.changes.ChangeToken;
@@ -75,6 +76,7 @@ public final class ChangeFeed implements AutoCloseable {
 
     private final AtomicLong listedPages = new AtomicLong();
     private final AtomicLong nextDenialWarning = new AtomicLong(System.nanoTime());
+    private volatile Failure latestDenial;
 
     private final FeedClock clock;
 
@@ -186,6 +188,7 @@ public final class ChangeFeed implements AutoCloseable {
             @Override
             public void onFailure(Failure failure) {
                 if (failure.kind() == Failure.FailureType.ACCESS_DENIED) {
+                    latestDenial = failure;
                     warnOfDenial(failure);
                 }
                 callback.onFailure(failure);
@@ -203,6 +206,11 @@ public final class ChangeFeed implements AutoCloseable {
                     bucket.definition().name(),
                     failure.detail());
         }
+    }
+
+    /** Returns the latest query that was denied for lack of a right, if any was. The feed itself keeps retrying. */
+    public Optional<WhorlException> latestDenial() {
+        return Optional.ofNullable(latestDenial).map(FailureTranslator::exception);
     }
 
     FeedClock clock() {

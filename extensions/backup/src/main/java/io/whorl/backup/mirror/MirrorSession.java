@@ -193,6 +193,10 @@ public final class MirrorSession implements AutoCloseable {
 
     private void step() {
         requireActive();
+        // The stream would retry silently, and the mirror would still report that it follows.
+        stream.feed().latestDenial().ifPresent(denial -> {
+            throw new MirrorSourceException(denial);
+        });
         long now = System.nanoTime();
         long lag = stream.feed().lag().toNanos();
         ChangeBatch batch = buffer.take();

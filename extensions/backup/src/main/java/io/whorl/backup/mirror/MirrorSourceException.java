@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 public final class MirrorSourceException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    private MirrorSourceException(WhorlException failure) {
+    MirrorSourceException(WhorlException failure) {
         super(failure.getMessage(), failure);
     }
 

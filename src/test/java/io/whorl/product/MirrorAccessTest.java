@@ -1,0 +1,59 @@
+package io.whorl.product;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.whorl.Tls;
+import io.whorl.Whorl;
+import io.whorl.WhorlClient;
+import io.whorl.api.Codec;
+import io.whorl.backup.Mirror;
+import io.whorl.backup.MirrorStatus;
+import io.whorl.backup.MirrorStatus.MirrorState;
+import io.whorl.backup.RunningMirror;
+import io.whorl.transport.tls.TestAuthority;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A mirror whose source has an access file. */
+@Tag("slow")
+class MirrorAccessTest {
+    private static final Duration LONG = Duration.ofMinutes(2);
+
+    private static Tls tls(TestAuthority authority, String name) {
+        return Tls.pem(authority.write(name + ".pem", authority.sign("CN=" + name)))
+                .members("node");
+    }
+
+    @Test
+    void a_mirror_that_loses_the_right_to_read_is_blocked_and_says_why(@TempDir Path directory) {
+        TestAuthority authority = new TestAuthority(directory, "shop");
+        try (Whorl source = Whorl.builder()
+                        .partitions(4)
+                        .listen("127.0.0.1", 0)
+                        .tls(tls(authority, "node"))
+                        .access(authority.write("access", "mirror  read  carts\n"))
+                        .start();
+                WhorlClient client = Whorl.builder()
+                        .contactPoints(source.address())
+                        .tls(tls(authority, "mirror"))
+                        .requestTimeout(LONG)
+                        .connect();
+                Whorl spare = Whorl.builder().partitions(4).requestTimeout(LONG).start()) {
+            source.bucket("carts", Codec.utf8(), Codec.utf8()).put("alice", "book");
+            try (RunningMirror mirror = Mirror.of(client).bucket("carts").to(spare)) {
+                mirror.awaitCurrent(LONG);
+
+                authority.write("access", "mirror  read  orders\n");
+
+                MirrorStatus blocked = await().atMost(LONG)
+                        .until(() -> mirror.status().get("carts"), status -> status.state() == MirrorState.BLOCKED);
+                assertThat(blocked.problem().orElseThrow())
+                        .startsWith("in the source, mirror lacks the right read for bucket 'carts'");
+            }
+        }
+    }
+}
