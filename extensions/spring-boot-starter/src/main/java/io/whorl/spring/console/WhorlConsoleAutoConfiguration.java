@@ -3,7 +3,10 @@ package io.whorl.spring.console;
 import io.whorl.Whorl;
 import io.whorl.console.Console;
 import io.whorl.spring.WhorlAutoConfiguration;
+import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
@@ -50,9 +53,8 @@ public class WhorlConsoleAutoConfiguration {
         @Lazy(false)
         @ConditionalOnMissingBean
         Console whorlConsole(Whorl node, ConsoleProperties properties) {
-            Console console;
             try {
-                console = Console.builder(node)
+                return Console.builder(node)
                         .listen(properties.host(), properties.port())
                         .hostNames(properties.hostNames().toArray(String[]::new))
                         .showValues(properties.showValues())
@@ -61,8 +63,28 @@ public class WhorlConsoleAutoConfiguration {
                 throw new IllegalStateException(
                         "whorl.console.host and whorl.console.port cannot be used: " + e.getMessage(), e);
             }
-            LOG.info("The Whorl console is at {}", console.uri());
-            return console;
+        }
+
+        @Bean(destroyMethod = "close")
+        @Lazy(false)
+        ConsoleAddressFile whorlConsoleAddressFile(Console console, ConsoleProperties properties) {
+            Optional<Path> target = Optional.ofNullable(properties.addressFile())
+                    .filter(name -> !name.isBlank())
+                    .map(Path::of);
+            ConsoleAddressFile file;
+            try {
+                file = ConsoleAddressFile.write(console.uri(), target);
+            } catch (IOException e) {
+                throw new IllegalStateException(
+                        "the console's address cannot be written (" + e
+                                + "); set whorl.console.address-file to a file in a writable directory",
+                        e);
+            }
+            LOG.info(
+                    "The Whorl console listens on {}. Its address, which contains a secret token, is in the file {}",
+                    console.uri().getAuthority(),
+                    file.path());
+            return file;
         }
     }
 }

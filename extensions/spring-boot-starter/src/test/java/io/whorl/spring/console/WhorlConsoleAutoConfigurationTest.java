@@ -13,14 +13,24 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.test.util.ReflectionTestUtils;
 
 class WhorlConsoleAutoConfigurationTest {
     private static final int TIMEOUT_MILLIS = 60_000;
@@ -55,6 +65,52 @@ class WhorlConsoleAutoConfigurationTest {
         });
 
         assertThatThrownBy(() -> get(uri.get(), "localhost", "")).isInstanceOf(ConnectException.class);
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void writes_the_token_to_a_private_file_and_not_to_the_log(CapturedOutput log) {
+        // The build logs only warnings, and slf4j-simple has no method that changes a logger's level.
+        ReflectionTestUtils.setField(
+                LoggerFactory.getLogger(WhorlConsoleAutoConfiguration.class), "currentLogLevel", Level.INFO.toInt());
+        AtomicReference<Path> file = new AtomicReference<>();
+        enabled.run(context -> {
+            URI uri = context.getBean(Console.class).uri();
+            file.set(context.getBean(ConsoleAddressFile.class).path());
+
+            assertThat(file.get()).hasContent(uri.toString());
+            assertIsPrivate(file.get());
+            assertThat(log.getAll())
+                    .contains(file.get().toString())
+                    .doesNotContain(uri.getPath().replace("/", ""));
+        });
+
+        assertThat(file.get()).doesNotExist();
+    }
+
+    @Test
+    void replaces_the_configured_address_file_and_leaves_that_of_a_successor(@TempDir Path directory)
+            throws IOException {
+        Path file = Files.writeString(directory.resolve("console"), "the address before a crash");
+
+        enabled.withPropertyValues("whorl.console.address-file=" + file).run(context -> {
+            assertThat(file).hasContent(context.getBean(Console.class).uri().toString());
+            assertIsPrivate(file);
+            Files.writeString(file, "the successor's address");
+        });
+
+        assertThat(file).hasContent("the successor's address");
+        enabled.withPropertyValues("whorl.console.address-file=" + directory)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasMessageContainingAll("whorl.console.address-file", "not a regular file"));
+    }
+
+    private static void assertIsPrivate(Path file) throws IOException {
+        if (file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                    .isEqualTo("rw-------");
+        }
     }
 
     @Test
