@@ -9,6 +9,8 @@ import io.whorl.WhorlBuilder;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.StartFailedException;
 import io.whorl.cli.CommandRunner.Printed;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -76,6 +78,23 @@ class CertCommandTest {
             assertThat(backup.getParent()).doesNotExist();
             assertThat(occupied.toFile().list()).containsExactly("letter");
             assertThat(ops.out("backup", backup.toString())).contains("in 1 buckets");
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void a_member_that_hangs_in_the_handshake_has_not_refused_the_certificate() throws Exception {
+        whorl.out("cert", certs(), "ops.shop", "--client");
+        // The operating system completes the connection, but nothing ever reads from it.
+        try (ServerSocket hanging = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
+            Path config =
+                    Files.writeString(directory.resolve("whorl.properties"), "at=127.0.0.1:" + hanging.getLocalPort());
+
+            Printed printed = whorl.run(
+                    "status", "--config", config.toString(), "--tls", certs() + "/ops.shop.pem", "--timeout", "7");
+
+            assertThat(printed.err()).doesNotContain("certificate refused");
+            assertThat(printed.code()).isEqualTo(5);
         }
     }
 

@@ -35,6 +35,10 @@ final class ConnectionOptions {
     private static final Pattern TLS_REJECTION =
             Pattern.compile("(?s)could not connect to .*?]: (.*\\b(?:TLS|certificate)\\b.*)");
 
+    /** A handshake that stalls or loses its connection says nothing about the certificates, so a retry may succeed. */
+    private static final Pattern BROKEN_HANDSHAKE =
+            Pattern.compile("TLS failed: (handshake timed out|failure when writing|.*Connection reset|.*Broken pipe)");
+
     @Option(names = "--at", paramLabel = "HOST:PORT", description = "The members to contact, separated by commas.")
     private String at;
 
@@ -138,6 +142,7 @@ final class ConnectionOptions {
         }
         Matcher rejection = TLS_REJECTION.matcher(failure.getMessage());
         return rejection.matches()
+                        && !BROKEN_HANDSHAKE.matcher(rejection.group(1)).find()
                 ? new CommandRejectedException(
                         "certificate refused" + (isSpare ? " at the spare: " : ": ") + rejection.group(1))
                 : failure;
