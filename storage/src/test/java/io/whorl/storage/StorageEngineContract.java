@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
  */
 public abstract class StorageEngineContract {
     private static final byte[] START = {};
+    private static final int SIZE_SAMPLES = 5;
 
     /** The engine under test. It is opened empty before each test and closed afterwards. */
     protected StorageEngine engine;
@@ -106,20 +108,30 @@ public abstract class StorageEngineContract {
     @Test
     void estimates_the_size_of_a_range_within_a_factor_of_two() {
         Random random = new Random(7);
-        for (int i = 0; i < 2_000; i++) {
-            byte[] value = new byte[1_000];
-            random.nextBytes(value);
-            String range = i % 4 == 0 ? "a" : "b";
-            engine.apply(new WriteBatch().put(Space.RECORDS, bytes(range + i), value));
+        for (int sample = 0; sample < SIZE_SAMPLES; sample++) {
+            for (int i = 0; i < 2_000; i++) {
+                byte[] value = new byte[1_000];
+                random.nextBytes(value);
+                String range = i % 4 == 0 ? "a" : "b";
+                engine.apply(new WriteBatch().put(Space.RECORDS, bytes(sample + range + i), value));
+            }
         }
 
-        assertThat(engine.approximateBytes(Space.RECORDS, bytes("a"), bytes("b")))
-                .isBetween(250_000L, 1_000_000L);
-        assertThat(engine.approximateBytes(Space.RECORDS, bytes("b"), bytes("c")))
-                .isBetween(750_000L, 3_000_000L);
-        assertThat(engine.approximateBytes(Space.RECORDS, bytes("c"), bytes("d")))
-                .isLessThan(100_000L);
-        assertThat(engine.approximateBytes(Space.DOTS, bytes("a"), bytes("c"))).isLessThan(100_000L);
+        assertThat(medianEstimate(Space.RECORDS, "a", "b")).isBetween(250_000L, 1_000_000L);
+        assertThat(medianEstimate(Space.RECORDS, "b", "c")).isBetween(750_000L, 3_000_000L);
+        assertThat(medianEstimate(Space.RECORDS, "c", "d")).isLessThan(100_000L);
+        assertThat(medianEstimate(Space.DOTS, "a", "c")).isLessThan(100_000L);
+    }
+
+    /**
+     * Returns the median estimate of the equal ranges of all samples. RocksDB estimates a memtable from the random
+     * heights of its skip list, so a single estimate is occasionally off by more than a factor of two.
+     */
+    private long medianEstimate(Space space, String from, String to) {
+        return IntStream.range(0, SIZE_SAMPLES)
+                .mapToLong(sample -> engine.approximateBytes(space, bytes(sample + from), bytes(sample + to)))
+                .sorted()
+                .toArray()[SIZE_SAMPLES / 2];
     }
 
     @Test
