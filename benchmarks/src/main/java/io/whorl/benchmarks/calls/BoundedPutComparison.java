@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
  * causes an eviction. The puts use all nodes in turn.
  */
 final class BoundedPutComparison implements CallComparison {
-    private static final int PUTS = 25_000;
+    private static final int PUTS = 20_000;
     private static final int CALLERS = 16;
     private static final int VALUE_BYTES = 1_000;
 

@@ -9,6 +9,11 @@ interface CallComparison {
     /** Returns the name that selects this comparison on the command line. */
     String name();
 
+    /** Returns the number of measured rounds of each variant. */
+    default int pairs() {
+        return 7;
+    }
+
     /** Runs the comparison on a cluster of its own, and prints its results. */
     void run(List<Whorl> nodes, PairedComparison comparison) throws InterruptedException;
 }

@@ -16,15 +16,14 @@ import java.util.stream.Stream;
  */
 public final class CallsBenchmark {
     private static final int NODES = 3;
-    private static final int PAIRS = 7;
 
     private static final List<CallComparison> COMPARISONS = List.of(
-            new AddAndGetComparison("addAndGet", 16, 1_000, 20_000),
+            new AddAndGetComparison("addAndGet", 16, 1_000, 15_000),
             new AddAndGetComparison("addAndGetOneKey", 16, 1, 3_000),
             new AddAndGetComparison("addAndGetOneCaller", 1, 1_000, 4_000),
             new BoundedPutComparison(),
-            new ImportComparison("import", 1_000_000),
-            new ImportComparison("importFewRows", 100_000),
+            new ImportComparison("import", 1_000_000, 3),
+            new ImportComparison("importFewRows", 100_000, 7),
             new WithoutValuesComparison("withoutValues", 2_000),
             new WithoutValuesComparison("withoutValuesFewKeys", 300));
 
@@ -51,7 +50,7 @@ public final class CallsBenchmark {
         Path directory = Files.createTempDirectory("whorl-calls");
         try (BenchmarkCluster cluster =
                 BenchmarkCluster.start(BenchmarkCluster.freeAddresses(NODES), directory, builder -> builder)) {
-            comparison.run(cluster.nodes(), new PairedComparison(PAIRS));
+            comparison.run(cluster.nodes(), new PairedComparison(comparison.pairs()));
         } finally {
             ManyKeysBenchmark.deleteRecursively(directory);
         }

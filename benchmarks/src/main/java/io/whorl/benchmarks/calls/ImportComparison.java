@@ -19,8 +19,9 @@ import java.util.Map;
  * objects.
  *
  * @param rows the size of the table
+ * @param pairs the number of measured rounds of each variant; a round of a large table takes many seconds
  */
-record ImportComparison(String name, int rows) implements CallComparison {
+record ImportComparison(String name, int rows, int pairs) implements CallComparison {
     private static final int ENTRIES_PER_PUT_ALL = 10_000;
 
     @Override
