@@ -2,7 +2,6 @@ package io.whorl.core.changes;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Outcome;
-import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.changes.FollowScope.ListingContent;
 import io.whorl.core.config.Config;
@@ -12,7 +11,6 @@ import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.FollowMessage.FollowQuery;
 import io.whorl.core.message.FollowMessage.FollowResult;
-import io.whorl.core.message.Mutation;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.node.Node;
 import io.whorl.core.ring.BucketDefinition;
@@ -42,8 +40,6 @@ abstract class FollowerFixture {
 
     final TestWorld world = new TestWorld(35);
     final MapListener map = new MapListener();
-    PlantedBugs bugs = PlantedBugs.NONE;
-    UnaryOperator<Config> configure = config -> config;
     WorldNode a;
     WorldNode b;
     WorldNode c;
@@ -56,19 +52,13 @@ abstract class FollowerFixture {
     /** Runs before each query is sent. */
     Consumer<FollowQuery> onQuery = query -> {};
 
-    void plant(PlantedBug bug) {
-        bugs = PlantedBugs.of(bug);
-        configure = config -> config.with(NodeOptions.PLANTED_BUG, bug);
-    }
-
     void start() {
         start(BucketOptions.defaults(), config -> config);
     }
 
     void start(BucketOptions options, UnaryOperator<Config> more) {
         for (int i = 0; i < 3; i++) {
-            world.node(i).options =
-                    config -> more.apply(configure.apply(config)).with(NodeOptions.PARTITIONS, 1);
+            world.node(i).options = config -> more.apply(config).with(NodeOptions.PARTITIONS, 1);
         }
         List<WorldNode> nodes = world.cluster(3);
         a = nodes.get(0);
@@ -97,7 +87,7 @@ abstract class FollowerFixture {
 
     Follower create(ListingContent listing) {
         FollowScope scope = new FollowScope(0, 1, new byte[0], true, listing);
-        follower = new Follower(world.lane(), this::send, scope, bucket.options(), map, bugs);
+        follower = new Follower(world.lane(), this::send, scope, bucket.options(), map, PlantedBugs.NONE);
         return follower;
     }
 
@@ -129,18 +119,6 @@ abstract class FollowerFixture {
     void resume() {
         byte[] token = new ChangeToken(1, bucket.number(), new byte[0], 0, List.of(map.position)).encode();
         create(ListingContent.ALL).startAt(ChangeToken.decode(token).positions(), retired());
-    }
-
-    /** Writes with W = 1, or deletes if the value is null. */
-    void writeAlone(WorldNode node, String key, String value) {
-        node.write(bucket, key, new Mutation(value == null ? null : WorldNode.bytes(value), null, 0), 1);
-        world.run(50);
-    }
-
-    void losePower(WorldNode node) {
-        node.crash();
-        node.start();
-        world.until(() -> node.ready);
     }
 
     void heal() {

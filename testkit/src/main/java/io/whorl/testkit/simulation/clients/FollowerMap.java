@@ -33,7 +33,7 @@ import java.util.TreeSet;
  * <p>A view removes the keys that a listing lacks. The subscriber of a plain stream only learns that deletes may have
  * been missed, so it marks its keys of that partition as doubtful until they are delivered again.
  */
-final class FollowerMap implements ChangeListener {
+final class FollowerMap implements ChangeListener, FollowerCheck.FollowerCopy {
     private final String name;
     private final BucketDefinition bucket;
     private final boolean isView;
@@ -154,8 +154,14 @@ final class FollowerMap implements ChangeListener {
         return KeyHash.partition(bucket.hash(key.bytes()), positions.length);
     }
 
+    @Override
+    public long bucketNumber() {
+        return bucket.number();
+    }
+
     /** Describes a key whose values differ from those of the settled replicas, if there is one. */
-    Optional<String> differenceFrom(Map<ByteKey, Record> stored) {
+    @Override
+    public Optional<String> differenceFrom(Map<ByteKey, Record> stored) {
         Set<ByteKey> keys = new TreeSet<>(stored.keySet());
         keys.addAll(values.keySet());
         keys.removeAll(doubtful);

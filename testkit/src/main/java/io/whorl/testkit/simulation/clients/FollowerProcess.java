@@ -35,6 +35,7 @@ final class FollowerProcess implements Lane, FollowPort {
     private final long surveyTimeoutNanos;
     private final SplitMixRandom random;
     private SimulatedHost member;
+    private boolean pinned;
     private boolean stalls = true;
     private long stalledUntil;
 
@@ -56,14 +57,20 @@ final class FollowerProcess implements Lane, FollowPort {
         stalls = false;
     }
 
+    /** Sends all further queries to this host, for a scripted schedule. They fail while its node is down. */
+    void pinTo(SimulatedHost host) {
+        member = host;
+        pinned = true;
+    }
+
     @Override
     public void send(int partition, FollowQuery query, Callback<FollowResult> callback) {
-        if (member == null || !member.isReady() || random.chance(SWITCH_PROBABILITY)) {
+        if (!pinned && (member == null || !member.isReady() || random.chance(SWITCH_PROBABILITY))) {
             List<SimulatedHost> ready =
                     hosts.all().stream().filter(SimulatedHost::isReady).toList();
             member = ready.isEmpty() ? null : random.pick(ready);
         }
-        if (member == null) {
+        if (member == null || !member.isReady()) {
             callback.onFailure(NO_RESPONSE);
             return;
         }

@@ -8,13 +8,12 @@ import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.ring.BucketDefinition;
-import io.whorl.core.shard.ReplicaSnapshot;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.store.ByteKey;
 import io.whorl.core.version.Record;
-import io.whorl.testkit.simulation.Checker;
 import io.whorl.testkit.simulation.SimulationOptions;
 import io.whorl.testkit.simulation.checks.History;
+import io.whorl.testkit.simulation.clients.FollowerCheck.FollowerCopy;
 import io.whorl.testkit.simulation.world.HostRegistry;
 import io.whorl.testkit.simulation.world.Kernel;
 import io.whorl.testkit.simulation.world.Probe;
@@ -25,7 +24,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * Followers of the workload's buckets: a view that runs throughout, a view and a plain stream that are away at times and
@@ -35,9 +33,6 @@ public final class FollowingClients {
     private static final long MEAN_UPTIME_NANOS = 25 * Kernel.SECOND;
     private static final long MAX_ABSENCE_NANOS = 90 * Kernel.SECOND;
     private static final long MAX_INSERTION_DELAY_NANOS = 300 * Kernel.MILLI;
-
-    /** Covers an absence, a stalled subscriber, a lost query, the timeout of a floor, and a listing. */
-    private static final long CATCH_UP_TIMEOUT_NANOS = 240 * Kernel.SECOND;
 
     private final Kernel kernel;
     private final SimulationOptions options;
@@ -139,7 +134,7 @@ public final class FollowingClients {
     }
 
     /** A follower with a map, over all of its subscriptions. */
-    private final class MapFollower {
+    private final class MapFollower implements FollowerCopy {
         private final BucketDefinition bucket;
         private final FollowerProcess process;
         private FollowerMap map;
@@ -153,6 +148,17 @@ public final class FollowingClients {
             followers.add(this);
             subscribe();
             follower.startFromBeginning();
+        }
+
+        @Override
+        public long bucketNumber() {
+            return bucket.number();
+        }
+
+        /** Compares the map of the latest subscription. */
+        @Override
+        public Optional<String> differenceFrom(Map<ByteKey, Record> stored) {
+            return map.differenceFrom(stored);
         }
 
         private void subscribe() {
@@ -194,13 +200,9 @@ public final class FollowingClients {
      */
     public boolean check() {
         if (!followers.isEmpty() && hosts.hasNoLostHosts()) {
-            Map<Long, Map<ByteKey, Record>> stored = storedRecords();
-            long deadline = kernel.now() + CATCH_UP_TIMEOUT_NANOS;
-            while (violations.isEmpty() && difference(stored).isPresent() && kernel.now() < deadline) {
-                kernel.runUntil(kernel.now() + Kernel.SECOND);
-            }
-            difference(stored).ifPresent(difference -> violations.add(Checker.FOLLOWER_DIVERGED, difference));
-            kernel.probes().hit(Probe.FOLLOWERS_COMPARED);
+            List<FollowerCopy> copies = new ArrayList<>(followers);
+            copies.add(cache);
+            new FollowerCheck(kernel, hosts, violations).awaitEqual(copies);
         }
         return violations.isEmpty();
     }
@@ -212,31 +214,5 @@ public final class FollowingClients {
             cacheFollower.stop();
         }
         history.followedBuckets().clear();
-    }
-
-    private Optional<String> difference(Map<Long, Map<ByteKey, Record>> stored) {
-        return followers.stream()
-                .flatMap(each ->
-                        each.map.differenceFrom(stored.getOrDefault(each.bucket.number(), new TreeMap<>())).stream())
-                .findFirst()
-                .or(() -> cache.differenceFrom(stored.getOrDefault(cachedBucket.number(), new TreeMap<>())));
-    }
-
-    /** Returns the records of each bucket. The replicas of a settled cluster are equal, so any of them will do. */
-    private Map<Long, Map<ByteKey, Record>> storedRecords() {
-        Map<Long, Map<ByteKey, Record>> stored = new TreeMap<>();
-        int[] pending = {hosts.surviving().size()};
-        for (SimulatedHost host : hosts.surviving()) {
-            host.node().monitor().inspect(replicas -> {
-                for (ReplicaSnapshot replica : replicas) {
-                    Map<ByteKey, Record> records =
-                            stored.computeIfAbsent(replica.replica().bucket(), number -> new TreeMap<>());
-                    replica.records().forEach(entry -> records.put(new ByteKey(entry.key()), entry.record()));
-                }
-                pending[0]--;
-            });
-        }
-        kernel.runUntil(() -> pending[0] == 0, kernel.now() + Kernel.SECOND);
-        return stored;
     }
 }

@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** A near cache without a limit on its size or on the age of its entries, so that a stale entry stays to be found. */
-final class SimulatedNearCache implements ChangeListener {
+final class SimulatedNearCache implements ChangeListener, FollowerCheck.FollowerCopy {
     private final BucketDefinition bucket;
     private final FollowPosition[] positions;
     private final Map<ByteKey, CachedRead> entries = new TreeMap<>();
@@ -75,8 +75,14 @@ final class SimulatedNearCache implements ChangeListener {
         entries.clear();
     }
 
+    @Override
+    public long bucketNumber() {
+        return bucket.number();
+    }
+
     /** Describes an entry that differs from what a read of the settled replicas returns, if there is one. */
-    Optional<String> differenceFrom(Map<ByteKey, Record> stored) {
+    @Override
+    public Optional<String> differenceFrom(Map<ByteKey, Record> stored) {
         for (Map.Entry<ByteKey, CachedRead> entry : entries.entrySet()) {
             Record record = stored.getOrDefault(entry.getKey(), Record.empty());
             List<Sibling> expected =

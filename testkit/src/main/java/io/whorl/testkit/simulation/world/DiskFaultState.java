@@ -4,6 +4,7 @@ package io.whorl.testkit.simulation.world;
 public final class DiskFaultState {
     private long slowUntil;
     private long fullUntil;
+    private long syncsHeldUntil;
     private boolean failsNextStep;
     private boolean failsNextSync;
 
@@ -15,6 +16,11 @@ public final class DiskFaultState {
     /** Makes the disk reject batches until the given time. Reads still succeed. */
     public void fullUntil(long time) {
         fullUntil = Math.max(fullUntil, time);
+    }
+
+    /** Delays every sync that begins from now on until the given time, for a scripted schedule. */
+    public void holdSyncsUntil(long time) {
+        syncsHeldUntil = time;
     }
 
     /** Makes the next read or batch fail with an I/O error. */
@@ -29,6 +35,10 @@ public final class DiskFaultState {
 
     boolean isSlow(long now) {
         return now < slowUntil;
+    }
+
+    long syncsHeldUntil() {
+        return syncsHeldUntil;
     }
 
     boolean isFull(long now) {
@@ -58,6 +68,7 @@ public final class DiskFaultState {
     public void clear() {
         slowUntil = 0;
         fullUntil = 0;
+        syncsHeldUntil = 0;
         failsNextStep = false;
         failsNextSync = false;
     }

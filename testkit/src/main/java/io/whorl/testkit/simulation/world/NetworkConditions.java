@@ -1,14 +1,20 @@
 package io.whorl.testkit.simulation.world;
 
+import io.whorl.core.message.Message;
+import java.util.function.BiPredicate;
+
 /**
  * The network's current fault rates. They are zero at the start and after healing; in between, the fault injector sets
  * them.
  */
 public final class NetworkConditions {
     static final long DEFAULT_MAX_BYTES_IN_FLIGHT = 16L << 20;
+    private static final BiPredicate<SimulatedHost, Message> NO_MESSAGE = (to, message) -> false;
 
     /** The probability that a message is lost. */
     public double loss;
+    /** Selects messages, by receiver and content, that are always lost. Only scripted schedules set it. */
+    public BiPredicate<SimulatedHost, Message> lostMessages = NO_MESSAGE;
     /** The probability that a duplicate of a message arrives soon. */
     public double duplicate;
     /** The probability that a duplicate of a message arrives much later. */
@@ -29,6 +35,7 @@ public final class NetworkConditions {
 
     void reset() {
         loss = 0;
+        lostMessages = NO_MESSAGE;
         duplicate = 0;
         lateDuplicate = 0;
         reorder = 0;

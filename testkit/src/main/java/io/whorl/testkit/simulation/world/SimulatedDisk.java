@@ -152,7 +152,11 @@ public final class SimulatedDisk {
      */
     public int losePower(SplitMixRandom random, long sparedBatch, boolean torn) {
         int maxUndone = (int) Math.max(0, Math.min(unsynced.size(), applied - sparedBatch));
-        int undone = maxUndone == 0 ? 0 : torn ? 1 + random.below(maxUndone) : random.below(maxUndone + 1);
+        return losePower(maxUndone == 0 ? 0 : torn ? 1 + random.below(maxUndone) : random.below(maxUndone + 1));
+    }
+
+    /** Simulates a power loss that undoes this number of unsynced batches, and returns the number. */
+    int losePower(int undone) {
         for (int i = 0; i < undone; i++) {
             List<UndoEntry> undoEntries = unsynced.removeLast().undoEntries;
             for (int change = undoEntries.size() - 1; change >= 0; change--) {

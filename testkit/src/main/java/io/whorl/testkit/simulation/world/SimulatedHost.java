@@ -459,6 +459,15 @@ public final class SimulatedHost {
         }
     }
 
+    /** Kills the process with a power loss that undoes every unsynced batch, for a scripted schedule. */
+    public void crashAndLoseAllUnsynced() {
+        transport.die(false);
+        endProcess();
+        if (disk.losePower(disk.unsynced()) > 0) {
+            observer.dataLost(this, false);
+        }
+    }
+
     /**
      * Undoes a random suffix of the unsynced batches.
      *

@@ -179,7 +179,7 @@ public final class SimulatedNetwork {
             countFault(FaultClass.HALF_OPEN);
             return true;
         }
-        if (random.chance(conditions.loss)) {
+        if (random.chance(conditions.loss) || conditions.lostMessages.test(to, envelope.message())) {
             countFault(FaultClass.LOSS);
             return true;
         }

@@ -141,7 +141,7 @@ public final class SimulatedStorage implements StorageEngine {
         runningSyncs = queuedSyncs;
         queuedSyncs = new ArrayList<>();
         long upTo = disk.applied();
-        process.after(syncTime(), () -> {
+        process.after(Math.max(syncTime(), disk.faults().syncsHeldUntil() - kernel.now()), () -> {
             if (closed) {
                 return;
             }
