@@ -3,6 +3,7 @@ package io.whorl.core.changes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.changes.FollowScope.ListingContent;
 import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.testing.RecordingCallback;
@@ -29,7 +30,7 @@ class CatchUpWaitTest extends FollowerFixture {
     void a_wait_that_gets_no_response_says_so() {
         FollowScope scope = new FollowScope(0, 1, new byte[0], true, ListingContent.ALL);
         FollowPort silent = (partition, query, callback) -> {};
-        follower = new Follower(world.lane(), silent, scope, BucketOptions.defaults(), map, bugs);
+        follower = new Follower(world.lane(), silent, scope, BucketOptions.defaults(), map, PlantedBugs.NONE);
         follower.startFromBeginning();
 
         assertThat(reasonOf(awaitCurrent(1_000))).contains("no member has responded");
