@@ -1,8 +1,10 @@
 package io.whorl.benchmarks.calls;
 
 import io.whorl.Whorl;
+import io.whorl.WhorlClient;
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
+import io.whorl.benchmarks.embedded.BenchmarkCluster;
 import io.whorl.benchmarks.many.ManyKeysBenchmark;
 import io.whorl.benchmarks.many.PairedComparison;
 import java.util.List;
@@ -13,7 +15,9 @@ import java.util.stream.Stream;
 
 /**
  * Compares {@code containsKey} with {@code get}, and {@code keys()} with {@code stream()}, on incompressible values of
- * 100 KB. All calls use one node, which has a replica of every key, so no value crosses the network.
+ * 100 KB. The calls use one node, which has a replica of every key, so no value crosses the network. The reads are also
+ * compared through a client, which receives every value that it gets. Finally, {@code containsKey} is compared with the
+ * get of a small value, which is the same quorum read without the cost of the value.
  *
  * <p>The number of keys matters. A scan makes a request for each of the 256 partitions, with or without values. With
  * few keys, those requests are most of what {@code keys()} costs, and the values fit in the block cache.
@@ -25,6 +29,7 @@ import java.util.stream.Stream;
  */
 record WithoutValuesComparison(String name, int keys) implements CallComparison {
     private static final int VALUE_BYTES = 100_000;
+    private static final int SMALL_VALUE_BYTES = 20;
     private static final int CALLERS = 16;
     private static final int GETS = 6_000;
 
@@ -43,16 +48,40 @@ record WithoutValuesComparison(String name, int keys) implements CallComparison 
             random.nextBytes(value);
             bucket.put(key, value);
         }
-        compareReads(bucket, comparison);
+        compareReads("on a node", bucket, comparison);
         compareScans(bucket, comparison);
+        try (WhorlClient client = Whorl.builder()
+                .clusterName(BenchmarkCluster.NAME)
+                .contactPoints(nodes.get(0).address())
+                .connect()) {
+            compareReads("on a client", client.bucket("large", Codec.int64(), Codec.bytes()), comparison);
+        }
+        compareWithSmallGets(bucket, nodes.get(0).bucket("small", Codec.int64(), Codec.bytes()), comparison);
     }
 
-    private void compareReads(Bucket<Long, byte[]> bucket, PairedComparison comparison) throws InterruptedException {
-        List<Long> checks = LongStream.range(0, REPEATS * GETS)
-                .mapToObj(call -> call % keys)
-                .toList();
+    private List<Long> checkedKeys() {
+        return LongStream.range(0, REPEATS * GETS).mapToObj(call -> call % keys).toList();
+    }
+
+    private void compareWithSmallGets(
+            Bucket<Long, byte[]> large, Bucket<Long, byte[]> small, PairedComparison comparison)
+            throws InterruptedException {
+        LongStream.range(0, keys).forEach(key -> small.put(key, new byte[SMALL_VALUE_BYTES]));
+        List<Long> checks = checkedKeys();
         comparison.compare(
-                keys + " keys: containsKey",
+                keys + " keys on a node: containsKey",
+                checks.size(),
+                () -> ManyKeysBenchmark.runInThreads(CALLERS, checks, large::containsKey),
+                "get of " + SMALL_VALUE_BYTES + " bytes",
+                checks.size(),
+                () -> ManyKeysBenchmark.runInThreads(CALLERS, checks, small::get));
+    }
+
+    private void compareReads(String where, Bucket<Long, byte[]> bucket, PairedComparison comparison)
+            throws InterruptedException {
+        List<Long> checks = checkedKeys();
+        comparison.compare(
+                keys + " keys " + where + ": containsKey",
                 checks.size(),
                 () -> ManyKeysBenchmark.runInThreads(CALLERS, checks, bucket::containsKey),
                 "get",

@@ -18,6 +18,9 @@ import java.util.function.UnaryOperator;
  * existing data.
  */
 public final class BenchmarkCluster implements AutoCloseable {
+    /** The name of the cluster, which a client needs. */
+    public static final String NAME = "benchmark";
+
     private static final String HOST = "127.0.0.1";
 
     private final List<Whorl> nodes = new ArrayList<>();
@@ -64,7 +67,7 @@ public final class BenchmarkCluster implements AutoCloseable {
             for (int i = 0; i < addresses.size(); i++) {
                 String address = addresses.get(i);
                 WhorlBuilder builder = Whorl.builder()
-                        .clusterName("benchmark")
+                        .clusterName(NAME)
                         .listen(HOST, Integer.parseInt(address.substring(address.indexOf(':') + 1)))
                         .contactPoints(addresses.toArray(String[]::new))
                         .dataDirectory(directory.resolve("node-" + i));
