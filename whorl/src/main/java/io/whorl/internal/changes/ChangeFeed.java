@@ -64,7 +64,6 @@ public final class ChangeFeed implements AutoCloseable {
     private final FollowedBucket<?, ?> bucket;
     private final RequestDispatcher requests;
     private final FollowScope scope;
-    private final ChangeListener listener;
     private final FeedThread thread;
     private final Follower follower;
     private final Runnable onNodeStop = this::onNodeStop;
@@ -79,6 +78,12 @@ public final class ChangeFeed implements AutoCloseable {
     private volatile Failure latestDenial;
 
     private final FeedClock clock;
+
+    /**
+     * Replaced when the feed is closed. The replicas keep the follower reachable for as long as they park its polls, and
+     * that must not keep a whole view on the heap.
+     */
+    private volatile ChangeListener listener;
 
     /** Creates a feed, which does nothing until one of its start methods is called. */
     public ChangeFeed(FollowedBucket<?, ?> bucket, FollowScope scope, ChangeListener listener) {
@@ -329,6 +334,7 @@ public final class ChangeFeed implements AutoCloseable {
     @Override
     public void close() {
         if (end(closed("the changes of bucket '" + bucket.definition().name() + "' were closed"))) {
+            listener = (partition, changes) -> {};
             thread.shutdown();
         }
     }
