@@ -1,9 +1,9 @@
 package io.whorl.backup;
 
 import io.whorl.BucketOperations;
+import io.whorl.backup.mirror.MirrorFailures;
 import io.whorl.backup.mirror.MirrorGuard;
 import io.whorl.backup.mirror.MirrorRejectedException;
-import io.whorl.backup.mirror.MirrorSourceException;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -73,7 +73,8 @@ public final class Mirror {
      *     or exists in the spare with data that no mirror of this bucket has written. Nothing is written in these
      *     cases. A mirror of all buckets reports such a bucket as {@link MirrorStatus.MirrorState#BLOCKED} instead
      * @throws IllegalArgumentException if {@link #overwrite} was called, but no bucket is named
-     * @throws io.whorl.api.WhorlException if a cluster does not respond now, or denies access
+     * @throws io.whorl.api.WhorlException if a cluster does not respond now, or denies access. The message names
+     *     that cluster
      */
     public RunningMirror to(BucketOperations spare) {
         Objects.requireNonNull(spare, "spare");
@@ -82,13 +83,13 @@ public final class Mirror {
         }
         MirrorGuard guard = new MirrorGuard(source, spare, overwrites);
         try {
-            guard.requireTwoClusters();
-            buckets.forEach(guard::check);
+            return MirrorFailures.namingCluster(() -> {
+                guard.requireTwoClusters();
+                buckets.forEach(guard::check);
+                return RunningMirror.start(guard, buckets);
+            });
         } catch (MirrorRejectedException e) {
             throw new BackupException(e.getMessage(), e);
-        } catch (MirrorSourceException e) {
-            throw e.failure();
         }
-        return RunningMirror.start(guard, buckets);
     }
 }

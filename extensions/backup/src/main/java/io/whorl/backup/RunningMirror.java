@@ -3,7 +3,9 @@ package io.whorl.backup;
 import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.WhorlException;
 import io.whorl.backup.mirror.CheckpointStore;
+import io.whorl.backup.mirror.MirrorFailures;
 import io.whorl.backup.mirror.MirrorGuard;
+import io.whorl.backup.mirror.MirrorSourceException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -57,7 +59,7 @@ public final class RunningMirror implements AutoCloseable {
                 try {
                     discover();
                     forgetDroppedBuckets();
-                } catch (WhorlException e) {
+                } catch (WhorlException | MirrorSourceException e) {
                     LOG.debug("The mirror cannot list the buckets: {}", e.getMessage());
                 }
             }
@@ -71,7 +73,7 @@ public final class RunningMirror implements AutoCloseable {
         if (!named.isEmpty()) {
             return named.stream().map(this::mirrorOf).toList();
         }
-        return guard.source().buckets().entrySet().stream()
+        return guard.sourceBuckets().entrySet().stream()
                 .filter(bucket -> {
                     boolean holdsRegisters = bucket.getValue().linearizable();
                     if (holdsRegisters
@@ -140,7 +142,7 @@ public final class RunningMirror implements AutoCloseable {
         }
         long deadline = System.nanoTime() + (timeout.compareTo(MAX_TIMEOUT) > 0 ? MAX_TIMEOUT : timeout).toNanos();
         try {
-            for (BucketMirror bucket : discover()) {
+            for (BucketMirror bucket : MirrorFailures.namingCluster(this::discover)) {
                 bucket.awaitCurrent(deadline);
             }
         } catch (InterruptedException e) {

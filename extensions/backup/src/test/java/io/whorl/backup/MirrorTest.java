@@ -15,6 +15,7 @@ import io.whorl.api.CausalContext;
 import io.whorl.api.Codec;
 import io.whorl.api.Counters;
 import io.whorl.api.KeyEvent;
+import io.whorl.api.NodeClosedException;
 import io.whorl.api.Registers;
 import io.whorl.api.RequestKind;
 import io.whorl.api.Subscription;
@@ -213,6 +214,29 @@ class MirrorTest {
     }
 
     @Test
+    void every_change_of_direction_needs_an_overwrite_but_a_restart_does_not() {
+        mirrorTwoCarts();
+        carts(spare).put("carol", "tea");
+        catchUp(Mirror.of(spare).bucket("carts").overwrite(), source);
+        Whorl active = source;
+        Whorl former = spare;
+        for (int failOver = 0; failOver < 2; failOver++) {
+            carts(former).put("unmirrored", "cup");
+            Mirror back = Mirror.of(active).bucket("carts");
+
+            assertRejected(back, former, "was the source of a mirror");
+            assertThat(contents(former)).containsKey("unmirrored");
+
+            catchUp(back.overwrite(), former);
+            carts(active).put("alice", "book " + failOver);
+            catchUp(back, former);
+            assertThat(contents(former)).isEqualTo(Map.of("alice", "book " + failOver, "bob", "pen", "carol", "tea"));
+            active = spare;
+            former = source;
+        }
+    }
+
+    @Test
     void overwriting_never_erases_a_mirrored_bucket_for_an_empty_source() {
         mirrorTwoCarts();
         carts(source).clear();
@@ -257,6 +281,20 @@ class MirrorTest {
                     .orElseThrow();
             assertThat(problem).startsWith("in the " + failing + ", ");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"source", "spare"})
+    void a_failure_at_the_start_names_its_cluster_and_keeps_its_type(String failing) {
+        carts(source).put("alice", "book");
+        (failing.equals("source") ? source : spare).close();
+
+        assertThatExceptionOfType(NodeClosedException.class)
+                .isThrownBy(() -> Mirror.of(source).to(spare))
+                .withMessageStartingWith("in the " + failing + ", ");
+        assertThatExceptionOfType(NodeClosedException.class)
+                .isThrownBy(() -> Mirror.of(source).bucket("carts").to(spare))
+                .withMessageStartingWith("in the " + failing + ", ");
     }
 
     @Test

@@ -47,8 +47,12 @@ public final class CheckpointStore {
                 : Optional.empty();
     }
 
-    /** Makes a new session the owner. The position is kept if that is asked for, and it belongs to these two buckets. */
-    MirrorCheckpoint claim(String sourceId, String spareId, boolean keepsPosition) {
+    /**
+     * Makes a new session the owner. The position is kept if that is asked for, and it belongs to these two buckets.
+     *
+     * @param minTurn the checkpoint's turn is raised to this, and never lowered
+     */
+    MirrorCheckpoint claim(String sourceId, String spareId, long minTurn, boolean keepsPosition) {
         String owner = UUID.randomUUID().toString();
         return registers()
                 .update(
@@ -56,8 +60,13 @@ public final class CheckpointStore {
                         stored -> stored.filter(checkpoint -> keepsPosition
                                         && checkpoint.connects(sourceId, spareId)
                                         && !checkpoint.token().isEmpty())
-                                .orElseGet(() -> MirrorCheckpoint.fromBeginning(sourceId, spareId))
-                                .ownedBy(owner))
+                                .orElseGet(() -> MirrorCheckpoint.fromBeginning(sourceId, spareId, minTurn))
+                                .ownedBy(
+                                        owner,
+                                        Math.max(
+                                                minTurn,
+                                                stored.map(MirrorCheckpoint::turn)
+                                                        .orElse(minTurn))))
                 .value();
     }
 
@@ -76,7 +85,7 @@ public final class CheckpointStore {
     void reset(MirrorCheckpoint own) {
         registers().update(bucket, stored -> {
             MirrorCheckpoint current = stored.orElse(own);
-            return MirrorCheckpoint.fromBeginning(current.sourceId(), current.spareId());
+            return MirrorCheckpoint.fromBeginning(current.sourceId(), current.spareId(), current.turn());
         });
     }
 

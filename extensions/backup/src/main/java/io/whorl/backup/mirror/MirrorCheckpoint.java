@@ -9,35 +9,46 @@ import java.nio.charset.StandardCharsets;
  *
  * @param sourceId the id of the bucket that is followed
  * @param spareId the id of the bucket that is written
+ * @param turn orders this checkpoint and that of the opposite direction, which the source keeps: the direction that
+ *     was mirrored last has the greater turn
  * @param owner identifies the session that may save the next checkpoint; empty if none may
  * @param needsComparison whether the spare may differ from the source in keys that the stream will not deliver
  * @param token where the stream resumes; empty to start from the beginning
  */
-record MirrorCheckpoint(String sourceId, String spareId, String owner, boolean needsComparison, String token) {
+record MirrorCheckpoint(
+        String sourceId, String spareId, long turn, String owner, boolean needsComparison, String token) {
     static final Codec<MirrorCheckpoint> CODEC = Codec.of(MirrorCheckpoint::encode, MirrorCheckpoint::decode);
 
     private static final String FORMAT = "1";
-    private static final int FIELDS = 6;
+    private static final int FIELDS = 7;
 
     /** Returns a checkpoint that makes the next session copy and compare everything. */
-    static MirrorCheckpoint fromBeginning(String sourceId, String spareId) {
-        return new MirrorCheckpoint(sourceId, spareId, "", true, "");
+    static MirrorCheckpoint fromBeginning(String sourceId, String spareId, long turn) {
+        return new MirrorCheckpoint(sourceId, spareId, turn, "", true, "");
     }
 
     boolean connects(String source, String spare) {
         return sourceId.equals(source) && spareId.equals(spare);
     }
 
-    MirrorCheckpoint ownedBy(String session) {
-        return new MirrorCheckpoint(sourceId, spareId, session, needsComparison, token);
+    MirrorCheckpoint ownedBy(String session, long sessionTurn) {
+        return new MirrorCheckpoint(sourceId, spareId, sessionTurn, session, needsComparison, token);
     }
 
     MirrorCheckpoint at(String nextToken, boolean isComparisonDue) {
-        return new MirrorCheckpoint(sourceId, spareId, owner, isComparisonDue, nextToken);
+        return new MirrorCheckpoint(sourceId, spareId, turn, owner, isComparisonDue, nextToken);
     }
 
     private byte[] encode() {
-        return String.join(" ", FORMAT, sourceId, spareId, owner, String.valueOf(needsComparison), token)
+        return String.join(
+                        " ",
+                        FORMAT,
+                        sourceId,
+                        spareId,
+                        String.valueOf(turn),
+                        owner,
+                        String.valueOf(needsComparison),
+                        token)
                 .getBytes(StandardCharsets.UTF_8);
     }
 
@@ -47,6 +58,7 @@ record MirrorCheckpoint(String sourceId, String spareId, String owner, boolean n
             throw new IllegalArgumentException("not a checkpoint of this version's mirror; upgrade the mirror, or"
                     + " delete the bucket's register in '" + CheckpointStore.CHECKPOINTS + "'");
         }
-        return new MirrorCheckpoint(fields[1], fields[2], fields[3], Boolean.parseBoolean(fields[4]), fields[5]);
+        return new MirrorCheckpoint(
+                fields[1], fields[2], Long.parseLong(fields[3]), fields[4], Boolean.parseBoolean(fields[5]), fields[6]);
     }
 }

@@ -1,15 +1,20 @@
 package io.whorl.backup.mirror;
 
+import io.whorl.api.AccessDeniedException;
+import io.whorl.api.BucketMismatchException;
 import io.whorl.api.NodeClosedException;
 import io.whorl.api.OverloadedException;
 import io.whorl.api.PartialFailureException;
 import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.ReplicasFailedException;
 import io.whorl.api.RequestTimedOutException;
+import io.whorl.api.StorageFailureException;
+import io.whorl.api.StorageFullException;
 import io.whorl.api.WhorlException;
 import java.util.Comparator;
+import java.util.function.Supplier;
 
-/** Separates the failures that pass by themselves from those that need an operator. */
+/** Separates the failures that pass by themselves from those that need an operator, and names their cluster. */
 public final class MirrorFailures {
     private MirrorFailures() {}
 
@@ -35,6 +40,48 @@ public final class MirrorFailures {
             return "in the spare, " + reason(ofSpare);
         }
         return isExpected(failure) ? failure.getMessage() : failure.toString();
+    }
+
+    /**
+     * Runs requests for a caller of the API. The failure of a cluster keeps its type, on which callers and exit codes
+     * depend, and its message names the cluster.
+     */
+    public static <T> T namingCluster(Supplier<T> requests) {
+        try {
+            return requests.get();
+        } catch (MirrorSourceException e) {
+            throw withMessage(e.failure(), describe(e));
+        } catch (WhorlException e) {
+            throw withMessage(e, describe(e));
+        }
+    }
+
+    /** A failure that does not come from a cluster, such as an interrupt, is returned as it is. */
+    private static WhorlException withMessage(WhorlException failure, String message) {
+        WhorlException copy;
+        if (failure instanceof QuorumUnavailableException e) {
+            copy = new QuorumUnavailableException(e.required(), e.reachable(), message);
+        } else if (failure instanceof ReplicasFailedException e) {
+            copy = new ReplicasFailedException(e.outcome(), e.acknowledged(), e.required(), message);
+        } else if (failure instanceof RequestTimedOutException e) {
+            copy = new RequestTimedOutException(e.acknowledged(), e.required(), message);
+        } else if (failure instanceof OverloadedException e) {
+            copy = new OverloadedException(e.retryAfter(), message);
+        } else if (failure instanceof NodeClosedException) {
+            copy = new NodeClosedException(failure.outcome(), message);
+        } else if (failure instanceof AccessDeniedException) {
+            copy = new AccessDeniedException(message);
+        } else if (failure instanceof BucketMismatchException) {
+            copy = new BucketMismatchException(message);
+        } else if (failure instanceof StorageFullException) {
+            copy = new StorageFullException(message);
+        } else if (failure instanceof StorageFailureException) {
+            copy = new StorageFailureException(message, failure.getCause());
+        } else {
+            return failure;
+        }
+        copy.setStackTrace(failure.getStackTrace());
+        return copy;
     }
 
     /** Of several failed keys, the one that blocks the mirror is reported, if there is one. */

@@ -14,11 +14,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /**
  * Decides whether a bucket may be mirrored. A mirror removes whatever its source lacks, so it may only write a bucket
  * that is empty, or that it has filled from the very same source bucket. Buckets are compared by their ids, which differ
  * between clusters, and after a bucket was dropped and created again. The checks change nothing. Thread-safe.
+ *
+ * <p>A checkpoint stops counting once its bucket has been mirrored in the opposite direction, because the application
+ * has then written to the bucket. That mirror may only read its source, so it cannot remove the checkpoint there. It
+ * gives its own checkpoint a greater {@linkplain MirrorCheckpoint#turn turn} instead.
  */
 public final class MirrorGuard {
     private final BucketOperations source;
@@ -45,11 +50,19 @@ public final class MirrorGuard {
         return spare;
     }
 
-    /** @throws MirrorRejectedException if the source and the spare are the same cluster */
+    /** @throws MirrorSourceException if the request fails */
+    public Map<String, BucketOptions> sourceBuckets() {
+        return fromSource(source::buckets);
+    }
+
+    /**
+     * @throws MirrorRejectedException if the source and the spare are the same cluster
+     * @throws MirrorSourceException if a request to the source fails
+     */
     public void requireTwoClusters() {
-        Map<String, String> sourceIds = source.bucketIds();
+        Map<String, String> sourceIds = fromSource(source::bucketIds);
         boolean isSame = sourceIds.isEmpty()
-                ? !Collections.disjoint(nodeIds(source), nodeIds(spare))
+                ? !Collections.disjoint(fromSource(() -> nodeIds(source)), nodeIds(spare))
                 : !Collections.disjoint(sourceIds.values(), spare.bucketIds().values());
         if (isSame) {
             throw sameCluster();
@@ -76,7 +89,7 @@ public final class MirrorGuard {
      */
     public String check(String name) {
         String sourceId = fromSource(source::bucketIds).get(name);
-        BucketOptions options = fromSource(source::buckets).get(name);
+        BucketOptions options = sourceBuckets().get(name);
         if (sourceId == null || options == null) {
             throw new MirrorRejectedException("the source has no bucket '" + name
                     + "'. If it was dropped, the spare keeps its copy until you drop it there too");
@@ -97,29 +110,49 @@ public final class MirrorGuard {
             throw sameCluster();
         }
         requireSameKind(name, options, existing);
-        requireOneWay(name, sourceId, spareId);
+        Optional<MirrorCheckpoint> opposite = oppositeCheckpoint(name, sourceId, spareId);
+        if (opposite.isPresent()) {
+            requireOneWay(name);
+        }
         Optional<MirrorCheckpoint> checkpoint = new CheckpointStore(spare, name)
                 .read()
                 .filter(stored -> stored.spareId().equals(spareId));
-        boolean resumes =
-                checkpoint.filter(stored -> stored.connects(sourceId, spareId)).isPresent()
-                        && !isOverwriteDue(name, sourceId, spareId);
+        Optional<MirrorCheckpoint> own = checkpoint.filter(stored -> stored.connects(sourceId, spareId));
+        boolean isOutdated = own.isPresent()
+                && opposite.isPresent()
+                && opposite.get().turn() >= own.get().turn();
+        boolean resumes = own.isPresent() && !isOutdated && !isOverwriteDue(name, sourceId, spareId);
         if (resumes || MirroredBucket.open(spare, name, existing).isEmpty()) {
             return sourceId;
         }
+        if (isOutdated && !isOverwriteDue(name, sourceId, spareId)) {
+            throw hasOtherData(name, "an application may have written while that bucket was the source of a mirror");
+        }
         if (!mayOverwrite) {
-            throw new MirrorRejectedException("bucket '" + name + "' of the spare has data that "
-                    + (checkpoint.isPresent()
+            throw hasOtherData(
+                    name,
+                    checkpoint.isPresent()
                             ? "came from another cluster, or from a bucket that has been dropped since"
-                            : "no mirror has written")
-                    + ", and is left as it is. To replace that data, drop the bucket in the spare, or start the"
-                    + " mirror for this bucket with overwrite(), or --overwrite");
+                            : "no mirror has written");
         }
         if (fromSource(() -> MirroredBucket.open(source, name, options).isEmpty())) {
             throw new MirrorRejectedException("bucket '" + name + "' of the source is empty, so overwriting would"
                     + " only erase the spare's data. If you want that, drop the bucket in the spare");
         }
         return sourceId;
+    }
+
+    private static MirrorRejectedException hasOtherData(String name, String origin) {
+        return new MirrorRejectedException("bucket '" + name + "' of the spare has data that " + origin
+                + ", and is left as it is. To replace that data, drop the bucket in the spare, or start the"
+                + " mirror for this bucket with overwrite(), or --overwrite");
+    }
+
+    /** Returns the least turn that outdates the checkpoint of the opposite direction. */
+    long nextTurn(String name, String sourceId, String spareId) {
+        return oppositeCheckpoint(name, sourceId, spareId)
+                .map(stored -> stored.turn() + 1)
+                .orElse(0L);
     }
 
     /**
@@ -145,23 +178,27 @@ public final class MirrorGuard {
     }
 
     /** Two mirrors in opposite directions would pass every change back and forth, and undo newer ones. */
-    private void requireOneWay(String name, String sourceId, String spareId) {
-        if (fromSource(() -> isMirroredBack(name, sourceId, spareId))) {
+    private void requireOneWay(String name) {
+        if (readOpposite(name, CheckpointStore::isLocked, false)) {
             throw new MirrorRejectedException("bucket '" + name + "' is being mirrored in the opposite direction."
                     + " A mirror goes one way; stop the other one first");
         }
     }
 
-    private boolean isMirroredBack(String name, String sourceId, String spareId) {
-        CheckpointStore reverse = new CheckpointStore(source, name);
-        try {
-            return reverse.read()
-                            .filter(stored -> stored.connects(spareId, sourceId))
-                            .isPresent()
-                    && reverse.isLocked();
-        } catch (AccessDeniedException e) {
-            // A client with the right to read only the mirrored buckets cannot tell.
-            return false;
-        }
+    private Optional<MirrorCheckpoint> oppositeCheckpoint(String name, String sourceId, String spareId) {
+        return readOpposite(name, CheckpointStore::read, Optional.<MirrorCheckpoint>empty())
+                .filter(stored -> stored.connects(spareId, sourceId));
+    }
+
+    /** Reads what a mirror in the opposite direction keeps in the source. */
+    private <T> T readOpposite(String name, Function<CheckpointStore, T> read, T ifDenied) {
+        return fromSource(() -> {
+            try {
+                return read.apply(new CheckpointStore(source, name));
+            } catch (AccessDeniedException e) {
+                // A client with the right to read only the mirrored buckets cannot tell.
+                return ifDenied;
+            }
+        });
     }
 }

@@ -116,8 +116,11 @@ public final class MirrorSession implements AutoCloseable {
                 guard.spare(), name, present(guard.spare().buckets().get(name)));
         // An empty bucket may have been cleared, so a saved position does not describe it.
         boolean isEmpty = spare.isEmpty();
-        this.checkpoint =
-                checkpoints.claim(sourceId, spareId, !isEmpty && !guard.isOverwriteDue(name, sourceId, spareId));
+        this.checkpoint = checkpoints.claim(
+                sourceId,
+                spareId,
+                guard.nextTurn(name, sourceId, spareId),
+                !isEmpty && !guard.isOverwriteDue(name, sourceId, spareId));
         guard.onOverwriteBegun(name);
         // A handle stays bound to its bucket, so from here on no request can reach a namesake.
         if (!bucketsAreUnchanged()) {
