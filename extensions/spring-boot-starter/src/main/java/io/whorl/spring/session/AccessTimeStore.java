@@ -5,6 +5,7 @@ import io.whorl.api.Bucket;
 import io.whorl.api.CausalContext;
 import io.whorl.api.Codec;
 import io.whorl.api.Versioned;
+import io.whorl.api.WriteOptions;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -22,10 +23,12 @@ import java.util.Optional;
 final class AccessTimeStore {
     static final String BUCKET_SUFFIX = "-accessed";
 
-    private final Bucket<String, Long> times;
+    private final RecreatingHandle<Bucket<String, Long>> times;
 
     AccessTimeStore(Whorl node, String sessionBucket) {
-        this.times = node.bucket(sessionBucket + BUCKET_SUFFIX, Codec.utf8(), Codec.int64());
+        String name = sessionBucket + BUCKET_SUFFIX;
+        this.times = new RecreatingHandle<>(
+                node, name, () -> node.bucket(name, Codec.utf8(), Codec.int64()), Bucket::options);
     }
 
     /** Returns how far the access time in a stored session may lag. */
@@ -56,7 +59,7 @@ final class AccessTimeStore {
     record LastAccess(Instant time, Optional<CausalContext> context) {}
 
     LastAccess read(String id, StoredSession stored) {
-        Versioned<Long> versions = times.fetch(id);
+        Versioned<Long> versions = times.call(bucket -> bucket.fetch(id));
         long latest = versions.values().stream().reduce(stored.accessed().toEpochMilli(), Math::max);
         return new LastAccess(Instant.ofEpochMilli(latest), Optional.of(versions.context()));
     }
@@ -66,11 +69,12 @@ final class AccessTimeStore {
      * overwrite a later time.
      */
     LastAccess write(String id, StoredSession session, LastAccess replaced) {
-        CausalContext context =
-                replaced.context().orElseGet(() -> times.fetch(id).context());
-        CausalContext written = times.with(
-                        SessionTimeouts.expiry(session.timeout(), SessionEventPublisher.RETENTION_AFTER_EXPIRY))
-                .put(id, session.accessed().toEpochMilli(), context);
+        CausalContext context = replaced.context()
+                .orElseGet(() -> times.call(bucket -> bucket.fetch(id)).context());
+        WriteOptions expiry = SessionTimeouts.expiry(session.timeout(), SessionEventPublisher.RETENTION_AFTER_EXPIRY);
+        long millis = session.accessed().toEpochMilli();
+        CausalContext written =
+                times.call(bucket -> RecreatingHandle.replace(bucket.with(expiry), id, millis, context));
         return new LastAccess(session.accessed(), Optional.of(written));
     }
 }

@@ -4,6 +4,7 @@ import io.whorl.Whorl;
 import io.whorl.api.Codec;
 import io.whorl.api.Sets;
 import io.whorl.api.WhorlException;
+import io.whorl.api.WriteOptions;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -43,10 +44,12 @@ final class PrincipalIndex {
     private static final Logger LOG = LoggerFactory.getLogger(PrincipalIndex.class);
 
     private final PrincipalNameIndexResolver<WhorlSession> principalResolver = new PrincipalNameIndexResolver<>();
-    private final Sets<String, String> sessions;
+    private final RecreatingHandle<Sets<String, String>> sessions;
 
     PrincipalIndex(Whorl node, String sessionBucket) {
-        this.sessions = node.sets(sessionBucket + BUCKET_SUFFIX, Codec.utf8(), Codec.utf8());
+        String name = sessionBucket + BUCKET_SUFFIX;
+        this.sessions =
+                new RecreatingHandle<>(node, name, () -> node.sets(name, Codec.utf8(), Codec.utf8()), Sets::options);
     }
 
     /** Returns true if the entry has to be written, after a save that left the given state. */
@@ -62,8 +65,8 @@ final class PrincipalIndex {
     /** Adds or renews the entry of a session. Returns false, and writes nothing, if no user is logged in. */
     boolean add(WhorlSession session) {
         Optional<String> user = principalName(session);
-        user.ifPresent(name -> sessions.with(SessionTimeouts.expiry(session.getMaxInactiveInterval(), MARGIN))
-                .add(key(name), session.getId()));
+        WriteOptions expiry = SessionTimeouts.expiry(session.getMaxInactiveInterval(), MARGIN);
+        user.ifPresent(name -> sessions.run(sets -> sets.with(expiry).add(key(name), session.getId())));
         return user.isPresent();
     }
 
@@ -73,7 +76,7 @@ final class PrincipalIndex {
      */
     void remove(WhorlSession session) {
         try {
-            principalName(session).ifPresent(name -> sessions.remove(key(name), session.getId()));
+            principalName(session).ifPresent(name -> sessions.run(sets -> sets.remove(key(name), session.getId())));
         } catch (WhorlException e) {
             LOG.debug("Could not remove the index entry of an ended session; it will expire: {}", e.getMessage());
         }
@@ -108,14 +111,16 @@ final class PrincipalIndex {
     Map<String, WhorlSession> find(@Nullable String user, Function<String, @Nullable WhorlSession> findById) {
         Map<String, WhorlSession> sessionsById = new LinkedHashMap<>();
         if (user != null) {
-            try (Stream<String> ids = sessions.stream(key(user))) {
-                ids.forEach(id -> {
-                    WhorlSession session = findById.apply(id);
-                    if (session != null && principalName(session).equals(Optional.of(user))) {
-                        sessionsById.put(id, session);
-                    }
-                });
-            }
+            sessions.run(sets -> {
+                try (Stream<String> ids = sets.stream(key(user))) {
+                    ids.forEach(id -> {
+                        WhorlSession session = findById.apply(id);
+                        if (session != null && principalName(session).equals(Optional.of(user))) {
+                            sessionsById.put(id, session);
+                        }
+                    });
+                }
+            });
         }
         return sessionsById;
     }

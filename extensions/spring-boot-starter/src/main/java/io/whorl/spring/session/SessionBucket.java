@@ -40,17 +40,22 @@ final class SessionBucket {
 
     private static final Logger LOG = LoggerFactory.getLogger(SessionBucket.class);
 
-    private final Bucket<String, StoredSession> sessions;
+    private final RecreatingHandle<Bucket<String, StoredSession>> sessions;
 
     /** @throws IllegalArgumentException if the last write wins in the bucket */
     SessionBucket(Whorl node, String name) {
-        this.sessions =
+        this.sessions = new RecreatingHandle<>(node, name, () -> open(node, name), Bucket::options);
+    }
+
+    private static Bucket<String, StoredSession> open(Whorl node, String name) {
+        Bucket<String, StoredSession> bucket =
                 node.bucket(name, Codec.utf8(), new StoredSessionCodec()).resolvedBy(StoredSession::merge);
-        if (sessions.options().conflicts() != Conflicts.SIBLINGS) {
+        if (bucket.options().conflicts() != Conflicts.SIBLINGS) {
             throw new IllegalArgumentException(
                     "the session bucket '" + name + "' must have conflicts " + Conflicts.SIBLINGS
                             + ", but the last write wins in it, so concurrent requests would lose attributes");
         }
+        return bucket;
     }
 
     /**
@@ -73,7 +78,7 @@ final class SessionBucket {
     }
 
     SessionReadResult read(String id) {
-        Versioned<StoredSession> versions = sessions.fetch(id);
+        Versioned<StoredSession> versions = sessions.call(bucket -> bucket.fetch(id));
         Optional<StoredSession> state =
                 versions.isAbsent() ? Optional.empty() : Optional.of(StoredSession.merge(versions.values()));
         return new SessionReadResult(
@@ -94,13 +99,15 @@ final class SessionBucket {
     }
 
     void replace(String id, SessionReadResult read, StoredSession state) {
-        sessions.with(expiry(state)).put(id, state, read.context());
+        sessions.call(bucket -> RecreatingHandle.replace(bucket.with(expiry(state)), id, state, read.context()));
     }
 
     /** Marks an expired session as ended, for as long as other instances might still report its expiry. */
     void markExpired(String id, SessionReadResult read) {
-        sessions.with(WriteOptions.defaults().expireAfter(SessionEventPublisher.RETENTION_AFTER_EXPIRY.multipliedBy(2)))
-                .put(id, read.state().orElseThrow().end(), read.context());
+        WriteOptions options =
+                WriteOptions.defaults().expireAfter(SessionEventPublisher.RETENTION_AFTER_EXPIRY.multipliedBy(2));
+        StoredSession marker = read.state().orElseThrow().end();
+        sessions.call(bucket -> RecreatingHandle.replace(bucket.with(options), id, marker, read.context()));
     }
 
     /** The stored state of an id before and after an {@link #update}. */
@@ -117,14 +124,14 @@ final class SessionBucket {
         AtomicReference<SessionUpdateResult> last = new AtomicReference<>();
         WriteOptions options = expiry(expected);
         try {
-            sessions.with(options).update(id, stored -> {
+            sessions.call(bucket -> bucket.with(options).update(id, stored -> {
                 Optional<StoredSession> before = stored.map(StoredSession.class::cast);
                 Optional<StoredSession> result = function.apply(before);
                 last.set(new SessionUpdateResult(before, result.or(() -> before)));
                 return result.filter(state -> !result.equals(before))
                         .filter(state -> expiry(state).equals(options))
                         .orElseThrow(SkipWriteException::new);
-            });
+            }));
         } catch (SkipWriteException e) {
             // The expiry is chosen before the function runs, so a result that needs a different expiry requires a
             // second update.
