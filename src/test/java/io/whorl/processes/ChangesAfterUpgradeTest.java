@@ -62,8 +62,9 @@ class ChangesAfterUpgradeTest {
             cluster.close(0);
             try (Whorl node = startFirstNode(cluster);
                     WhorlClient client = builder(cluster).connect()) {
-                assertRejected(node);
-                assertRejected(client);
+                String releasedMember = cluster.contactPoints().split(",")[2];
+                assertRejected(node, releasedMember);
+                assertRejected(client, releasedMember);
                 write(client, "mixed");
 
                 upgrade(cluster, 2);
@@ -117,7 +118,8 @@ class ChangesAfterUpgradeTest {
         expected.remove(prefix + 0);
     }
 
-    private static void assertRejected(BucketOperations cluster) {
+    /** The wording depends on whether a client's call reaches the released member or an upgraded one. */
+    private static void assertRejected(BucketOperations cluster, String releasedMember) {
         Bucket<String, String> flags = flags(cluster);
         List<Runnable> calls =
                 List.of(() -> flags.changes().subscribe(event -> {}), flags::view, () -> flags.cached(KEYS, TIMEOUT));
@@ -126,7 +128,7 @@ class ChangesAfterUpgradeTest {
             eventually()
                     .untilAsserted(() -> assertThatExceptionOfType(ChangeRefusedException.class)
                             .isThrownBy(call::run)
-                            .withMessageContainingAll("supports cluster level 7", "upgrade ["));
+                            .withMessageContainingAll("upgrade", releasedMember));
         }
     }
 
