@@ -227,6 +227,10 @@ final class RegisterChange implements RegisterRequestTable.ResponseListener {
                 + ". Free some space. ";
         boolean neverApplied =
                 command.type() == RegisterOperationType.GET || attempts.isEmpty() && !command.maybeSent();
+        PlantedBugs bugs = context.bugs();
+        if (bugs.has(PlantedBug.STORED_CHANGE_REJECTED)) {
+            neverApplied = true;
+        }
         return neverApplied
                 ? new Failure(FailureType.STORAGE_FULL, Outcome.NOT_APPLIED, 0, 0, cause + "Nothing was done")
                 : new Failure(

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Outcome;
+import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.config.NodeOptions;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
@@ -14,6 +16,7 @@ import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.WorldNode;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,9 +27,8 @@ class RegistersOnFullDisksTest {
     private static final long TIMEOUT_NANOS = 1_000_000_000L;
 
     private final TestWorld world = new TestWorld(3);
-    private final List<WorldNode> nodes = world.cluster(3);
-    private final BucketDefinition bucket =
-            nodes.get(0).bucket("seats", BucketOptions.builder().linearizable().build());
+    private List<WorldNode> nodes;
+    private BucketDefinition bucket;
     private long operations;
 
     /** The version of the register's value; 0 while it has none. */
@@ -59,6 +61,8 @@ class RegistersOnFullDisksTest {
     }
 
     private void start(boolean withWriter) {
+        nodes = world.cluster(3);
+        bucket = nodes.get(0).bucket("seats", BucketOptions.builder().linearizable().build());
         world.run(1_000);
         if (withWriter) {
             assertWritten("old");
@@ -125,6 +129,28 @@ class RegistersOnFullDisksTest {
         }
         version = current.version();
         assertWritten("fourth");
+    }
+
+    @ParameterizedTest(name = "the bug is planted: {0}")
+    @ValueSource(booleans = {false, true})
+    void only_the_planted_bug_reports_a_change_as_not_applied_that_takes_effect(boolean planted) {
+        boolean broken = IntStream.range(0, 3)
+                .anyMatch(withSpace -> new RegistersOnFullDisksTest().rejectedChangeTakesEffect(withSpace, planted));
+
+        assertThat(broken).isEqualTo(planted);
+    }
+
+    private boolean rejectedChangeTakesEffect(int withSpace, boolean planted) {
+        for (int i = 0; planted && i < 3; i++) {
+            world.node(i).options = config -> config.with(NodeOptions.PLANTED_BUG, PlantedBug.STORED_CHANGE_REJECTED);
+        }
+        start(true);
+        setAllFull(true);
+        nodes.get(withSpace).storage.full = false;
+        Failure failure = write("new").failure;
+        setAllFull(false);
+        world.run(20_000);
+        return failure.outcome() == Outcome.NOT_APPLIED && !write("newer").result.applied();
     }
 
     @ParameterizedTest(name = "full node: {0}")
