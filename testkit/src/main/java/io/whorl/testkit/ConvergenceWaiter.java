@@ -27,7 +27,9 @@ import java.util.concurrent.locks.LockSupport;
 /** Waits until the running nodes agree on the epoch and on the contents of every replica. */
 final class ConvergenceWaiter {
     private static final long POLL_INTERVAL_NANOS = 5_000_000L;
-    private static final long INSPECTION_TIMEOUT_SECONDS = 10;
+    /** A node has this long to return its replicas, or the whole timeout if that is longer. */
+    private static final Duration MIN_INSPECTION_TIMEOUT = Duration.ofSeconds(10);
+
     private static final int MAX_SHOWN_KEY_BYTES = 32;
 
     private final List<TestClusterNode> nodes;
@@ -38,19 +40,20 @@ final class ConvergenceWaiter {
 
     void await(Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
-        Optional<String> difference = findDifference();
+        Duration inspectionTimeout = timeout.compareTo(MIN_INSPECTION_TIMEOUT) > 0 ? timeout : MIN_INSPECTION_TIMEOUT;
+        Optional<String> difference = findDifference(inspectionTimeout);
         while (difference.isPresent()) {
             if (deadline - System.nanoTime() <= 0 || Thread.currentThread().isInterrupted()) {
                 throw new AssertionError(
                         "the cluster did not converge within " + DurationText.of(timeout) + ": " + difference.get());
             }
             LockSupport.parkNanos(this, POLL_INTERVAL_NANOS);
-            difference = findDifference();
+            difference = findDifference(inspectionTimeout);
         }
     }
 
     /** Returns a description of the first difference, or empty if the nodes have converged. */
-    private Optional<String> findDifference() {
+    private Optional<String> findDifference(Duration inspectionTimeout) {
         List<TestClusterNode> running =
                 nodes.stream().filter(TestClusterNode::isRunning).toList();
         if (running.isEmpty()) {
@@ -64,7 +67,7 @@ final class ConvergenceWaiter {
                 return Optional.of("node " + running.get(0).index() + " is at epoch " + state.epoch() + ", but node "
                         + node.index() + " is at epoch " + epoch);
             }
-            replicasByNode.put(node.protocol().id(), inspect(node));
+            replicasByNode.put(node.protocol().id(), inspect(node, inspectionTimeout));
         }
         for (BucketDefinition bucket : state.buckets()) {
             for (int partition = 0; partition < state.ring().partitions(); partition++) {
@@ -100,18 +103,17 @@ final class ConvergenceWaiter {
         return Optional.empty();
     }
 
-    private static InspectedNode inspect(TestClusterNode node) {
+    private static InspectedNode inspect(TestClusterNode node, Duration timeout) {
         CompletableFuture<List<ReplicaSnapshot>> snapshots = new CompletableFuture<>();
         node.protocol().monitor().inspect(snapshots::complete);
         Map<ReplicaId, ReplicaSnapshot> replicas = new TreeMap<>();
         try {
-            for (ReplicaSnapshot snapshot : snapshots.get(INSPECTION_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+            for (ReplicaSnapshot snapshot : snapshots.get(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
                 replicas.put(snapshot.replica(), snapshot);
             }
         } catch (TimeoutException e) {
             throw new AssertionError(
-                    "node " + node.index() + " did not return its replica snapshots within "
-                            + INSPECTION_TIMEOUT_SECONDS + " s",
+                    "node " + node.index() + " did not return its replica snapshots within " + DurationText.of(timeout),
                     e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -62,7 +62,8 @@ class RegistersOnFullDisksTest {
 
     private void start(boolean withWriter) {
         nodes = world.cluster(3);
-        bucket = nodes.get(0).bucket("seats", BucketOptions.builder().linearizable().build());
+        bucket = nodes.get(0)
+                .bucket("seats", BucketOptions.builder().linearizable().build());
         world.run(1_000);
         if (withWriter) {
             assertWritten("old");
@@ -150,7 +151,8 @@ class RegistersOnFullDisksTest {
         Failure failure = write("new").failure;
         setAllFull(false);
         world.run(20_000);
-        return failure.outcome() == Outcome.NOT_APPLIED && !write("newer").result.applied();
+        return failure.outcome() == Outcome.NOT_APPLIED
+                && !write("newer").result.applied();
     }
 
     @ParameterizedTest(name = "full node: {0}")

@@ -191,7 +191,8 @@ final class BulkOps<K, V> {
                 outcome,
                 failures,
                 values,
-                failures.size() + " keys of bucket '" + view.definition().name() + "' could not be " + verb
+                failures.size() + (failures.size() == 1 ? " key" : " keys") + " of bucket '"
+                        + view.definition().name() + "' could not be " + verb
                         + "; all others were. failures() has the reason for each key. The first is: "
                         + failures.values().iterator().next().getMessage());
     }
