@@ -160,8 +160,6 @@ public enum PlantedBug {
     BOUND_IGNORED,
     /** A change that was sent several times and then rejected is reported as not applied. */
     REFUSED_RETRY_REPORTED,
-    /** A change that a minority has stored is reported as not applied when the other replicas have full disks. */
-    STORED_CHANGE_REJECTED,
     /** A register request that arrives twice is executed twice. */
     REQUEST_EXECUTED_TWICE,
     /** A removed register is forgotten once a majority of the replicas has the removal, instead of all of them. */

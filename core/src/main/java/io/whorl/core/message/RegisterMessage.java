@@ -181,8 +181,8 @@ public sealed interface RegisterMessage extends Message {
         /** This attempt was not executed, and never will be. */
         REFUSED,
         /**
-         * Like {@link #REFUSED}, and the caller should try another replica, because this one lacks data or disk
-         * space, or cannot get a majority.
+         * Like {@link #REFUSED}, and the caller should try another replica, because this one lacks data or cannot reach
+         * a majority.
          */
         UNABLE,
         /** The node has stopped being the writer, and does not know whether the change will be committed. */
@@ -193,7 +193,7 @@ public sealed interface RegisterMessage extends Message {
      * The response to {@link RegisterWriterRequest}.
      *
      * @param version the version of the current value; if there is no value, at least the version of the register's
-     *     last change. In a rejection it is 0, or {@link #DISK_FULL}
+     *     last change
      * @param value the current value; null if there is none, and if the change was applied
      * @param detail the reason for a rejection, otherwise empty
      * @param age how long the register has had the value
@@ -207,17 +207,6 @@ public sealed interface RegisterMessage extends Message {
             String detail,
             RegisterAge age)
             implements RegisterMessage {
-        /**
-         * The version of an {@code UNABLE} response from a node whose disk is full. Older releases ignore it, whereas
-         * they could not decode another status.
-         */
-        public static final long DISK_FULL = 1;
-
-        /** Returns true if the node has rejected the operation because its own disk is full. */
-        public boolean isDiskFull() {
-            return reply == RegisterWriterStatus.UNABLE && version == DISK_FULL;
-        }
-
         /** Creates a response without a value. */
         public RegisterWriterResponse(
                 long request, ReplicaId replica, RegisterWriterStatus reply, long version, String detail) {

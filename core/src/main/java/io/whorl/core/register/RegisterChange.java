@@ -40,11 +40,8 @@ final class RegisterChange implements RegisterRequestTable.ResponseListener {
     /** The request numbers of all attempts that have taken effect or still may. */
     private final Set<Long> attempts = new LinkedHashSet<>();
 
-    /** The replicas that have rejected the operation because they lack data or space, or cannot get a majority. */
+    /** The replicas that have rejected the operation because they lack data or cannot reach a majority. */
     private final Set<NodeId> unableReplicas = new LinkedHashSet<>();
-
-    /** Those of the unable replicas whose disk is full. */
-    private final Set<NodeId> fullReplicas = new LinkedHashSet<>();
 
     /** The number under which this operation receives ticks, even while no attempt is in flight. */
     private final long tickNumber;
@@ -181,9 +178,6 @@ final class RegisterChange implements RegisterRequestTable.ResponseListener {
      * Only a replica's first rejection is followed up at once, so that replicas that keep rejecting are not flooded.
      */
     private void tryNextReplica(NodeId from, RegisterWriterResponse response) {
-        if (response.isDiskFull()) {
-            fullReplicas.add(from);
-        }
         boolean first = unableReplicas.add(from);
         if (!first) {
             failedAttempts++;
@@ -199,10 +193,6 @@ final class RegisterChange implements RegisterRequestTable.ResponseListener {
         context.requests().remove(response.request());
         lastRejection = response.detail();
         retryDue = true;
-        if (lacksMajorityWithSpace()) {
-            fail(storageFull());
-            return;
-        }
         Optional<RegisterSlots> slotsIfAllUnable =
                 context.slots(command.replicaId()).filter(slots -> unableReplicas.containsAll(slots.completeNodes()));
         if (slotsIfAllUnable.isPresent() && command.type() == RegisterOperationType.SETTLE) {
@@ -211,34 +201,6 @@ final class RegisterChange implements RegisterRequestTable.ResponseListener {
             int majority = majorityOf(slotsIfAllUnable.get());
             fail(new Failure(FailureType.QUORUM_UNAVAILABLE, Outcome.NOT_APPLIED, 0, majority, lastRejection));
         }
-    }
-
-    private boolean lacksMajorityWithSpace() {
-        return !fullReplicas.isEmpty()
-                && context.slots(command.replicaId())
-                        .filter(slots ->
-                                !slots.isMajority(node -> !fullReplicas.contains(node) && context.isReachable(node)))
-                        .isPresent();
-    }
-
-    /** An earlier attempt may have stored the change on a minority, from which a later read can complete it. */
-    private Failure storageFull() {
-        String cause = "a register needs a majority of its replicas, but these nodes have a full disk: " + fullReplicas
-                + ". Free some space. ";
-        boolean neverApplied =
-                command.type() == RegisterOperationType.GET || attempts.isEmpty() && !command.maybeSent();
-        PlantedBugs bugs = context.bugs();
-        if (bugs.has(PlantedBug.STORED_CHANGE_REJECTED)) {
-            neverApplied = true;
-        }
-        return neverApplied
-                ? new Failure(FailureType.STORAGE_FULL, Outcome.NOT_APPLIED, 0, 0, cause + "Nothing was done")
-                : new Failure(
-                        FailureType.REPLICAS_FAILED,
-                        Outcome.UNKNOWN,
-                        0,
-                        1,
-                        cause + "The change may still take effect; read the register to get its current value");
     }
 
     private void onNotApplied(RegisterWriterResponse response) {

@@ -5,7 +5,6 @@ import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.message.RegisterMessage.RegisterReplicaAction;
 import io.whorl.core.message.RegisterMessage.RegisterWriterRequest;
-import io.whorl.core.message.RegisterMessage.RegisterWriterResponse;
 import io.whorl.core.message.RegisterMessage.RegisterWriterStatus;
 import io.whorl.core.message.consensus.RegisterAge;
 import io.whorl.core.message.consensus.RegisterRecord;
@@ -34,7 +33,7 @@ final class RegisterExecution implements WriterTask {
     interface ExecutionListener {
         /**
          * @param reply the outcome
-         * @param version the register's version, or {@link RegisterWriterResponse#DISK_FULL} in a rejection
+         * @param version the register's version
          * @param value the register's current value; null if it has none, or if the change was applied
          * @param age how long the register has had that value
          */
@@ -95,7 +94,7 @@ final class RegisterExecution implements WriterTask {
             hasQuorum = true;
         }
         if (!hasQuorum) {
-            return writer.closeIfMajorityUnable(poll);
+            return false;
         }
         RegisterRecord newest = poll.newest();
         writer.cache(key, newest);
@@ -135,17 +134,12 @@ final class RegisterExecution implements WriterTask {
     }
 
     private void change() {
-        // Once the record is sent, the outcome stays open until a majority has it. Until then it is certain.
-        if (request.value() != null && !context.hasSpaceForValue()) {
-            end(RegisterWriterStatus.UNABLE, RegisterWriterResponse.DISK_FULL, null);
-            return;
-        }
         changing = true;
         RegisterRecord record =
                 new RegisterRecord(writer.term(), writer.nextVersion(), request.operation(), request.value());
         writer.poll(RegisterReplicaAction.STORE, request.key(), record, poll -> {
             if (!poll.isMajority()) {
-                return writer.closeIfMajorityUnable(poll);
+                return false;
             }
             writer.cache(key, record);
             end(RegisterWriterStatus.APPLIED, record.version(), null);
@@ -157,7 +151,7 @@ final class RegisterExecution implements WriterTask {
         RegisterRecord rewritten = newest == null ? null : inCurrentTerm(newest);
         writer.poll(RegisterReplicaAction.STORE, request.key(), rewritten, poll -> {
             if (!poll.isMajority()) {
-                return writer.closeIfMajorityUnable(poll);
+                return false;
             }
             writer.cache(key, rewritten);
             respondWith(rewritten);
@@ -190,9 +184,8 @@ final class RegisterExecution implements WriterTask {
 
     @Override
     public void abandon() {
-        RegisterWriterStatus notApplied = writer.isMajorityLost() || writer.isMajorityUnable()
-                ? RegisterWriterStatus.UNABLE
-                : RegisterWriterStatus.REFUSED;
+        RegisterWriterStatus notApplied =
+                writer.isMajorityLost() ? RegisterWriterStatus.UNABLE : RegisterWriterStatus.REFUSED;
         listener.onCompleted(changing ? RegisterWriterStatus.LOST : notApplied, 0, null, RegisterAge.UNKNOWN);
     }
 }

@@ -117,7 +117,7 @@ final class RegisterPartition {
                     failure.cause());
             rejectAwaitingTerm("the replica cannot be read");
         } else {
-            rejectAwaitingTerm(diskFullMessage());
+            rejectAwaitingTerm("the disk of node " + context.self() + " is full");
             openLater(slots, ownerSince);
         }
     }
@@ -337,7 +337,6 @@ final class RegisterPartition {
             settle();
             return;
         }
-        TermWriter executingWriter = writer;
         writer.submit(new RegisterExecution(
                 context,
                 writer,
@@ -354,24 +353,10 @@ final class RegisterPartition {
                                 value,
                                 switch (reply) {
                                     case REFUSED -> "the operation timed out in the queue, or the term ended first";
-                                    case UNABLE -> unableMessage(executingWriter, version);
+                                    case UNABLE -> majorityLostMessage(id);
                                     default -> "";
                                 },
                                 age))));
-    }
-
-    private String unableMessage(TermWriter executingWriter, long version) {
-        if (version == RegisterWriterResponse.DISK_FULL) {
-            return diskFullMessage();
-        }
-        return executingWriter.isMajorityUnable()
-                ? "too many replicas of the registers of partition " + id.partition()
-                        + " have a full disk or unreadable data; check their logs"
-                : majorityLostMessage(id);
-    }
-
-    private String diskFullMessage() {
-        return "the disk of node " + context.self() + " is full";
     }
 
     static String majorityLostMessage(ReplicaId id) {
@@ -396,28 +381,6 @@ final class RegisterPartition {
         rejected.forEach(operation -> reject(operation, reason));
     }
 
-    /** Sends the callers on to a replica that may have space. */
-    private void rejectAwaitingTermForFullDisk() {
-        List<PendingOperation> rejected = List.copyOf(awaitingTerm);
-        awaitingTerm.clear();
-        for (PendingOperation operation : rejected) {
-            if (operation.request().type() == RegisterOperationType.SETTLE) {
-                // Its caller takes UNABLE from all replicas to mean that the registers are lost.
-                reject(operation, diskFullMessage());
-            } else {
-                context.respond(
-                        operation.from(),
-                        operation.incarnation(),
-                        new RegisterWriterResponse(
-                                operation.request().request(),
-                                id,
-                                RegisterWriterStatus.UNABLE,
-                                RegisterWriterResponse.DISK_FULL,
-                                diskFullMessage()));
-            }
-        }
-    }
-
     private void beginTermIfNeeded() {
         if (!slots.completeNodes().contains(context.self())) {
             rejectAwaitingTerm("the slots have changed");
@@ -437,7 +400,7 @@ final class RegisterPartition {
         Term term = nextTerm();
         RegisterReplica promisingReplica = replica;
         if (!StorageFailure.runUnlessFull(() -> promisingReplica.promiseTerm(term))) {
-            rejectAwaitingTermForFullDisk();
+            rejectAwaitingTerm("the disk of node " + context.self() + " is full");
             return;
         }
         beginningTerm = true;

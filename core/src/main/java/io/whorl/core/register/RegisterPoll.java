@@ -33,7 +33,6 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
     private final Set<NodeId> replicaNodes;
     private final Map<NodeId, RegisterReplicaResponse> responses = new LinkedHashMap<>();
     private final Set<NodeId> lacking = new LinkedHashSet<>();
-    private final Set<NodeId> unable = new LinkedHashSet<>();
     private final long startedAt;
     private long sentAt;
     private int retries;
@@ -82,12 +81,13 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
 
     @Override
     public void onResponse(NodeId from, RegisterMessage message) {
-        if (ended || !(message instanceof RegisterReplicaResponse response) || !replicaNodes.contains(from)) {
+        if (ended
+                || !(message instanceof RegisterReplicaResponse response)
+                || !replicaNodes.contains(from)
+                || response.verdict() == RegisterReplicaStatus.UNABLE) {
             return;
         }
-        if (response.verdict() == RegisterReplicaStatus.UNABLE) {
-            unable.add(from);
-        } else if (response.verdict() == RegisterReplicaStatus.LACKING) {
+        if (response.verdict() == RegisterReplicaStatus.LACKING) {
             lacking.add(from);
             endIfEnough();
         } else if (response.verdict() == RegisterReplicaStatus.DONE) {
@@ -133,16 +133,6 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
     /** Returns true if a majority is impossible, because too many replicas lack data that no node can provide. */
     boolean isMajorityLost() {
         return !lacking.isEmpty() && !slots.isMajority(replicaNode -> !lacking.contains(replicaNode));
-    }
-
-    /**
-     * Returns true if replicas with a full disk or unreadable data stand in the way of a majority, and the other replicas
-     * have had time to respond.
-     */
-    boolean isMajorityUnable() {
-        return retries > 0
-                && !unable.isEmpty()
-                && !canReachMajority(replica -> !unable.contains(replica) && context.isReachable(replica));
     }
 
     boolean isMajority() {

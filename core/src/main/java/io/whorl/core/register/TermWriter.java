@@ -56,7 +56,6 @@ final class TermWriter {
     private long highestRound;
     private boolean superseded;
     private boolean majorityLost;
-    private boolean majorityUnable;
     private boolean cutOff;
     private int pendingTasks;
     private boolean open = true;
@@ -113,11 +112,6 @@ final class TermWriter {
     /** Returns true if the term ended because too many replicas lack data that no node can provide. */
     boolean isMajorityLost() {
         return majorityLost;
-    }
-
-    /** Returns true if the term ended because too many replicas have a full disk or unreadable data. */
-    boolean isMajorityUnable() {
-        return majorityUnable;
     }
 
     /** Returns true if the term ended because this node could not reach a majority. */
@@ -316,18 +310,6 @@ final class TermWriter {
         }
         superseded = true;
         close();
-    }
-
-    /**
-     * Ends the term and returns true if too many replicas are unable to execute a poll's request, so that callers learn
-     * of it before their deadlines.
-     */
-    boolean closeIfMajorityUnable(RegisterPoll poll) {
-        if (poll.isMajorityUnable()) {
-            majorityUnable = true;
-            close();
-        }
-        return majorityUnable;
     }
 
     /** Ends the term, and abandons all running and queued tasks. */
