@@ -107,10 +107,11 @@ public final class Backup {
      */
     public BackupReport to(Path directory) {
         try {
-            BackupPlanner planner = new BackupPlanner(cluster, selectedBuckets, directory);
-            planner.requireNoFinishedBackup();
+            BackupPlanner.requireNoFinishedBackup(directory);
             Optional<FullBackup> full =
                     since.isPresent() ? Optional.of(FullBackup.openVerified(since.get())) : Optional.empty();
+            // Created after the verification, which can take long, because it notes the buckets' ids.
+            BackupPlanner planner = new BackupPlanner(cluster, selectedBuckets, directory);
             // The lock file is never deleted, because another process may have opened it and be about to lock it. A
             // backup that is going to be rejected therefore must not create it.
             if (!Files.exists(directory.resolve(LOCK))) {

@@ -70,7 +70,7 @@ final class BackupPlanner {
 
     /** Creates the plan and writes it to the directory. */
     BackupManifest plan(Optional<FullBackup> full) throws IOException {
-        requireNoFinishedBackup();
+        requireNoFinishedBackup(directory);
         SortedMap<String, BucketOptions> existing = savableBuckets();
         Optional<FullBackup.BaseReference> reference =
                 full.isPresent() ? Optional.of(full.get().reference(directory)) : Optional.empty();
@@ -114,7 +114,7 @@ final class BackupPlanner {
         return buckets;
     }
 
-    void requireNoFinishedBackup() throws IOException {
+    static void requireNoFinishedBackup(Path directory) throws IOException {
         Optional<BackupManifest> finished = Files.isDirectory(directory)
                 ? BackupManifest.read(directory, BackupManifest.FINISHED)
                 : Optional.empty();

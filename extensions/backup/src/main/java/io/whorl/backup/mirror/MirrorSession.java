@@ -126,7 +126,8 @@ public final class MirrorSession implements AutoCloseable {
         if (!bucketsAreUnchanged()) {
             throw dropped();
         }
-        if (isEmpty) {
+        // Looks again, because an earlier mirror may have written until the claim.
+        if (isEmpty && spare.isEmpty()) {
             checkpoint = checkpoint.at("", false);
         }
         this.stream = fromSource(() -> subscribe(source));
