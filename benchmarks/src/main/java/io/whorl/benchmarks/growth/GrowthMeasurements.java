@@ -17,8 +17,6 @@ import java.util.Locale;
  * @param diskMiB the size of all nodes' files
  * @param startMillis the time from starting a new cluster to its first put
  * @param restartMillis the time from restarting the nodes with their data to the first put
- * @param backgroundCpuPercent the CPU time of all nodes from 3 to 13 seconds after the load, as a percentage of
- *     one core
  */
 record GrowthMeasurements(
         double putsPerSecond,
@@ -30,8 +28,7 @@ record GrowthMeasurements(
         double residentMiB,
         double diskMiB,
         double startMillis,
-        double restartMillis,
-        double backgroundCpuPercent) {
+        double restartMillis) {
 
     /** Returns the measurements as tokens for one line of text. */
     List<String> toTokens() {
@@ -53,8 +50,7 @@ record GrowthMeasurements(
             residentMiB,
             diskMiB,
             startMillis,
-            restartMillis,
-            backgroundCpuPercent
+            restartMillis
         };
     }
 
@@ -62,16 +58,7 @@ record GrowthMeasurements(
     static GrowthMeasurements parse(List<String> tokens) {
         double[] values = tokens.stream().mapToDouble(Double::parseDouble).toArray();
         return new GrowthMeasurements(
-                values[0],
-                values[1],
-                values[2],
-                values[3],
-                values[4],
-                values[5],
-                values[6],
-                values[7],
-                values[8],
-                values[9],
-                values[10]);
+                values[0], values[1], values[2], values[3], values[4], values[5], values[6], values[7], values[8],
+                values[9]);
     }
 }

@@ -15,8 +15,9 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class RowBenchmark {
     static final String RESULT_PREFIX = "figures ";
+    /** The time after the load in which compactions can finish, before the files are measured. */
     private static final long QUIET_NANOS = 3_000_000_000L;
-    private static final long BACKGROUND_NANOS = 10_000_000_000L;
+
     private static final double WARM_UP_FRACTION = 0.4;
 
     private final GrowthScenario scenario;
@@ -59,7 +60,6 @@ public final class RowBenchmark {
         GrowthLoadGenerator.ThroughputResult puts;
         GrowthLoadGenerator.ThroughputResult gets;
         double start;
-        double backgroundCpu;
         double heap;
         double resident;
         try {
@@ -73,7 +73,7 @@ public final class RowBenchmark {
             gets = generator.measureGets(seconds);
             heap = ResourceProbe.heapMiB();
             resident = ResourceProbe.residentMiB();
-            backgroundCpu = backgroundCpuPercent();
+            LockSupport.parkNanos(QUIET_NANOS);
         } finally {
             cluster.close();
         }
@@ -92,24 +92,13 @@ public final class RowBenchmark {
                     resident,
                     disk,
                     start,
-                    millisSince(restartNanos),
-                    backgroundCpu);
+                    millisSince(restartNanos));
         } finally {
             restarted.close();
         }
     }
 
     /** Returns the CPU usage of the cluster's background work shortly after the load, as a percentage of one core. */
-    private static double backgroundCpuPercent() {
-        LockSupport.parkNanos(QUIET_NANOS);
-        long startNanos = System.nanoTime();
-        long cpu = ResourceProbe.cpuNanos();
-        while (System.nanoTime() - startNanos < BACKGROUND_NANOS) {
-            LockSupport.parkNanos(BACKGROUND_NANOS - (System.nanoTime() - startNanos));
-        }
-        return 100.0 * (ResourceProbe.cpuNanos() - cpu) / (System.nanoTime() - startNanos);
-    }
-
     private static double millisSince(long startNanos) {
         return (System.nanoTime() - startNanos) / 1e6;
     }

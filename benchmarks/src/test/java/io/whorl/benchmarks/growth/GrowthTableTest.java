@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class GrowthTableTest {
     private static final GrowthMeasurements MEASUREMENTS =
-            new GrowthMeasurements(1_234.5, 1.25, 2, 3, 4, 5, 6, 7_000, 8, 9, 0.5);
+            new GrowthMeasurements(1_234.5, 1.25, 2, 3, 4, 5, 6, 7_000, 8, 9);
 
     private static GrowthTable table() {
         GrowthTable table = new GrowthTable();
