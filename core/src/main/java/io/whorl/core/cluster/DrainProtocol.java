@@ -44,6 +44,12 @@ public final class DrainProtocol {
     /** The interval at which a goodbye is repeated, because it may have been lost with a connection. */
     private static final long RESEND_NANOS = 500_000_000L;
 
+    /**
+     * How long the drain waits for a suspected peer. A peer that has just restarted can miss its first probes, and still
+     * be forwarding writes.
+     */
+    private static final long SUSPECT_WAIT_NANOS = 500_000_000L;
+
     private final NodeContext context;
     private final ConnectionTable connections;
     private final LivenessTable liveness;
@@ -56,6 +62,8 @@ public final class DrainProtocol {
     private final Map<NodeId, Long> awaitingRelease = new TreeMap<>();
 
     private volatile boolean draining;
+    private volatile boolean hasDrained;
+    private long startedAt;
 
     private record SentGoodbye(long incarnation, long sentAt) {}
 
@@ -73,11 +81,11 @@ public final class DrainProtocol {
     }
 
     /**
-     * Returns true if a forwarded write must be rejected because the drain would not wait for it: the sender has
-     * already released this node, or its version does not support goodbyes. Callable on any thread.
+     * Returns true if a forwarded write must be rejected because the drain would not wait for it: the drain is over, the
+     * sender has already released this node, or its version does not support goodbyes. Callable on any thread.
      */
     boolean rejectsForward(NodeId from, long incarnation) {
-        return draining && (!connections.supportsGoodbye(from) || isReleasedBy(from, incarnation));
+        return draining && (hasDrained || !connections.supportsGoodbye(from) || isReleasedBy(from, incarnation));
     }
 
     /**
@@ -88,6 +96,7 @@ public final class DrainProtocol {
      */
     public void start(Runnable drained) {
         draining = true;
+        startedAt = context.ports().cluster().nanoTime();
         awaitingRelease.forEach((peer, incarnation) -> connections.markDraining(peer, incarnation, false));
         poll(MIN_POLL_NANOS, drained);
     }
@@ -100,6 +109,7 @@ public final class DrainProtocol {
         sendGoodbyes();
         testAllShards(shard -> !shard.service.isCoordinating(), done -> {
             if (done && isReleased()) {
+                hasDrained = true;
                 drained.run();
             } else {
                 schedule(delayNanos, () -> poll(backOff(delayNanos), drained));
@@ -126,13 +136,14 @@ public final class DrainProtocol {
     }
 
     /**
-     * Returns true if all peers have released this node. Unresponsive peers and peers whose version ignores goodbyes
-     * are skipped, because waiting for them would be futile.
+     * Returns true if all peers have released this node. Peers whose version ignores goodbyes are skipped, and so are
+     * suspected peers after a short time, because waiting for them would be futile.
      */
     private boolean isReleased() {
+        boolean skipsSuspects = context.ports().cluster().nanoTime() - startedAt >= SUSPECT_WAIT_NANOS;
         for (NodeId peer : connections.nodes()) {
             OptionalLong incarnation = connections.incarnation(peer);
-            boolean responds = connections.supportsGoodbye(peer) && !liveness.isSuspect(peer);
+            boolean responds = connections.supportsGoodbye(peer) && !(skipsSuspects && liveness.isSuspect(peer));
             if (responds && incarnation.isPresent() && !isReleasedBy(peer, incarnation.getAsLong())) {
                 return false;
             }

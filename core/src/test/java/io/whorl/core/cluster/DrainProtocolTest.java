@@ -130,6 +130,43 @@ class DrainProtocolTest {
     }
 
     @Test
+    void draining_gives_a_suspected_member_time_to_respond() {
+        List<WorldNode> nodes = world.cluster(3);
+        WorldNode closing = nodes.get(0);
+        world.loses = sent -> sent.from() == nodes.get(2);
+        world.until(() -> closing.events.stream().anyMatch(NodeEvent.MemberSuspected.class::isInstance));
+
+        drain(closing);
+
+        world.run(400);
+        assertThat(drained[0]).isFalse();
+        world.run(200);
+        assertThat(drained[0]).isTrue();
+    }
+
+    @Test
+    void a_drained_node_rejects_the_writes_of_a_member_that_connects_afterwards() {
+        List<WorldNode> nodes = world.cluster(5);
+        BucketDefinition bucket = nodes.get(0).bucket("b", BucketOptions.defaults());
+        world.run(100);
+        nodes.get(0).kill();
+        drain(nodes.get(4));
+        world.until(() -> drained[0]);
+        nodes.get(0).start();
+        world.until(() -> nodes.get(0).ready);
+        world.sent.clear();
+
+        writes(nodes.get(0), bucket, 40).forEach(write -> {
+            world.until(write::isDone);
+            assertThat(write.failure).isNull();
+        });
+
+        assertThat(world.sent)
+                .anyMatch(sent -> sent.to() == nodes.get(4) && sent.is(ReplicaMessage.ForwardRequest.class))
+                .noneMatch(sent -> sent.from() == nodes.get(4) && sent.is(ReplicaMessage.ForwardDone.class));
+    }
+
+    @Test
     void draining_does_not_wait_for_an_unresponsive_member() {
         List<WorldNode> nodes = world.cluster(3);
         world.loses = sent -> sent.from() == nodes.get(2) || sent.to() == nodes.get(2);
