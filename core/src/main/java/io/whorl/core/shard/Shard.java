@@ -56,7 +56,9 @@ import io.whorl.core.transfer.SlotMover;
 import io.whorl.core.transfer.StoppedReads;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
@@ -108,6 +110,9 @@ public final class Shard {
 
     /** The incarnation of each peer with which this lane communicates. */
     private final Map<NodeId, Long> peerIncarnations = new TreeMap<>();
+
+    /** The peers whose lost connection has been reported to the requests, and that have not connected since. */
+    private final Set<NodeId> disconnectedPeers = new TreeSet<>();
 
     Shard(
             NodeContext nodeContext,
@@ -383,7 +388,10 @@ public final class Shard {
     public void onConnected(NodeId peer, long incarnation) {
         onPeerActivity(peer);
         Long before = peerIncarnations.put(peer, incarnation);
-        if (before != null && before != incarnation) {
+        // A loss is reported only once. Tasks that were queued before this one may already have sent requests to the
+        // next incarnation, and those must not fail.
+        boolean lossReported = disconnectedPeers.remove(peer);
+        if (before != null && before != incarnation && !lossReported) {
             requests.onDisconnected(peer);
             followers.onDisconnected(peer);
         }
@@ -401,6 +409,7 @@ public final class Shard {
     public void onDisconnected(NodeId peer, long incarnation) {
         Long known = peerIncarnations.get(peer);
         if (known != null && known == incarnation) {
+            disconnectedPeers.add(peer);
             repairScheduler.onActivity();
             requests.onDisconnected(peer);
             antiEntropy.onDisconnected(peer);

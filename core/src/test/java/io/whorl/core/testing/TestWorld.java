@@ -222,7 +222,8 @@ public final class TestWorld {
         return nodes.values().stream().filter(other -> other != node).toList();
     }
 
-    boolean connect(WorldNode a, WorldNode b) {
+    /** Connects two nodes at once, if possible. Returns true if they are connected afterwards. */
+    public boolean connect(WorldNode a, WorldNode b) {
         if (a == b || !a.isAlive() || !b.isAlive() || cuts.contains(pair(a, b)) || linked(a, b)) {
             return a != b && linked(a, b);
         }
