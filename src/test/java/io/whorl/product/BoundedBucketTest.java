@@ -88,6 +88,9 @@ class BoundedBucketTest {
             Bucket<Long, byte[]> pages = pages(node);
             fill(pages, 0, 3);
             pages.put(98L, new byte[5_001]);
+            // A round that is still in flight would count the next value, but would not have listed it.
+            assertThat(awaitAtMost(3, pages)).containsExactly(0L, 1L, 2L);
+
             pages.put(99L, new byte[100_000]);
             assertThat(awaitAtMost(3, pages)).containsExactly(0L, 1L, 2L);
         }

@@ -21,6 +21,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FullMemoryTest {
     private static final int LIMIT = 2 << 20;
 
+    /**
+     * A full node frees about 20 KB when it prunes its dot log, which can happen at any moment. A value of this size
+     * does not fit even then, but would fit into the reserve of an eighth of the limit.
+     */
+    private static final int LARGE_VALUE_BYTES = 100_000;
+
     /** Writes until a put is rejected, and returns the number of keys written. */
     private static long fill(Bucket<Long, byte[]> bucket, int valueSize) {
         for (long key = 0; key < LIMIT; key++) {
@@ -68,9 +74,9 @@ class FullMemoryTest {
             fill(node.bucket("pages", Codec.int64(), Codec.bytes()), 10_000);
             long lockVersion = storedLocks.get("held").orElseThrow().version();
 
-            assertThatThrownBy(() -> seats.putIfAbsent("1B", new byte[20_000]))
+            assertThatThrownBy(() -> seats.putIfAbsent("1B", new byte[LARGE_VALUE_BYTES]))
                     .isInstanceOf(StorageFullException.class);
-            assertThatThrownBy(() -> seats.replace("1A", version, new byte[20_000]))
+            assertThatThrownBy(() -> seats.replace("1A", version, new byte[LARGE_VALUE_BYTES]))
                     .isInstanceOf(StorageFullException.class);
             assertThatThrownBy(() -> {
                         for (int i = 0; i < LIMIT; i++) {

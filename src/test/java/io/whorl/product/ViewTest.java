@@ -81,6 +81,7 @@ class ViewTest {
         Map<String, String> inOslo = byCity.apply("Oslo");
         view.subscribe(differences::add);
         assertThat(inOslo).containsOnlyKeys("alice", "bob");
+        cluster.awaitConvergence(); // a put through a replica that lacks the old value would briefly add a sibling
 
         on(2).put("alice", "Rome");
         on(2).delete("bob");

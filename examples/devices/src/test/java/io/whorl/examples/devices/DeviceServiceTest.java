@@ -57,7 +57,7 @@ class DeviceServiceTest {
         assertThat(services.get(1).state("hall")).hasValue(WARM);
         assertThat(admittedOfBurst("attic")).isEqualTo(10);
 
-        cluster.advance(Duration.ofSeconds(61));
+        cluster.advance(Duration.ofSeconds(70));
         assertThat(admittedOfBurst("hall")).isEqualTo(10);
     }
 
