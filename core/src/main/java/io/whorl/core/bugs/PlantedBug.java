@@ -203,6 +203,8 @@ public enum PlantedBug {
     FORWARDED_UNCHECKED,
     /** A lost partition is not reported while a node still has a former replica of it. */
     LOSS_HIDDEN_BY_RETIRING,
+    /** A lane reports a peer's disconnect again when the peer's next incarnation connects, and fails requests to it. */
+    DISCONNECT_REPORTED_TWICE,
     /** A follower takes its source's seen-set as its position, although the response had only some of the keys. */
     POSITION_WITHOUT_RECORDS,
     /** A replica serves a follower although it has not seen everything that the follower's earlier sources had. */

@@ -3,6 +3,8 @@ package io.whorl.core.shard;
 import io.whorl.core.admission.Inbox;
 import io.whorl.core.admission.ParkedMessages;
 import io.whorl.core.admission.ParkedMessages.ParkedMessage;
+import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.changes.FollowRouter;
 import io.whorl.core.changes.FollowedBuckets;
 import io.whorl.core.commit.GroupCommit;
@@ -87,6 +89,7 @@ public final class Shard {
     public final LaneRetirement retirement;
 
     private final NodeContext nodeContext;
+    private final PlantedBugs bugs;
     private final LivenessTable liveness;
     private final Lane unguardedLane;
     private final Lane lane;
@@ -131,6 +134,7 @@ public final class Shard {
         LongSupplier requestIds = outbox::nextRequestNumber;
 
         this.nodeContext = nodeContext;
+        this.bugs = nodeContext.bugs();
         this.liveness = services.liveness();
         this.unguardedLane = unguardedLane;
         lane = new GuardedLane(unguardedLane, task -> nodeContext.runGuarded(() -> commitThen(task)));
@@ -391,6 +395,9 @@ public final class Shard {
         // A loss is reported only once. Tasks that were queued before this one may already have sent requests to the
         // next incarnation, and those must not fail.
         boolean lossReported = disconnectedPeers.remove(peer);
+        if (bugs.has(PlantedBug.DISCONNECT_REPORTED_TWICE)) {
+            lossReported = false;
+        }
         if (before != null && before != incarnation && !lossReported) {
             requests.onDisconnected(peer);
             followers.onDisconnected(peer);

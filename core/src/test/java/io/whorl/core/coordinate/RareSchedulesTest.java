@@ -98,6 +98,7 @@ class RareSchedulesTest extends MovingSlotFixture {
             case ORIGIN_KEPT_AFTER_POWER_LOSS -> aSubtotalIsContinuedTwice();
             case FORWARDED_UNCHECKED -> theReplicasHaveFallenSilent();
             case LOSS_HIDDEN_BY_RETIRING -> allReplicasAreRemovedAfterAMove();
+            case DISCONNECT_REPORTED_TWICE -> aReadIsQueuedWhileARestartedReplicaConnects();
             default -> throw new AssertionError("there is no schedule for " + rule);
         };
     }
@@ -367,6 +368,22 @@ class RareSchedulesTest extends MovingSlotFixture {
         world.loses = message -> fallbacks.contains(message.from()) != fallbacks.contains(message.to());
         world.run(2_000);
         return fallbacks.get(0).put(bucket, key, "v").failure != null;
+    }
+
+    // ---- restarts
+
+    /** The lane sends the read on the new connection before it is notified of that connection. */
+    private boolean aReadIsQueuedWhileARestartedReplicaConnects() {
+        start(3, STRICT, builder -> builder);
+        world.cut(first, second);
+        second.kill();
+        second.start();
+        world.run(300);
+        RecordingCallback<ReadResult> read = read(first, 3);
+        world.heal();
+        assertThat(world.connect(first, second)).isTrue();
+        world.until(read::isDone);
+        return read.failure != null;
     }
 
     // ---- counters
