@@ -1,13 +1,16 @@
 package io.whorl;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.whorl.api.AsyncBucket;
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
+import io.whorl.api.WhorlException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -19,9 +22,15 @@ import org.junit.jupiter.api.Test;
 /** Tests callbacks that block on other requests of the same node. */
 class BlockingCallbacksTest {
     private static final int CHAINS = 200;
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private static Bucket<String, String> orders(Whorl node) {
-        Bucket<String, String> orders = node.bucket("orders", Codec.utf8(), Codec.utf8());
+        // In a cold JVM, creating the bucket can take longer than a short request timeout.
+        Bucket<String, String> orders = await().pollDelay(Duration.ZERO)
+                .atMost(TIMEOUT)
+                .ignoreExceptionsInstanceOf(WhorlException.class)
+                .until(() -> node.bucket("orders", Codec.utf8(), Codec.utf8()), Objects::nonNull)
+                .timeout(TIMEOUT);
         orders.put("order", "customer");
         orders.put("customer", "Miller");
         return orders;

@@ -53,20 +53,23 @@ final class LinkTracker {
         long deadline = System.nanoTime() + TIMEOUT_NANOS;
         for (TestClusterNode source : nodes) {
             for (TestClusterNode target : nodes) {
-                boolean shouldReach =
-                        target.isRunning() && !cutLinks.contains(NodePair.between(source.index(), target.index()));
                 NodeId peer = target.protocol().id();
                 while (source != target
                         && source.isRunning()
-                        && source.protocol().isReachable(peer) != shouldReach) {
+                        && source.protocol().isReachable(peer) != shouldReach(source, target)) {
                     if (deadline - System.nanoTime() < 0) {
-                        throw new AssertionError(
-                                "node " + source.index() + (shouldReach ? " did not reach" : " still reached")
-                                        + " node " + target.index() + " after 10 s");
+                        throw new AssertionError("node " + source.index()
+                                + (shouldReach(source, target) ? " did not reach" : " still reached") + " node "
+                                + target.index() + " after 10 s");
                     }
                     LockSupport.parkNanos(this, POLL_INTERVAL_NANOS);
                 }
             }
         }
+    }
+
+    /** The result can change during a wait, because a leaving node stops itself. */
+    private boolean shouldReach(TestClusterNode source, TestClusterNode target) {
+        return target.isRunning() && !cutLinks.contains(NodePair.between(source.index(), target.index()));
     }
 }

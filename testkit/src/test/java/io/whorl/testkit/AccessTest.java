@@ -204,9 +204,7 @@ class AccessTest {
                         .access(access)
                         .start();
                 WhorlClient report = clientBuilder("report", other).connect();
-                WhorlClient revoked = clientBuilder("brief", other)
-                        .requestTimeout(Duration.ofSeconds(1))
-                        .connect()) {
+                WhorlClient revoked = clientBuilder("brief", other).connect()) {
             other.bucket("carts", Codec.utf8(), Codec.utf8()).put("alice", "book");
             Bucket<String, String> reportCarts = report.bucket("carts", Codec.utf8(), Codec.utf8());
             Bucket<String, String> revokedCarts = revoked.bucket("carts", Codec.utf8(), Codec.utf8());
@@ -214,7 +212,8 @@ class AccessTest {
             authority.write("changing", "report  read,write  carts\n");
             await("the client that was removed from the file is disconnected")
                     .atMost(Duration.ofMinutes(1))
-                    .untilAsserted(() -> assertThatThrownBy(() -> revokedCarts.get("alice"))
+                    .untilAsserted(() -> assertThatThrownBy(() ->
+                                    revokedCarts.timeout(Duration.ofSeconds(1)).get("alice"))
                             .isInstanceOf(QuorumUnavailableException.class)
                             .hasMessageContaining("not connected with any member"));
             reportCarts.put("alice", "pen");

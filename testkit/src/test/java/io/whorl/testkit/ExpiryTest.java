@@ -19,6 +19,10 @@ import org.junit.jupiter.api.Test;
 class ExpiryTest {
     private static final Duration SHORT_TTL = Duration.ofMillis(300);
     private static final Duration LONG_TTL = Duration.ofHours(1);
+
+    /** Each node estimates the cluster's time from samples, so the nodes see a value expire at different moments. */
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(10);
+
     private static final TestCluster CLUSTER = TestCluster.start(3);
 
     private final Bucket<String, String> sessions = CLUSTER.node(0).bucket("sessions", Codec.utf8(), Codec.utf8());
@@ -43,6 +47,7 @@ class ExpiryTest {
         }
         await().atMost(Duration.ofSeconds(20))
                 .until(() -> sessionsOnOtherNode.get("a").isEmpty());
+        CLUSTER.advance(MAX_CLOCK_SKEW);
         assertThat(sessions.get("a")).isEmpty();
         assertThat(sessions.fetch("a").isAbsent()).isTrue();
     }
@@ -56,6 +61,7 @@ class ExpiryTest {
         assertThat(sessions.fetch("b").expiry()).isPresent();
         assertThat(sessionsOnOtherNode.async().touch("b", SHORT_TTL).join()).isTrue();
         await().atMost(Duration.ofSeconds(20)).until(() -> sessions.get("b").isEmpty());
+        CLUSTER.advance(MAX_CLOCK_SKEW);
         assertThat(sessions.touch("b", LONG_TTL)).isFalse();
         assertThat(sessions.async().touch("b", LONG_TTL).join()).isFalse();
         assertThat(sessions.get("b")).isEmpty();

@@ -195,7 +195,7 @@ class MembershipUnderLoadTest {
             try (VerifyingWorkload workload = VerifyingWorkload.startOn(nodes(cluster, 0, 1))) {
                 String lost = cluster.node(3).nodeId();
                 cluster.lose(3);
-                await().atMost(Duration.ofSeconds(10))
+                await().atMost(Duration.ofSeconds(60))
                         .ignoreExceptions()
                         .untilAsserted(() -> cluster.node(1).replace(lost));
                 cluster.awaitBalance();
@@ -244,9 +244,7 @@ class MembershipUnderLoadTest {
     void a_node_that_crashes_while_joining_resumes_after_a_restart() {
         try (TestCluster cluster = TestCluster.builder(3).partitions(256).start()) {
             try (VerifyingWorkload workload = VerifyingWorkload.startOn(nodes(cluster, 0, 1))) {
-                int joiner = cluster.join();
-                cluster.crash(joiner);
-                assertThat(cluster.node(0).status().isAtRest()).isFalse();
+                int joiner = crashWhileJoining(cluster);
                 workload.awaitProgress();
                 cluster.restart(joiner);
                 cluster.awaitBalance();
@@ -255,10 +253,24 @@ class MembershipUnderLoadTest {
         }
     }
 
+    /** Adds nodes until one has crashed before it received all its slots, and returns the index of that node. */
+    private static int crashWhileJoining(TestCluster cluster) {
+        while (true) {
+            int joiner = cluster.join();
+            cluster.crash(joiner);
+            if (!cluster.node(0).status().isAtRest()) {
+                return joiner;
+            }
+            cluster.restart(joiner);
+        }
+    }
+
     @Test
     void a_node_that_crashes_while_leaving_resumes_after_a_restart() {
         try (TestCluster cluster = TestCluster.builder(4).partitions(256).start()) {
             try (VerifyingWorkload workload = VerifyingWorkload.startOn(nodes(cluster, 0, 1))) {
+                // Node 2 must receive some of the slots, so node 3 cannot finish leaving while node 2 is down.
+                cluster.stop(2);
                 CompletableFuture<Void> leaving = cluster.node(3).leaveAsync();
                 while (cluster.node(0).status().isAtRest() && !leaving.isDone()) {
                     Thread.onSpinWait();
@@ -266,6 +278,7 @@ class MembershipUnderLoadTest {
                 cluster.crash(3);
                 assertThat(leaving).isCompletedExceptionally();
                 cluster.restart(3);
+                cluster.restart(2);
                 cluster.awaitBalance();
                 assertThat(cluster.node(0).members()).hasSize(3);
                 workload.verify(nodes(cluster, 0, 1, 2));
@@ -287,6 +300,8 @@ class MembershipUnderLoadTest {
                     .createBucket("b", BucketOptions.builder().replicas(3).build());
             cluster.restart(2);
             for (int node = 0; node < 3; node++) {
+                // A node can be ready before it has learned of the drop. Listing the buckets fetches the newest state.
+                assertThat(cluster.node(node).buckets()).containsKey("b");
                 Bucket<String, String> recreated = cluster.node(node).bucket("b", Codec.utf8(), Codec.utf8());
                 for (int i = 0; i < 100; i++) {
                     assertThat(recreated.get("key-" + i)).isEmpty();

@@ -1,7 +1,5 @@
 package io.whorl.internal.lane;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.whorl.core.spi.Lane;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -9,15 +7,11 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests lanes that an event loop runs. A single-threaded executor stands in for the event loop. */
 class EventLoopLanesTest extends LaneContract {
-    /** A lane's thread owns its lane briefly to check its timers, and then takes the tasks that it finds. */
-    private static final int ATTEMPTS = 1_000;
-
     private volatile Thread loopThread;
     private final ExecutorService loop = Executors.newSingleThreadExecutor(task -> {
         loopThread = new Thread(task);
@@ -44,8 +38,7 @@ class EventLoopLanesTest extends LaneContract {
 
     @Test
     void the_loop_queues_all_tasks_of_a_round_before_it_runs_the_first() {
-        assertThat(IntStream.range(0, ATTEMPTS).anyMatch(i -> firstTaskSeesTheSecond()))
-                .isTrue();
+        awaitOnIdleLane(this::firstTaskSeesTheSecond);
     }
 
     private boolean firstTaskSeesTheSecond() {

@@ -12,15 +12,11 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests lanes that run on their own threads under load. A single-threaded executor stands in for the event loop. */
 class HandOffPolicyTest extends LaneContract {
-    /** A lane's thread owns its lane briefly to check its timers, so a test of an idle node may need several attempts. */
-    private static final int ATTEMPTS = 1_000;
-
     private volatile Thread loopThread;
     private final ExecutorService loop = Executors.newSingleThreadExecutor(task -> {
         loopThread = new Thread(task);
@@ -58,20 +54,17 @@ class HandOffPolicyTest extends LaneContract {
 
     @Test
     void a_lone_caller_runs_its_task_itself() {
-        assertThat(IntStream.range(0, ATTEMPTS).anyMatch(i -> runner(Lane::offer) == Thread.currentThread()))
-                .isTrue();
+        awaitOnIdleLane(() -> runner(Lane::offer) == Thread.currentThread());
     }
 
     @Test
     void a_lone_posted_task_runs_on_the_event_loop() {
-        assertThat(IntStream.range(0, ATTEMPTS).anyMatch(i -> runner(Lane::post) == loopThread))
-                .isTrue();
+        awaitOnIdleLane(() -> runner(Lane::post) == loopThread);
     }
 
     @Test
     void an_event_loop_runs_a_lone_task_itself() {
-        assertThat(IntStream.range(0, ATTEMPTS).anyMatch(i -> runner(onLoop(Lane::execute)) == loopThread))
-                .isTrue();
+        awaitOnIdleLane(() -> runner(onLoop(Lane::execute)) == loopThread);
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -131,10 +132,12 @@ abstract class LaneContract {
     }
 
     @Test
-    void runs_timers_in_order_of_due_time_and_never_early() {
+    void runs_timers_in_order_of_due_time_and_never_early() throws InterruptedException {
         Queue<Integer> order = new ConcurrentLinkedQueue<>();
         long begun = lane.nanoTime();
         List<Long> early = new ArrayList<>();
+        // A timer that is still in the inbox cannot overtake one that is due, so all are added in one turn.
+        CountDownLatch release = blockLane();
         // The test's thread can be delayed between two calls, so each due time is known only within bounds.
         Map<Integer, Long> earliestDue = new HashMap<>();
         Map<Integer, Long> latestDue = new HashMap<>();
@@ -149,6 +152,7 @@ abstract class LaneContract {
             });
             latestDue.put(millis, lane.nanoTime() - begun + millis * 1_000_000L);
         }
+        release.countDown();
         await().until(() -> order.size() == 4);
         List<Integer> fired = List.copyOf(order);
         for (int i = 1; i < fired.size(); i++) {
@@ -168,7 +172,7 @@ abstract class LaneContract {
     }
 
     @Test
-    void a_cancelled_timer_does_not_run() {
+    void a_cancelled_timer_does_not_run() throws InterruptedException {
         AtomicInteger fired = new AtomicInteger();
         AtomicInteger marker = new AtomicInteger();
         lane.execute(() -> {
@@ -176,9 +180,12 @@ abstract class LaneContract {
             timer.cancel();
             timer.cancel();
         });
-        Lane.Timer fromOutside = lane.schedule(200_000_000, fired::incrementAndGet);
+        // An idle lane could run the timer before this thread has cancelled it.
+        CountDownLatch release = blockLane();
+        Lane.Timer fromOutside = lane.schedule(1_000_000, fired::incrementAndGet);
         fromOutside.cancel();
-        lane.schedule(210_000_000, marker::incrementAndGet);
+        lane.schedule(10_000_000, marker::incrementAndGet);
+        release.countDown();
         await().untilAsserted(() -> assertThat(marker).hasValue(1));
         assertThat(fired).hasValue(0);
     }
@@ -260,6 +267,30 @@ abstract class LaneContract {
         group.close();
         assertThat(ran).hasValue(atClose);
         assertThat(lane.offer(() -> {})).isFalse();
+    }
+
+    /** Occupies the lane until the returned latch is released. The tasks submitted meanwhile then run in one turn. */
+    private CountDownLatch blockLane() throws InterruptedException {
+        CountDownLatch blocked = new CountDownLatch(1);
+        CountDownLatch release = new CountDownLatch(1);
+        new Thread(() -> lane.execute(() -> {
+                    blocked.countDown();
+                    awaitQuietly(release);
+                }))
+                .start();
+        blocked.await();
+        return release;
+    }
+
+    /**
+     * Repeats an attempt that succeeds only on an idle lane. A lane's thread owns its lane briefly to check its timers,
+     * and takes the tasks that it finds. Without a pause between the attempts, it might never release the lane.
+     */
+    static void awaitOnIdleLane(Callable<Boolean> attempt) {
+        await().pollInSameThread()
+                .pollInterval(Duration.ofMillis(10))
+                .atMost(Duration.ofMinutes(1))
+                .until(attempt);
     }
 
     static void awaitQuietly(CountDownLatch latch) {
