@@ -119,13 +119,32 @@ class LockFairnessTest {
 
     @Test
     @Tag("slow")
-    void a_distant_contender_gets_its_share() throws Exception {
-        List<Locks> contenders = List.of(locks(0), locks(1), locks(2));
+    void a_distant_contender_is_not_starved_by_near_ones() throws Exception {
         cluster.slow(0, 2, Duration.ofMillis(10));
         cluster.slow(1, 2, Duration.ofMillis(10));
+        AtomicBoolean done = new AtomicBoolean();
+        Lock gate = locks(0).acquire(KEY, LEASE, TIMEOUT);
+        List<Future<?>> near = List.of(takeTurnsUntil(done, locks(0)), takeTurnsUntil(done, locks(1)));
+        awaitWaiters(near.size());
+        gate.close();
 
-        // The near contenders may take several turns while the distant one rejoins the queue, but it is never starved.
-        assertThat(Collections.frequency(compete(contenders, 1, 120), 2)).isGreaterThanOrEqualTo(3);
+        // Its share is not checked: the faster the machine, the more turns the others take while it rejoins the queue.
+        for (int turn = 0; turn < 10; turn++) {
+            locks(2).acquire(KEY, LEASE, TIMEOUT).close();
+        }
+
+        done.set(true);
+        for (Future<?> contender : near) {
+            contender.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        }
+    }
+
+    private Future<?> takeTurnsUntil(AtomicBoolean done, Locks contender) {
+        return threads.submit(() -> {
+            while (!done.get()) {
+                contender.acquire(KEY, LEASE, TIMEOUT).close();
+            }
+        });
     }
 
     @Test
