@@ -31,14 +31,18 @@ public record DataLoss(String bucket, int partitions, OptionalLong keys, CopiesL
     @Override
     public String toString() {
         String subject = "bucket '" + bucket + "': "
-                + (keys.isPresent() ? "about " + keys.getAsLong() : "an unknown number of") + " keys in " + partitions
-                + " partitions ";
+                + (keys.isPresent() ? "about " + CountText.of(keys.getAsLong(), "key") : "an unknown number of keys")
+                + " in " + CountText.of(partitions, "partition") + " ";
+        boolean isOneKey = keys.equals(OptionalLong.of(1));
+        String have = isOneKey ? "has" : "have";
         return switch (copies) {
-            case NONE -> subject + "are lost with node " + String.join(", ", holders) + ", which had the last copy";
+            case NONE ->
+                subject + (isOneKey ? "is" : "are") + " lost with node " + String.join(", ", holders)
+                        + ", which had the last copy";
             case OUT_OF_REACH ->
-                subject + "have no other reachable copy: the remaining copies are on node " + String.join(", ", holders)
-                        + ", which is not responding";
-            case ONE -> subject + "have only one copy";
+                subject + have + " no other reachable copy: the remaining copies are on node "
+                        + String.join(", ", holders) + ", which is not responding";
+            case ONE -> subject + have + " only one copy";
         };
     }
 }

@@ -71,8 +71,11 @@ public record KeyReport(String bucket, int partition, List<KeyCopy> copies) {
                 .count();
         String agree = haveSameVersions() ? "agree" : "do not agree";
         if (responded == total) {
-            return "all " + total + " replica nodes responded, and " + agree;
+            return total == 1
+                    ? "the only replica node responded"
+                    : "all " + total + " replica nodes responded, and " + agree;
         }
-        return responded + " of " + total + " replica nodes responded" + (responded < 2 ? "" : ", and " + agree);
+        return responded + " of " + CountText.of(total, "replica node") + " responded"
+                + (responded < 2 ? "" : ", and " + agree);
     }
 }

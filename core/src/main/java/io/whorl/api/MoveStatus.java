@@ -42,7 +42,9 @@ public record MoveStatus(
         return "partition " + partition + ": " + kind
                 + from.map(node -> " from " + node).orElse("")
                 + to.map(node -> " to " + node).orElse("")
-                + (local ? ", " + keys + " keys, " + bytes + " bytes, " + bytesPerSecond + " bytes/s" : "")
+                + (local
+                        ? ", " + CountText.of(keys, "key") + ", " + bytes + " bytes, " + bytesPerSecond + " bytes/s"
+                        : "")
                 + left.map(time -> ", " + time.toSeconds() + " s left").orElse("");
     }
 }

@@ -157,8 +157,11 @@ public record NodeStatus(
         List<String> lines = new ArrayList<>();
         lines.add("node " + nodeId + " at " + address + ": "
                 + stopped.map(reason -> "stopped, " + reason).orElse(isHealthy() ? "healthy" : "running")
-                + ", epoch " + epoch + ", " + replicas + " replicas, " + inDoubt.size() + " quarantined"
-                + (isAtRest() ? "" : ", " + moves.size() + " moves in progress, " + slotsLeft + " slots to move")
+                + ", epoch " + epoch + ", " + CountText.of(replicas, "replica") + ", " + inDoubt.size() + " quarantined"
+                + (isAtRest()
+                        ? ""
+                        : ", " + CountText.of(moves.size(), "move") + " in progress, " + CountText.of(slotsLeft, "slot")
+                                + " to move")
                 + (retiring == 0 ? "" : ", " + retiring + " to drop")
                 + (catchingUp == 0 ? "" : ", " + catchingUp + " catching up")
                 + (lastEnd == LastEnd.CLOSED ? "" : ", last end " + lastEnd)

@@ -3,6 +3,7 @@ package io.whorl.backup;
 import io.whorl.BucketOperations;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Conflicts;
+import io.whorl.api.CountText;
 import io.whorl.backup.bucket.BackupEntry;
 import io.whorl.backup.bucket.BucketWriter;
 import io.whorl.backup.bucket.EntryBatcher;
@@ -81,8 +82,8 @@ final class ImportJob {
         long keysRead = read(parsed -> batcher.accept(parsed.entry()));
         batcher.flush();
         if (keysRead != keys) {
-            throw new BackupException(name + " changed during the import: it had " + keys + " keys, then " + keysRead
-                    + ". Import it again when it is complete");
+            throw new BackupException(name + " changed during the import: it had " + CountText.of(keys, "key")
+                    + ", then " + keysRead + ". Import it again when it is complete");
         }
         warnOfSkipped(keepsExisting);
         if (storesOnlyKeys) {
@@ -179,16 +180,19 @@ final class ImportJob {
 
     private void warnOfSkipped(boolean keepsExisting) {
         if (written < keys) {
+            String cause = keys - written == 1
+                    ? (keepsExisting ? "it already has a value or has expired" : "it has expired")
+                    : (keepsExisting ? "they already have a value or have expired" : "they have expired");
             LOG.warn(
-                    "The import of {} skipped {} of {} keys that {}{}",
+                    "The import of {} skipped {} of {} because {}{}",
                     name,
                     keys - written,
-                    keys,
-                    keepsExisting ? "already have a value or have expired" : "have expired",
+                    CountText.of(keys, "key"),
+                    cause,
                     firstExpiredLine == 0 ? "" : "; the first expired one is on line " + firstExpiredLine);
         }
         if (titleRows > 0) {
-            LOG.warn("The import of {} skipped {} rows above the header as a title", name, titleRows);
+            LOG.warn("The import of {} skipped {} above the header as a title", name, CountText.of(titleRows, "row"));
         }
         if (firstCounterExpiryLine > 0) {
             LOG.warn(

@@ -4,6 +4,7 @@ import io.whorl.BucketOperations;
 import io.whorl.Whorl;
 import io.whorl.api.BucketMismatchException;
 import io.whorl.api.BucketOptions;
+import io.whorl.api.CountText;
 import io.whorl.backup.bucket.BackupEntry;
 import io.whorl.backup.bucket.BucketWriter;
 import io.whorl.backup.bucket.EntryBatcher;
@@ -224,9 +225,9 @@ public final class Restore {
             if (writesRegisters || !saved.options().linearizable()) {
                 selected.add(i);
             } else if (bucket.isPresent()) {
-                throw new BackupException("bucket '" + saved.name() + "' has " + saved.keys() + " registers, which"
-                        + " were left out: restoring them undoes the decisions that were made since the backup. To"
-                        + " restore them, use withRegisters(), or --registers");
+                throw new BackupException("bucket '" + saved.name() + "' has " + CountText.of(saved.keys(), "register")
+                        + ". Registers are left out, because restoring them undoes the decisions that were made since"
+                        + " the backup. To restore them, use withRegisters(), or --registers");
             }
         }
         return selected;
@@ -242,9 +243,9 @@ public final class Restore {
         }
         if (!leftOut.isEmpty()) {
             LOG.warn(
-                    "The restore leaves out {} registers, by bucket {}. To restore them, use withRegisters(), or"
-                            + " --registers",
-                    leftOut.values().stream().mapToLong(Long::longValue).sum(),
+                    "The restore leaves out {}, by bucket {}. To restore registers, use withRegisters(), or --registers",
+                    CountText.of(
+                            leftOut.values().stream().mapToLong(Long::longValue).sum(), "register"),
                     leftOut);
         }
     }
@@ -314,10 +315,11 @@ public final class Restore {
             LOG.warn("There is no interrupted restore from {} to resume, so everything is restored", directory);
         } else {
             LOG.warn(
-                    "Resuming the restore from {}: {} of {} parts are already restored and are skipped",
+                    "Resuming the restore from {}: {} of {} {} already restored and skipped",
                     directory,
                     done,
-                    parts);
+                    CountText.of(parts, "part"),
+                    done == 1 ? "is" : "are");
         }
     }
 

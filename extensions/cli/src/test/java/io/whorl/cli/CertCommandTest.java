@@ -9,12 +9,14 @@ import io.whorl.WhorlBuilder;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.StartFailedException;
 import io.whorl.cli.CommandRunner.Printed;
+import io.whorl.cli.command.ExitCodeHandler;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
@@ -25,6 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Issues certificates, and uses them with a node. */
 class CertCommandTest {
+    private static final int MAX_HANDSHAKE_SECONDS = 32;
+
     private final CommandRunner whorl = CommandRunner.with();
 
     @TempDir
@@ -44,6 +48,21 @@ class CertCommandTest {
     private Printed status(Whorl node, String... options) throws Exception {
         Path config = Files.writeString(directory.resolve("whorl.properties"), "at=" + node.address());
         return CommandRunner.with(options).run("status", "--config", config.toString());
+    }
+
+    /**
+     * A rejected client keeps trying until its timeout, so a long timeout would make the test slow. The timeout
+     * therefore starts short, and grows for as long as it ends before the node has responded.
+     */
+    private Printed statusAfterHandshake(Whorl node, String... options) throws Exception {
+        for (int seconds = 1; ; seconds *= 2) {
+            List<String> all = new ArrayList<>(List.of(options));
+            all.addAll(List.of("--timeout", Integer.toString(seconds)));
+            Printed printed = status(node, all.toArray(String[]::new));
+            if (printed.code() != ExitCodeHandler.UNAVAILABLE || seconds >= MAX_HANDSHAKE_SECONDS) {
+                return printed;
+            }
+        }
     }
 
     @Test
@@ -77,7 +96,7 @@ class CertCommandTest {
 
             assertThat(backup.getParent()).doesNotExist();
             assertThat(occupied.toFile().list()).containsExactly("letter");
-            assertThat(ops.out("backup", backup.toString())).contains("in 1 buckets");
+            assertThat(ops.out("backup", backup.toString())).contains("in 1 bucket (");
         }
     }
 
@@ -107,16 +126,18 @@ class CertCommandTest {
         Path access = Files.writeString(directory.resolve("access"), "ops.shop watch\nreport.shop read carts\n");
         Whorl node = node("n1.nodes.shop").access(access).start();
         try (node) {
-            assertThat(status(node, "--tls", certs() + "/ops.shop.pem").out()).contains("364 days", "healthy");
-            assertThat(status(node, "--tls", certs() + "/report.shop.pem"))
+            assertThat(status(node, "--tls", certs() + "/ops.shop.pem", "--timeout", "60")
+                            .out())
+                    .contains("364 days", "healthy");
+            assertThat(status(node, "--tls", certs() + "/report.shop.pem", "--timeout", "60"))
                     .matches(printed -> printed.code() == 4
                             && printed.err().startsWith("whorl: access denied: report.shop lacks the right watch"));
             for (String file : new String[] {certs() + "/unlisted.shop.pem", directory + "/other/ops.shop.pem"}) {
-                assertThat(status(node, "--tls", file, "--timeout", "2"))
+                assertThat(statusAfterHandshake(node, "--tls", file))
                         .matches(printed ->
                                 printed.code() == 4 && printed.err().startsWith("whorl: certificate refused: "));
             }
-            assertThat(status(node, "--timeout", "2"))
+            assertThat(statusAfterHandshake(node))
                     .matches(printed -> printed.code() == 4 && printed.err().contains("with --tls"));
             assertThat(status(node, "--tls", certs() + "/none.pem"))
                     .matches(printed -> printed.code() == 4 && printed.err().startsWith("whorl: --tls: "));
@@ -133,8 +154,8 @@ class CertCommandTest {
             whorl.out("cert", certs(), "n2.nodes.shop");
             whorl.out("cert", certs(), "n2.nodes.shop", "--renew");
 
-            Printed text = status(node, "--tls", certs() + "/n2.nodes.shop.pem");
-            Printed json = status(node, "--tls", certs() + "/n2.nodes.shop.pem", "--json");
+            Printed text = status(node, "--tls", certs() + "/n2.nodes.shop.pem", "--timeout", "60");
+            Printed json = status(node, "--tls", certs() + "/n2.nodes.shop.pem", "--timeout", "60", "--json");
 
             assertThat(text.out()).contains("the certificate of " + node.address() + " expires in 2 days");
             assertThat(json.out()).startsWith("{\"nodeId\"").hasLineCount(1);

@@ -69,7 +69,7 @@ class ImportCommandTest {
         assertThat(rejected.err()).contains("'id', 'name'", "--key", "--value").doesNotContain("(…)");
 
         assertThat(whorl.out("import", "users", file, "--format", "csv", "--key", "id"))
-                .isEqualToIgnoringNewLines("users: 1 keys imported, 1 expired keys left out");
+                .isEqualToIgnoringNewLines("users: 1 key imported, 1 expired key left out");
         assertThat(whorl.out("import", "users", file, "--format", "csv", "--key", "id", "--value", "name", "--json"))
                 .isEqualToIgnoringNewLines("{\"bucket\":\"users\",\"keys\":1,\"expired\":1}");
         assertThat(users.get("1")).contains("Ann");

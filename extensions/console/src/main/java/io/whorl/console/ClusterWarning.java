@@ -1,5 +1,6 @@
 package io.whorl.console;
 
+import io.whorl.api.CountText;
 import io.whorl.api.DataLoss;
 import io.whorl.api.Liveness;
 import io.whorl.api.Metrics;
@@ -39,7 +40,7 @@ record ClusterWarning(boolean critical, String problem, String remedy) {
                     .ifPresent(days -> warnings.add(new ClusterWarning(
                             days <= 0,
                             "The certificate of " + status.address()
-                                    + (days < 0 ? " has expired." : " expires in " + days + " days."),
+                                    + (days < 0 ? " has expired." : " expires in " + CountText.of(days, "day") + "."),
                             "Replace its files. The node reloads them without a restart.")));
         }
         return warnings.stream()
@@ -70,15 +71,16 @@ record ClusterWarning(boolean critical, String problem, String remedy) {
         for (DataLoss loss : status.lost()) {
             warnings.add(new ClusterWarning(
                     true,
-                    "Data is lost in " + loss.partitions() + " partitions of bucket " + loss.bucket() + ".",
+                    "Data is lost in " + CountText.of(loss.partitions(), "partition") + " of bucket " + loss.bucket()
+                            + ".",
                     "Restore a backup, and acknowledge the loss with: whorl accept-loss"));
         }
         if (!status.inDoubt().isEmpty()) {
             warnings.add(new ClusterWarning(
                     true,
-                    status.address() + " has quarantined " + status.inDoubt().size()
-                            + " replicas with unreadable data.",
-                    "It rebuilds them from other replicas. Check its disk."));
+                    status.address() + " has quarantined "
+                            + CountText.of(status.inDoubt().size(), "replica") + " with unreadable data.",
+                    "It rebuilds the data from other replicas. Check its disk."));
         }
         if (status.catchingUp() > 0) {
             warnings.add(new ClusterWarning(

@@ -1,6 +1,7 @@
 package io.whorl.cli.backup;
 
 import io.whorl.WhorlClient;
+import io.whorl.api.CountText;
 import io.whorl.backup.Import;
 import io.whorl.backup.ImportReport;
 import io.whorl.backup.TextFormat;
@@ -102,8 +103,8 @@ public final class ImportCommand extends ClusterCommand {
             report = source().progress(writes.start(progress)).run(client, bucket);
         }
         print(
-                bucket + ": " + report.written() + " keys imported" + leftOut(report.expired(), "expired")
-                        + leftOut(report.kept(), "existing"),
+                bucket + ": " + CountText.of(report.written(), "key") + " imported"
+                        + leftOut(report.expired(), "expired") + leftOut(report.kept(), "existing"),
                 new ImportSummary(
                         bucket,
                         report.written(),
@@ -126,7 +127,7 @@ public final class ImportCommand extends ClusterCommand {
     }
 
     private static String leftOut(long keys, String adjective) {
-        return keys == 0 ? "" : ", " + keys + " " + adjective + " keys left out";
+        return keys == 0 ? "" : ", " + CountText.of(keys, adjective + " key") + " left out";
     }
 
     private static OptionalLong unlessZero(long count) {

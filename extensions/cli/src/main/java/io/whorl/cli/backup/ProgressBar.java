@@ -25,11 +25,12 @@ final class ProgressBar implements Consumer<Progress>, AutoCloseable {
             int done = WIDTH * progress.parts() / Math.max(1, progress.allParts());
             String line = String.format(
                     Locale.ROOT,
-                    "%s [%s%s] %,d keys",
+                    "%s [%s%s] %,d %s",
                     progress.bucket(),
                     "=".repeat(done),
                     " ".repeat(WIDTH - done),
-                    progress.keys());
+                    progress.keys(),
+                    progress.keys() == 1 ? "key" : "keys");
             err.print("\r" + line + " ".repeat(Math.max(0, length - line.length())));
             err.flush();
             length = line.length();

@@ -49,8 +49,8 @@ public final class PruneCommand extends PrintingCommand {
             throw new CommandRejectedException(
                     directory + " is not a directory; name the directory that has one subdirectory per backup");
         }
-        if (!confirmation.confirm(
-                this, "All but the newest " + keep + " backups in " + directory + " will be deleted.")) {
+        String kept = keep == 1 ? "backup" : keep + " backups";
+        if (!confirmation.confirm(this, "All but the newest " + kept + " in " + directory + " will be deleted.")) {
             return ExitCodeHandler.REJECTED;
         }
         for (Path deleted : Prune.in(directory).keep(keep)) {

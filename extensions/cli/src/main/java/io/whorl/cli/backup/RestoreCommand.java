@@ -1,6 +1,7 @@
 package io.whorl.cli.backup;
 
 import io.whorl.WhorlClient;
+import io.whorl.api.CountText;
 import io.whorl.backup.Restore;
 import io.whorl.cli.command.DestructiveCommand;
 import io.whorl.cli.command.ExitCodeHandler;
@@ -76,7 +77,8 @@ public final class RestoreCommand extends DestructiveCommand {
         try (ProgressBar progress = new ProgressBar(this)) {
             keys = restore.progress(writes.start(progress)).into(client);
         }
-        keys.forEach((name, count) -> print(name + ": " + count + " keys restored", new TransferSummary(name, count)));
+        keys.forEach((name, count) ->
+                print(name + ": " + CountText.of(count, "key") + " restored", new TransferSummary(name, count)));
         return 0;
     }
 

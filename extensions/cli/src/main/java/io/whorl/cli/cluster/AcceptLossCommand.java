@@ -36,7 +36,9 @@ public final class AcceptLossCommand extends DestructiveCommand {
         }
         OptionalInt selectedPartition = partition == null ? OptionalInt.empty() : OptionalInt.of(partition);
         int count = client.node(member.nodeId()).acceptLoss(bucket, selectedPartition);
-        print("accepted data loss in " + count + " replicas and partitions", Map.of("accepted", count));
+        print(
+                "accepted data loss in " + count + (count == 1 ? " replica or partition" : " replicas and partitions"),
+                Map.of("accepted", count));
         return 0;
     }
 }

@@ -1,6 +1,7 @@
 package io.whorl.cli.cluster;
 
 import io.whorl.NodeOperations;
+import io.whorl.api.CountText;
 import io.whorl.api.DataLoss;
 import io.whorl.api.MemberStatus;
 import io.whorl.api.NodeStatus;
@@ -67,8 +68,9 @@ record MemberHealth(NodeStatus status, OptionalLong certificateDays) {
                 .forEach(loss -> problems.add("lost: " + loss + ". Restore the keys from a backup, then run"
                         + " 'whorl accept-loss NODE " + loss.bucket() + "'."));
         if (!status.inDoubt().isEmpty()) {
-            problems.add("quarantined: " + status.inDoubt().size() + " replicas on " + address + " have unreadable"
-                    + " data. Check its disk; 'whorl status " + address + "' lists them.");
+            problems.add("quarantined: " + address + " has "
+                    + CountText.of(status.inDoubt().size(), "replica")
+                    + " with unreadable data. Check its disk; 'whorl status " + address + "' shows which.");
         }
         if (status.storageFull()) {
             problems.add("disk full: " + address + " rejects writes. Free some space, or add a node.");
@@ -77,7 +79,7 @@ record MemberHealth(NodeStatus status, OptionalLong certificateDays) {
         if (certificateDays.isPresent() && certificateDays.getAsLong() < MIN_CERTIFICATE_DAYS) {
             long days = certificateDays.getAsLong();
             problems.add("certificate: the certificate of " + address
-                    + (days < 0 ? " has expired" : " expires in " + days + " days")
+                    + (days < 0 ? " has expired" : " expires in " + CountText.of(days, "day"))
                     + ". Replace its file; no restart is needed.");
         }
         return problems;

@@ -2,6 +2,7 @@ package io.whorl.cli.cluster;
 
 import io.whorl.ClusterMember;
 import io.whorl.WhorlClient;
+import io.whorl.api.CountText;
 import io.whorl.api.MemberStatus;
 import io.whorl.api.NodeStatus;
 import io.whorl.cli.command.ClusterCommand;
@@ -77,8 +78,9 @@ public final class StatusCommand extends ClusterCommand {
         print(table, null);
         newest.filter(status -> !status.isAtRest())
                 .ifPresent(status -> print(
-                        status.moves().size() + " moves in progress, " + status.slotsLeft() + " slots to move, "
-                                + status.retiring() + " former replicas to drop",
+                        CountText.of(status.moves().size(), "move") + " in progress, "
+                                + CountText.of(status.slotsLeft(), "slot") + " to move, "
+                                + CountText.of(status.retiring(), "former replica") + " to drop",
                         null));
         reports.stream().filter(MemberReport::isMissing).forEach(report -> print(report.describeFailure(), null));
     }
@@ -97,7 +99,7 @@ public final class StatusCommand extends ClusterCommand {
                 cell(health.map(known -> known.status().hints().count())),
                 cell(health.map(MemberHealth::certificateDays)
                         .filter(days -> days.isPresent())
-                        .map(days -> days.getAsLong() + " days")),
+                        .map(days -> CountText.of(days.getAsLong(), "day"))),
                 health.map(MemberHealth::summary).orElse("no response"));
     }
 
