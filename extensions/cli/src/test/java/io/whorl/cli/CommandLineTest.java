@@ -104,9 +104,17 @@ class CommandLineTest {
         String[] arguments = parts[0].replace("; echo $?", "").split(" ");
         String expected =
                 Stream.of(parts[1].split("…\n?", -1)).map(Pattern::quote).collect(Collectors.joining("(?s:.*?)"));
-        // These commands show replicas that may still be catching up with the previous command.
-        boolean mayLag = List.of("where", "status").contains(arguments[0]);
-        CommandResult result = retryUntil(shown -> !mayLag || (shown.err() + shown.out()).matches(expected), arguments);
+        if (arguments[0].equals("watch")) {
+            // A delete that has not reached the last replica yet could be the first event.
+            cluster.awaitConvergence();
+        }
+        // These commands show replicas or members that may still be catching up with the previous command.
+        boolean mayLag = List.of("where", "status", "metrics").contains(arguments[0]);
+        CommandResult result = retryUntil(
+                shown -> mayLag
+                        ? (shown.err() + shown.out()).matches(expected)
+                        : !shown.err().contains(CommandRunner.NOT_CONNECTED),
+                arguments);
         String printed = result.err() + result.out() + (printsExitCode ? result.code() + "\n" : "");
         assertThat(printed).as(parts[0]).matches(expected);
         assertThat(result.code() == 0 || printsExitCode)

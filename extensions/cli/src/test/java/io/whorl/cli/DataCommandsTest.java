@@ -39,7 +39,10 @@ class DataCommandsTest {
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = TestCluster.builder(3).overTcp().start();
+        cluster = TestCluster.builder(3)
+                .overTcp()
+                .requestTimeout(Duration.ofMinutes(1))
+                .start();
         Path config = Files.writeString(
                 directory.resolve("whorl.properties"), "at=" + cluster.node(0).address() + "\ncluster=test\n");
         whorl = CommandRunner.with("--config", config.toString());

@@ -71,7 +71,12 @@ class FollowingCommandsTest {
         assertThat(flushed.poll(2, TimeUnit.MINUTES)).isEqualTo("put\tguest-1\ttea");
         carts.put("alice", "book");
         carts.delete("guest-1");
-        assertThat(flushed.poll(2, TimeUnit.MINUTES)).isEqualTo("delete\tguest-1");
+        String next = flushed.poll(2, TimeUnit.MINUTES);
+        // A stream may deliver a state twice.
+        while ("put\tguest-1\ttea".equals(next)) {
+            next = flushed.poll(2, TimeUnit.MINUTES);
+        }
+        assertThat(next).isEqualTo("delete\tguest-1");
         source.dropBucket("carts");
         assertFails(watch.get(2, TimeUnit.MINUTES), 4, "bucket 'carts' was dropped");
     }

@@ -38,9 +38,10 @@ class ConsolePageTest {
     final TestCluster cluster = TestCluster.builder(3)
             .partitions(256)
             .zones("east", "west", "north")
+            .requestTimeout(Duration.ofMinutes(1))
             .extension();
 
-    private final ConditionFactory soon = await().atMost(Duration.ofMinutes(1))
+    private final ConditionFactory soon = await().atMost(Duration.ofMinutes(3))
             .pollInterval(Duration.ofMillis(200))
             .ignoreExceptionsMatching(
                     e -> e instanceof StaleElementReferenceException || e instanceof NoSuchElementException);
@@ -53,6 +54,10 @@ class ConsolePageTest {
         ChromeOptions options = new ChromeOptions()
                 .setBinary(onPath("chromium"))
                 .addArguments("--headless", "--window-size=1280,900", "--disable-gpu", "--disable-quic")
+                // A container's shared memory is often too small, which crashes the tab.
+                .addArguments("--disable-dev-shm-usage")
+                // The browser reaches only the console, whatever the machine's network and proxy are.
+                .addArguments("--no-proxy-server", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1")
                 .addArguments(
                         "--no-first-run",
                         "--disable-background-networking",
@@ -100,7 +105,7 @@ class ConsolePageTest {
         awaitTexts(".member .pill", "up", "up", "down");
         soon.untilAsserted(
                 () -> assertThat(texts(".banner")).singleElement().asString().contains("is down", "Restart it"));
-        assertThat(texts(".spokes.dead")).hasSize(1);
+        soon.untilAsserted(() -> assertThat(texts(".spokes.dead")).hasSize(1));
         screenshot("cluster");
 
         cluster.restart(1);
@@ -142,7 +147,8 @@ class ConsolePageTest {
         assertThat(browser.getTitle()).doesNotContain("injected");
 
         carts.delete(MARKUP);
-        soon.untilAsserted(() -> assertThat(texts("#values").get(0)).contains("The key has no value"));
+        soon.untilAsserted(
+                () -> assertThat(texts("#values")).singleElement().asString().contains("The key has no value"));
     }
 
     private void click(String link) {

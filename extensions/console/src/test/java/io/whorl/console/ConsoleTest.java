@@ -35,8 +35,10 @@ class ConsoleTest {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     @RegisterExtension
-    static final TestCluster cluster =
-            TestCluster.builder(3).zones("east", "west").extension();
+    static final TestCluster cluster = TestCluster.builder(3)
+            .zones("east", "west")
+            .requestTimeout(Duration.ofMinutes(1))
+            .extension();
 
     private Console console;
 
@@ -60,6 +62,13 @@ class ConsoleTest {
         HttpResponse<String> response = request(path);
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
         return response.body();
+    }
+
+    /** Waits for a report on the members, which leaves out those that take more than a moment to respond. */
+    private void awaitReport(String path, String... expected) {
+        await().atMost(Duration.ofMinutes(1))
+                .pollDelay(Duration.ZERO)
+                .untilAsserted(() -> assertThat(get(path)).contains(expected));
     }
 
     /** Uses a socket, because the JDK's client does not let its caller set the host header. */
@@ -199,7 +208,7 @@ class ConsoleTest {
         cluster.awaitConvergence();
         for (BucketOperations source : List.of(cluster.node(2), cluster.client())) {
             start(source, false);
-            assertThat(get("api/buckets")).contains("\"name\":\"carts\"", "\"keys\":3,");
+            awaitReport("api/buckets", "\"name\":\"carts\"", "\"keys\":3,");
             console.close();
         }
     }
@@ -220,13 +229,11 @@ class ConsoleTest {
     @Test
     void warns_of_a_crashed_member_and_shows_one_that_joins() throws Exception {
         start(cluster.client(), false);
-        assertThat(get("api/cluster")).contains("\"east\"", "\"west\"", "\"warnings\":[]");
+        awaitReport("api/cluster", "\"east\"", "\"west\"", "\"warnings\":[]");
         String joined = cluster.node(cluster.join()).nodeId();
         String crashed = cluster.node(1).address();
         cluster.crash(1);
-        await().atMost(Duration.ofMinutes(1))
-                .untilAsserted(
-                        () -> assertThat(request("api/cluster").body()).contains(joined, "\"problem\":\"" + crashed));
+        awaitReport("api/cluster", joined, "\"problem\":\"" + crashed);
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** An operator's shell: a home directory, and the processes that were started in it. Closing it kills them. */
 final class OperatorShell implements AutoCloseable {
@@ -76,17 +78,41 @@ final class OperatorShell implements AutoCloseable {
         return new CommandOutcome(code, output.toString());
     }
 
-    /** Like {@link #runHere}, for a command that must succeed. Returns its output. */
+    /**
+     * Like {@link #runHere}, for a command that must succeed while all servers run. Returns its output.
+     *
+     * <p>A command waits only a second for its connections to the other members. On a busy machine a TLS handshake can
+     * take longer, so the command is repeated until it was connected to every member that it queries.
+     */
     String succeedHere(String... arguments) {
-        CommandOutcome outcome = runHere(arguments);
-        assertThat(outcome.code()).as(outcome.output()).isZero();
+        CommandOutcome outcome = awaitResult(
+                "the command connects to the members",
+                () -> Optional.of(runHere(arguments))
+                        .filter(ran -> !ran.output().contains("is not connected with node")));
+        assertThat(outcome.code())
+                .as(List.of(arguments) + ": " + outcome.output())
+                .isZero();
         return outcome.output();
     }
 
     /** Fetches a path of a console that the test has started. */
     static String fetch(String console, String path) {
-        try (InputStream body = URI.create(console).resolve(path).toURL().openStream()) {
-            return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+        return awaitResult(
+                "a member responds to the console",
+                () -> fetchIfAvailable(URI.create(console).resolve(path)));
+    }
+
+    /** The console waits only briefly for the members, and responds with 503 if none was fast enough. */
+    private static Optional<String> fetchIfAvailable(URI page) {
+        try {
+            HttpURLConnection connection = (HttpURLConnection) page.toURL().openConnection();
+            if (connection.getResponseCode() == HttpURLConnection.HTTP_UNAVAILABLE) {
+                connection.disconnect();
+                return Optional.empty();
+            }
+            try (InputStream body = connection.getInputStream()) {
+                return Optional.of(new String(body.readAllBytes(), StandardCharsets.UTF_8));
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -94,8 +120,16 @@ final class OperatorShell implements AutoCloseable {
 
     /** Waits for a condition that no command announces. */
     static void await(String description, BooleanSupplier condition) {
+        awaitResult(description, () -> Optional.of(condition.getAsBoolean()).filter(holds -> holds));
+    }
+
+    private static <T> T awaitResult(String description, Supplier<Optional<T>> attempt) {
         long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
-        while (!condition.getAsBoolean()) {
+        while (true) {
+            Optional<T> result = attempt.get();
+            if (result.isPresent()) {
+                return result.get();
+            }
             if (System.nanoTime() - deadline > 0) {
                 throw new AssertionError("timed out waiting until " + description);
             }

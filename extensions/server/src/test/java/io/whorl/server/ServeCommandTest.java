@@ -2,7 +2,6 @@ package io.whorl.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whorl.server.OperatorShell.CommandOutcome;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
@@ -65,8 +64,7 @@ class ServeCommandTest {
         int tried = 0;
         String line = dev.awaitLine(suggestionOrConsole);
         for (; !line.startsWith("http"); line = dev.awaitLine(suggestionOrConsole)) {
-            CommandOutcome outcome = shell.runHere(line.strip().split(" "));
-            assertThat(outcome.code()).as(line + outcome.output()).isZero();
+            shell.succeedHere(line.strip().split(" "));
             tried++;
         }
 

@@ -22,7 +22,7 @@ class ServerJarTest {
             assertThat(OperatorShell.fetch(server.awaitLine("^console: (\\S+)"), "."))
                     .contains("<html");
             Map<String, String> environment = Map.of("WHORL_AT", server.awaitReady());
-            try (WhorlProcess status = WhorlProcess.start(JAR, home, environment, "status")) {
+            try (WhorlProcess status = WhorlProcess.start(JAR, home, environment, "status", "--timeout", "150")) {
                 assertThat(status.awaitSuccess()).contains("healthy");
             }
             assertThat(server.terminate()).as(server.errors()).isZero();

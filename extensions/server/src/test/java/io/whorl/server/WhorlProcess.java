@@ -56,6 +56,8 @@ final class WhorlProcess implements AutoCloseable {
         ProcessBuilder builder =
                 new ProcessBuilder(command).directory(home.toFile()).redirectError(errors.toFile());
         builder.environment().keySet().removeIf(name -> name.startsWith("WHORL_"));
+        // The JVM announces these variables on standard error.
+        builder.environment().keySet().removeAll(List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"));
         builder.environment().putAll(environment);
         Process process = builder.start();
         process.getOutputStream().close();

@@ -40,6 +40,9 @@ class CacheBoundTest {
     @Test
     void caches_are_bounded_by_default_and_by_their_own_properties() {
         application
+                // With several lanes, a burst of writes may evict the oldest key of a lane instead of the node's
+                // oldest.
+                .withPropertyValues("whorl.lanes=1")
                 .withPropertyValues("whorl.buckets.cache-small.max-bytes=50KB", "whorl.buckets.cache-all.max-bytes=-1")
                 .run(context -> {
                     Whorl node = context.getBean(Whorl.class);
