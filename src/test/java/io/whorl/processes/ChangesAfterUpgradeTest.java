@@ -143,8 +143,9 @@ class ChangesAfterUpgradeTest {
         try (subscription;
                 View<String, String> view = onceAvailable(flags::view)) {
             assertThat(new HashMap<>(view.asMap())).isEqualTo(expected);
-            // Entries outlast the test, so only the stream can evict one.
-            Bucket<String, String> cached = onceAvailable(() -> flags.cached(KEYS, Duration.ofHours(1)));
+            // A strict handle would bypass the cache. Entries outlast the test, so only the stream can evict one.
+            Bucket<String, String> cached = onceAvailable(
+                    () -> cluster.bucket("flags", Codec.utf8(), Codec.utf8()).cached(KEYS, Duration.ofHours(1)));
             assertThat(onceAvailable(() -> cached.get("released1"))).contains(expected.get("released1"));
 
             write(cluster, prefix);

@@ -22,7 +22,8 @@ public interface WhorlClient extends BucketOperations, AutoCloseable {
 
     /**
      * Returns a handle for monitoring or operating one member. This method sends no request. The handle's methods throw
-     * {@link NodeClosedException} while the client is not connected to that member.
+     * {@link NodeClosedException} while the client is not connected to that member. If a connection is being
+     * established, they first wait for it for up to five seconds.
      *
      * @param nodeId sixteen hexadecimal digits, as returned by {@link #members}
      * @throws IllegalArgumentException if {@code nodeId} is not in that format

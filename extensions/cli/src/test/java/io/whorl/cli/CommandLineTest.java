@@ -110,11 +110,7 @@ class CommandLineTest {
         }
         // These commands show replicas or members that may still be catching up with the previous command.
         boolean mayLag = List.of("where", "status", "metrics").contains(arguments[0]);
-        CommandResult result = retryUntil(
-                shown -> mayLag
-                        ? (shown.err() + shown.out()).matches(expected)
-                        : !shown.err().contains(CommandRunner.NOT_CONNECTED),
-                arguments);
+        CommandResult result = retryUntil(shown -> !mayLag || (shown.err() + shown.out()).matches(expected), arguments);
         String printed = result.err() + result.out() + (printsExitCode ? result.code() + "\n" : "");
         assertThat(printed).as(parts[0]).matches(expected);
         assertThat(result.code() == 0 || printsExitCode)

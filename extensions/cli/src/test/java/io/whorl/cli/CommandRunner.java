@@ -14,11 +14,6 @@ import java.util.Optional;
  * @param options added to every command
  */
 record CommandRunner(Terminal terminal, List<String> options) {
-    /**
-     * A command waits only a second for its connections to the other members. After that, a call to such a member
-     * fails with this text, and is not sent.
-     */
-    static final String NOT_CONNECTED = "is not connected with node";
 
     record Printed(int code, String out, String err) {}
 

@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -34,22 +33,14 @@ class MonitoringCommandsTest {
         cluster.close();
     }
 
-    /** Returns the output of a command that must succeed once it has connected to the members that it queries. */
-    private String outWhenConnected(String... arguments) {
-        Printed printed =
-                runWhile(early -> (early.out() + early.err()).contains(CommandRunner.NOT_CONNECTED), arguments);
-        assertThat(printed.code()).as(printed.err()).isZero();
-        return printed.out();
-    }
-
     @Test
     void metrics_are_shown_side_by_side_or_for_one_member() {
         cluster.node(1).bucket("carts", Codec.utf8(), Codec.utf8()).put("alice", "book");
         String address = cluster.node(1).address();
 
-        assertThat(outWhenConnected("metrics", "--prefix", "requests.put.ok"))
+        assertThat(whorl.out("metrics", "--prefix", "requests.put.ok"))
                 .matches("METRIC( +\\S+){3}\nrequests.put.ok( +[01]){3}\n");
-        assertThat(outWhenConnected("metrics", address, "--prefix", "requests.put.ok", "--json"))
+        assertThat(whorl.out("metrics", address, "--prefix", "requests.put.ok", "--json"))
                 .endsWith("\"address\":\"" + address + "\",\"metrics\":{\"requests.put.ok\":1}}\n");
     }
 
@@ -79,14 +70,9 @@ class MonitoringCommandsTest {
 
     /** A short timeout also limits the connection, so on a busy machine the command can report that instead. */
     private Printed runUntilReported(String obstacle, String... arguments) {
-        return runWhile(early -> !early.err().contains(obstacle), arguments);
-    }
-
-    /** Repeats a command for up to a minute, and returns the last result. */
-    private Printed runWhile(Predicate<Printed> isTooEarly, String... arguments) {
         long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
         Printed printed = whorl.run(arguments);
-        while (isTooEarly.test(printed) && deadline - System.nanoTime() > 0) {
+        while (!printed.err().contains(obstacle) && deadline - System.nanoTime() > 0) {
             printed = whorl.run(arguments);
         }
         return printed;

@@ -78,17 +78,9 @@ final class OperatorShell implements AutoCloseable {
         return new CommandOutcome(code, output.toString());
     }
 
-    /**
-     * Like {@link #runHere}, for a command that must succeed while all servers run. Returns its output.
-     *
-     * <p>A command waits only a second for its connections to the other members. On a busy machine a TLS handshake can
-     * take longer, so the command is repeated until it was connected to every member that it queries.
-     */
+    /** Like {@link #runHere}, for a command that must succeed. Returns its output. */
     String succeedHere(String... arguments) {
-        CommandOutcome outcome = awaitResult(
-                "the command connects to the members",
-                () -> Optional.of(runHere(arguments))
-                        .filter(ran -> !ran.output().contains("is not connected with node")));
+        CommandOutcome outcome = runHere(arguments);
         assertThat(outcome.code())
                 .as(List.of(arguments) + ": " + outcome.output())
                 .isZero();

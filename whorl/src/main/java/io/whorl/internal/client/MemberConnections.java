@@ -37,6 +37,8 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class MemberConnections implements Transport.Sink {
     private static final long REFRESH_NANOS = 5_000_000_000L;
     private static final long DISCOVERY_INTERVAL_NANOS = 200_000_000L;
+    /** A TLS handshake can take seconds in a new JVM on a busy machine. */
+    private static final long MAX_CONNECT_WAIT_NANOS = 5_000_000_000L;
     /** The request number of discovery calls, which go to addresses whose node ids are still unknown. */
     private static final long DISCOVERY_REQUEST = 0;
 
@@ -49,6 +51,9 @@ public final class MemberConnections implements Transport.Sink {
     private final long incarnation;
     private final CallFormat format = new CallFormat(this::resolveRetirements);
     private final Map<NodeId, Long> connected = new ConcurrentSkipListMap<>();
+    /** For members without a connection, the time at which a call first waited for one. */
+    private final Map<NodeId, Long> awaitedSince = new ConcurrentHashMap<>();
+
     private final Map<Long, OutgoingCall<?>> inFlight = new ConcurrentHashMap<>();
     private final AtomicLong requestIds = new AtomicLong();
     private final AtomicBoolean refreshing = new AtomicBoolean();
@@ -83,6 +88,18 @@ public final class MemberConnections implements Transport.Sink {
 
     boolean isConnected(NodeId node) {
         return connected.containsKey(node);
+    }
+
+    /**
+     * Returns true if a call to this member should wait, because an attempt to connect is in progress. Calls wait for a
+     * limited time per outage, so that a member whose handshakes hang does not delay every call.
+     */
+    boolean shouldAwaitConnection(NodeId member) {
+        if (!transport.isConnecting(member)) {
+            return false;
+        }
+        long now = timer.nanoTime();
+        return now - awaitedSince.computeIfAbsent(member, first -> now) < MAX_CONNECT_WAIT_NANOS;
     }
 
     boolean isUnresponsive(NodeId node) {
@@ -178,6 +195,7 @@ public final class MemberConnections implements Transport.Sink {
         for (Member member : before) {
             if (newest.member(member.id()).isEmpty()) {
                 transport.removePeer(member.id());
+                awaitedSince.remove(member.id());
             }
         }
     }
@@ -287,6 +305,7 @@ public final class MemberConnections implements Transport.Sink {
     @Override
     public void onDisconnected(NodeId peer, long peerIncarnation) {
         connected.remove(peer, peerIncarnation);
+        awaitedSince.remove(peer);
         inFlight.values().forEach(outgoing -> outgoing.onDisconnect(peer));
     }
 

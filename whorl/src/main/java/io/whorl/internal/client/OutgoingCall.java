@@ -19,7 +19,8 @@ import java.util.Optional;
 /**
  * One call of a client, from sending until a member responds.
  *
- * <p>While no member is connected, the call waits. If a member rejects the call without executing it, because it is
+ * <p>While no member is connected, the call waits. A call to one particular member waits only while a connection to that
+ * member is being established. If a member rejects the call without executing it, because it is
  * closing or cannot reach a quorum, the call tries the next member. If the connection is lost after sending, the call
  * may have been executed, so it is {@linkplain ClientCall#retryCall retried} only if that is safe.
  */
@@ -44,6 +45,9 @@ final class OutgoingCall<R> {
     private boolean mayBeApplied;
     private boolean pinned;
     private boolean wasSent;
+    /** Whether the last attempt to send found the pinned member connecting. */
+    private boolean wasConnecting;
+
     private NodeId target;
     private Lane.Timer timeoutTimer;
 
@@ -92,17 +96,27 @@ final class OutgoingCall<R> {
             }
             target = null;
         }
-        if (pinned && !connections.isConnected(preferred.get(0))) {
-            fail(
-                    FailureType.NODE_CLOSED,
-                    Outcome.NOT_APPLIED,
-                    "this client is not connected with node " + preferred.get(0)
-                            + "; is it running, and can it be reached from here at the address"
-                            + " that members() reports?");
+        if (pinned && !awaitsConnection() && !connections.isConnected(preferred.get(0))) {
+            failNotConnected();
         } else {
             connections.discoverIfDisconnected();
             connections.timer().schedule(RETRY_NANOS, this::sendUnlessSent);
         }
+    }
+
+    /** Waits one retry longer than the attempt lasts, because the transport reports a connection only after its end. */
+    private synchronized boolean awaitsConnection() {
+        boolean justEnded = wasConnecting;
+        wasConnecting = connections.shouldAwaitConnection(preferred.get(0));
+        return wasConnecting || justEnded;
+    }
+
+    private void failNotConnected() {
+        fail(
+                FailureType.NODE_CLOSED,
+                Outcome.NOT_APPLIED,
+                "this client is not connected with node " + preferred.get(0)
+                        + "; is it running, and can it be reached from here at the address that members() reports?");
     }
 
     /** Tries the most preferred member. It nearly always takes the call, so the others need not be ranked. */
@@ -269,6 +283,8 @@ final class OutgoingCall<R> {
         }
         if (sent) {
             fail(FailureType.TIMED_OUT, Outcome.UNKNOWN, "no member responded in time");
+        } else if (pinned) {
+            failNotConnected();
         } else {
             String hint = connections.lastRejection().map(text -> ": " + text).orElse("; are they running?");
             fail(

@@ -1,0 +1,202 @@
+package io.whorl.internal.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.api.Outcome;
+import io.whorl.core.message.Callback;
+import io.whorl.core.message.Envelope;
+import io.whorl.core.message.Failure;
+import io.whorl.core.ring.Address;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.spi.Lane;
+import io.whorl.core.spi.Transport;
+import io.whorl.core.state.ClusterState;
+import io.whorl.internal.call.DataCall.StateCall;
+import io.whorl.internal.host.SystemRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import org.junit.jupiter.api.Test;
+
+/** Tests how long a call to one particular member waits for the connection to it. */
+class CallsToOneMemberTest {
+    private static final NodeId MEMBER = new NodeId(7);
+    private static final long INCARNATION = 1;
+    private static final Duration LONG_TIMEOUT = Duration.ofMinutes(1);
+
+    private final ManualLane lane = new ManualLane();
+    private final DialingTransport transport = new DialingTransport();
+    private final MemberConnections connections =
+            new MemberConnections("test", List.of(), transport, lane, SystemRandom.withSystemSeed());
+    private final List<Failure> failures = new ArrayList<>();
+
+    private void call(Duration timeout) {
+        connections.call(new StateCall(), MEMBER, timeout.toNanos(), new Callback<>() {
+            @Override
+            public void onSuccess(ClusterState state) {
+                throw new AssertionError("no member responds in this test");
+            }
+
+            @Override
+            public void onFailure(Failure failure) {
+                failures.add(failure);
+            }
+        });
+    }
+
+    private void assertFailedUnsent(int calls) {
+        assertThat(transport.sent).isEmpty();
+        assertThat(failures).hasSize(calls).allSatisfy(failure -> {
+            assertThat(failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
+            assertThat(failure.detail()).contains("not connected with node " + MEMBER);
+        });
+    }
+
+    @Test
+    void a_call_is_sent_when_a_slow_handshake_completes() {
+        transport.connecting = true;
+        call(LONG_TIMEOUT);
+        lane.advance(Duration.ofSeconds(3));
+
+        transport.connecting = false;
+        lane.advance(Duration.ofMillis(5));
+        connections.onConnected(MEMBER, INCARNATION);
+        lane.advance(Duration.ofMillis(5));
+
+        assertThat(failures).isEmpty();
+        assertThat(transport.sent).containsExactly(MEMBER);
+    }
+
+    @Test
+    void a_call_fails_at_once_if_no_attempt_is_in_progress() {
+        call(LONG_TIMEOUT);
+
+        assertFailedUnsent(1);
+    }
+
+    @Test
+    void a_call_fails_when_the_attempt_fails() {
+        transport.connecting = true;
+        call(LONG_TIMEOUT);
+
+        transport.connecting = false;
+        lane.advance(Duration.ofMillis(10));
+
+        assertFailedUnsent(1);
+    }
+
+    @Test
+    void a_call_that_times_out_while_it_waits_names_the_member() {
+        transport.connecting = true;
+        call(Duration.ofSeconds(1));
+
+        lane.advance(Duration.ofSeconds(1));
+
+        assertFailedUnsent(1);
+    }
+
+    @Test
+    void a_member_whose_handshakes_hang_delays_calls_only_once_per_outage() {
+        transport.connecting = true;
+        call(LONG_TIMEOUT);
+        lane.advance(Duration.ofSeconds(6));
+        call(LONG_TIMEOUT);
+        assertFailedUnsent(2);
+
+        connections.onConnected(MEMBER, INCARNATION);
+        connections.onDisconnected(MEMBER, INCARNATION);
+        call(LONG_TIMEOUT);
+
+        assertThat(failures).as("failures after a call in the next outage").hasSize(2);
+    }
+
+    /** Records the recipients of calls. The test decides whether a connection is being established. */
+    private static final class DialingTransport implements Transport {
+        private final List<NodeId> sent = new ArrayList<>();
+        private boolean connecting;
+
+        @Override
+        public boolean isConnecting(NodeId node) {
+            return connecting;
+        }
+
+        @Override
+        public SendResult send(NodeId to, Envelope envelope) {
+            sent.add(to);
+            return SendResult.SENT;
+        }
+
+        @Override
+        public void send(Address to, Envelope envelope) {}
+
+        @Override
+        public void start(Sink sink) {}
+
+        @Override
+        public Address address() {
+            throw new UnsupportedOperationException("a client does not listen");
+        }
+
+        @Override
+        public void addPeer(NodeId node, Address address) {}
+
+        @Override
+        public void removePeer(NodeId node) {}
+
+        @Override
+        public void close() {}
+    }
+
+    /** A lane whose time passes only when the test advances it. */
+    private static final class ManualLane implements Lane {
+        private record DueTask(long due, Runnable task) {}
+
+        private final PriorityQueue<DueTask> timers = new PriorityQueue<>(Comparator.comparingLong(DueTask::due));
+        private long now;
+
+        void advance(Duration time) {
+            long until = now + time.toNanos();
+            while (!timers.isEmpty() && timers.peek().due() <= until) {
+                DueTask next = timers.poll();
+                now = next.due();
+                next.task().run();
+            }
+            now = until;
+        }
+
+        @Override
+        public Timer schedule(long delayNanos, Runnable task) {
+            DueTask timer = new DueTask(now + delayNanos, task);
+            timers.add(timer);
+            return () -> timers.remove(timer);
+        }
+
+        @Override
+        public boolean offer(Runnable task) {
+            execute(task);
+            return true;
+        }
+
+        @Override
+        public void execute(Runnable task) {
+            schedule(0, task);
+        }
+
+        @Override
+        public boolean isCurrent() {
+            return true;
+        }
+
+        @Override
+        public long nanoTime() {
+            return now;
+        }
+
+        @Override
+        public long wallMillis() {
+            return Duration.ofNanos(now).toMillis();
+        }
+    }
+}
