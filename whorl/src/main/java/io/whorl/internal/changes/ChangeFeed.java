@@ -78,6 +78,7 @@ public final class ChangeFeed implements AutoCloseable {
     private volatile Failure latestDenial;
 
     private final FeedClock clock;
+    private final FeedHealth health = new FeedHealth();
 
     /**
      * Replaced when the feed is closed. The replicas keep the follower reachable for as long as they park its polls, and
@@ -187,6 +188,9 @@ public final class ChangeFeed implements AutoCloseable {
                 if (query.mode() == FollowMode.LIST) {
                     listedPages.incrementAndGet();
                 }
+                if (query.mode() != FollowMode.SURVEY) {
+                    health.onResult(partition, result);
+                }
                 callback.onSuccess(result);
             }
 
@@ -195,6 +199,9 @@ public final class ChangeFeed implements AutoCloseable {
                 if (failure.kind() == Failure.FailureType.ACCESS_DENIED) {
                     latestDenial = failure;
                     warnOfDenial(failure);
+                }
+                if (query.mode() != FollowMode.SURVEY) {
+                    health.onFailure(partition, failure);
                 }
                 callback.onFailure(failure);
             }
@@ -216,6 +223,11 @@ public final class ChangeFeed implements AutoCloseable {
     /** Returns the latest query that was denied for lack of a right, if any was. The feed itself keeps retrying. */
     public Optional<WhorlException> latestDenial() {
         return Optional.ofNullable(latestDenial).map(FailureTranslator::exception);
+    }
+
+    /** Returns what the queries have revealed about the replicas. */
+    public FeedHealth health() {
+        return health;
     }
 
     FeedClock clock() {
@@ -415,6 +427,7 @@ public final class ChangeFeed implements AutoCloseable {
 
         @Override
         public void onPosition(int partition, FollowPosition position) {
+            health.onPosition(partition, position);
             listener.onPosition(partition, position);
         }
 
