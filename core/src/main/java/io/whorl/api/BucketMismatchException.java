@@ -2,7 +2,8 @@ package io.whorl.api;
 
 /**
  * Thrown when a bucket exists with different options than the caller requested, or has been dropped, or when
- * the key of a lock holds an ordinary register. The request was not applied.
+ * the key of a lock holds an ordinary register. A client also throws it for every call while it finds another cluster in
+ * place of the one that it has connected to. The request was not applied.
  */
 public final class BucketMismatchException extends WhorlException {
     private static final long serialVersionUID = 1L;

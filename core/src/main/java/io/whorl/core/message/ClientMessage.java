@@ -26,8 +26,15 @@ public sealed interface ClientMessage extends Message permits ClientMessage.Call
      * @param request the request id, which the response echoes
      * @param timeoutNanos how long the client waits for the response
      * @param body the encoded request
+     * @param fingerprint the {@linkplain io.whorl.core.ring.BucketDefinition#fingerprint() fingerprint} of the bucket
+     *     that the request concerns; 0 if there is none, or if the client does not send fingerprints
      */
-    record Call(long request, long timeoutNanos, byte[] body) implements ClientMessage {
+    record Call(long request, long timeoutNanos, byte[] body, long fingerprint) implements ClientMessage {
+        /** Creates a call that concerns no particular bucket. */
+        public Call(long request, long timeoutNanos, byte[] body) {
+            this(request, timeoutNanos, body, 0);
+        }
+
         @Override
         public long bytes() {
             return MessageSizes.MESSAGE + body.length;

@@ -13,6 +13,7 @@ import io.whorl.core.message.MoveMessage;
 import io.whorl.core.message.RegisterMessage;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.handshake.ClientAdmission;
 import io.whorl.core.message.handshake.HandshakeRejection;
 import io.whorl.core.message.handshake.HandshakeRejection.HandshakeRejectionType;
 import io.whorl.core.message.handshake.Hello;
@@ -110,9 +111,10 @@ final class TransportListener implements Transport.Sink {
 
     @Override
     public Optional<HandshakeRejection> checkClient(Hello client, Optional<List<String>> names) {
-        return hello().rejectionReason(client)
-                .or(() -> context.listener().clientRejection(names))
-                .map(text -> new HandshakeRejection(HandshakeRejectionType.MISCONFIGURED, text));
+        return ClientAdmission.check(client, hello())
+                .or(() -> context.listener()
+                        .clientRejection(names)
+                        .map(text -> new HandshakeRejection(HandshakeRejectionType.MISCONFIGURED, text)));
     }
 
     @Override

@@ -23,6 +23,7 @@ final class ClientMessageCodec {
         return Wire.Call.newBuilder()
                 .setRequest(m.request())
                 .setTimeoutNanos(m.timeoutNanos())
+                .setFingerprint(m.fingerprint())
                 .setBody(FieldCodec.bytes(m.body()));
     }
 
@@ -31,7 +32,7 @@ final class ClientMessageCodec {
     }
 
     private static Call decode(Wire.Call m) {
-        return new Call(m.getRequest(), m.getTimeoutNanos(), m.getBody().toByteArray());
+        return new Call(m.getRequest(), m.getTimeoutNanos(), m.getBody().toByteArray(), m.getFingerprint());
     }
 
     private static CallResponse decode(Wire.CallAnswer m) {

@@ -69,7 +69,8 @@ public final class HandshakeCodec {
                 .setReason(rejection.reason())
                 .setIdentityInUse(rejection.kind() == HandshakeRejectionType.IDENTITY_IN_USE)
                 .setNotYet(rejection.kind() == HandshakeRejectionType.NOT_YET)
-                .setSetBack(rejection.kind() == HandshakeRejectionType.ROLLED_BACK));
+                .setSetBack(rejection.kind() == HandshakeRejectionType.ROLLED_BACK)
+                .setOtherCluster(rejection.kind() == HandshakeRejectionType.OTHER_CLUSTER));
     }
 
     /** Encodes the rejection of a peer that does not use TLS. */
@@ -137,6 +138,9 @@ public final class HandshakeCodec {
         }
         if (wire.getSetBack()) {
             return HandshakeRejectionType.ROLLED_BACK;
+        }
+        if (wire.getOtherCluster()) {
+            return HandshakeRejectionType.OTHER_CLUSTER;
         }
         return wire.getNotYet() ? HandshakeRejectionType.NOT_YET : HandshakeRejectionType.MISCONFIGURED;
     }

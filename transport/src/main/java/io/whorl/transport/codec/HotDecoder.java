@@ -183,6 +183,7 @@ public final class HotDecoder {
         int bodyTag = (kind == HotEncoder.CALL ? 3 : 2) * HotEncoder.FIELD + HotEncoder.LENGTH_DELIMITED;
         long request = 0;
         long timeoutNanos = 0;
+        long fingerprint = 0;
         int bodyStart = 0;
         int bodyEnd = 0;
         int outerLimit = pushLimit();
@@ -192,6 +193,8 @@ public final class HotDecoder {
                 request = varint();
             } else if (tag == 2 * HotEncoder.FIELD + HotEncoder.VARINT) {
                 timeoutNanos = varint();
+            } else if (tag == 4 * HotEncoder.FIELD + HotEncoder.FIXED64) {
+                fingerprint = fixed64();
             } else if (tag == bodyTag) {
                 int length = length();
                 bodyStart = position;
@@ -204,7 +207,7 @@ public final class HotDecoder {
         end = outerLimit;
         byte[] body = Arrays.copyOfRange(bytes, bodyStart, bodyEnd);
         return kind == HotEncoder.CALL
-                ? new ClientMessage.Call(request, timeoutNanos, body)
+                ? new ClientMessage.Call(request, timeoutNanos, body, fingerprint)
                 : new ClientMessage.CallResponse(request, body);
     }
 

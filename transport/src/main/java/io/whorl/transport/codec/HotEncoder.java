@@ -73,7 +73,10 @@ final class HotEncoder {
         } else if (message instanceof ForwardDone m && m.total() == 0) {
             return headSize(m.request(), m.replica()) + dotsSize(m.history()) + fixed64Size(m.timestamp());
         } else if (message instanceof Call m) {
-            return varintSize(m.request()) + varintSize(m.timeoutNanos()) + bytesSize(m.body());
+            return varintSize(m.request())
+                    + varintSize(m.timeoutNanos())
+                    + bytesSize(m.body())
+                    + fixed64Size(m.fingerprint());
         } else if (message instanceof CallResponse m) {
             return varintSize(m.request()) + bytesSize(m.body());
         } else if (message instanceof Summary m) {
@@ -255,6 +258,7 @@ final class HotEncoder {
         varint(out, 1, m.request());
         varint(out, 2, m.timeoutNanos());
         bytes(out, 3, m.body());
+        fixed64(out, 4, m.fingerprint());
     }
 
     private static void callAnswer(ByteWriter out, CallResponse m) {

@@ -5,9 +5,9 @@ import io.whorl.core.message.ClientMessage;
 import io.whorl.core.message.Envelope;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.handshake.HandshakeRejection;
-import io.whorl.core.message.handshake.HandshakeRejection.HandshakeRejectionType;
 import io.whorl.core.message.handshake.Hello;
 import io.whorl.core.ring.Address;
+import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Lane;
@@ -17,6 +17,7 @@ import io.whorl.core.state.ClusterState;
 import io.whorl.core.version.DotSet;
 import io.whorl.internal.call.CallFormat;
 import io.whorl.internal.call.ClientCall;
+import io.whorl.internal.call.DataCall;
 import io.whorl.internal.call.DataCall.StateCall;
 import io.whorl.internal.call.UnknownRetirementException;
 import io.whorl.internal.host.SystemRandom;
@@ -41,14 +42,15 @@ public final class MemberConnections implements Transport.Sink {
     private static final long MAX_CONNECT_WAIT_NANOS = 5_000_000_000L;
     /** The request number of discovery calls, which go to addresses whose node ids are still unknown. */
     private static final long DISCOVERY_REQUEST = 0;
+    /** The fingerprint of calls that concern no particular bucket. */
+    private static final long NO_BUCKET = 0;
 
-    private final String clusterName;
     private final List<Address> contactPoints;
     private final AtomicLong nextDiscovery;
     private final Transport transport;
     private final Lane timer;
     private final NodeId id;
-    private final long incarnation;
+    private final ClusterBinding binding;
     private final CallFormat format = new CallFormat(this::resolveRetirements);
     private final Map<NodeId, Long> connected = new ConcurrentSkipListMap<>();
     /** For members without a connection, the time at which a call first waited for one. */
@@ -64,13 +66,12 @@ public final class MemberConnections implements Transport.Sink {
 
     MemberConnections(
             String clusterName, List<Address> contactPoints, Transport transport, Lane timer, SystemRandom random) {
-        this.clusterName = clusterName;
         this.contactPoints = contactPoints;
         this.nextDiscovery = new AtomicLong(timer.nanoTime());
         this.transport = transport;
         this.timer = timer;
         this.id = new NodeId(random.nextIdentity());
-        this.incarnation = random.nextIdentity();
+        this.binding = new ClusterBinding(clusterName, id, random.nextIdentity(), timer::nanoTime);
     }
 
     NodeId id() {
@@ -84,6 +85,16 @@ public final class MemberConnections implements Transport.Sink {
     /** Returns the reason why a member last rejected this client, if any. */
     Optional<String> lastRejection() {
         return lastRejection;
+    }
+
+    /**
+     * Returns the reason for which calls fail if another cluster has replaced this client's: no member is connected,
+     * and a node of another cluster has responded instead.
+     *
+     * @param graceNanos how long ago that node must first have responded
+     */
+    Optional<String> replacement(long graceNanos) {
+        return connected.isEmpty() ? binding.otherClusterFor(graceNanos) : Optional.empty();
     }
 
     boolean isConnected(NodeId node) {
@@ -120,7 +131,8 @@ public final class MemberConnections implements Transport.Sink {
         long deadline = timer.nanoTime() + REFRESH_NANOS;
         inFlight.put(
                 DISCOVERY_REQUEST,
-                new OutgoingCall<>(this, DISCOVERY_REQUEST, call, List.of(), deadline, new RefreshCallback()));
+                new OutgoingCall<>(
+                        this, DISCOVERY_REQUEST, call, NO_BUCKET, List.of(), deadline, new RefreshCallback()));
         byte[] body = format.encode(call);
         for (Address contactPoint : contactPoints) {
             transport.send(
@@ -143,19 +155,34 @@ public final class MemberConnections implements Transport.Sink {
      * @param preferred the members to try first, in order
      */
     public <R> void call(ClientCall<R> call, List<NodeId> preferred, long timeoutNanos, Callback<R> callback) {
-        startCall(call, false, preferred, timeoutNanos, callback);
+        startCall(call, NO_BUCKET, false, preferred, timeoutNanos, callback);
+    }
+
+    /** Sends a call to any member, which executes it only if the bucket with the call's number is this one. */
+    <R> void call(
+            DataCall<R> call,
+            BucketDefinition bucket,
+            List<NodeId> preferred,
+            long timeoutNanos,
+            Callback<R> callback) {
+        startCall(call, bucket.fingerprint(), false, preferred, timeoutNanos, callback);
     }
 
     /** Sends a call to this member only. */
     <R> void call(ClientCall<R> call, NodeId member, long timeoutNanos, Callback<R> callback) {
-        startCall(call, true, List.of(member), timeoutNanos, callback);
+        startCall(call, NO_BUCKET, true, List.of(member), timeoutNanos, callback);
     }
 
     private <R> void startCall(
-            ClientCall<R> call, boolean pinned, List<NodeId> preferred, long timeoutNanos, Callback<R> callback) {
+            ClientCall<R> call,
+            long fingerprint,
+            boolean pinned,
+            List<NodeId> preferred,
+            long timeoutNanos,
+            Callback<R> callback) {
         long number = requestIds.incrementAndGet();
-        OutgoingCall<R> outgoing =
-                new OutgoingCall<>(this, number, call, preferred, timer.nanoTime() + timeoutNanos, callback);
+        OutgoingCall<R> outgoing = new OutgoingCall<>(
+                this, number, call, fingerprint, preferred, timer.nanoTime() + timeoutNanos, callback);
         if (pinned) {
             outgoing.pinToPreferred();
         }
@@ -280,30 +307,33 @@ public final class MemberConnections implements Transport.Sink {
 
     @Override
     public Hello hello() {
-        return Hello.ofClient(clusterName, state().map(ClusterState::id), id, incarnation);
+        return binding.hello();
     }
 
     @Override
     public Optional<HandshakeRejection> checkPeer(Hello peer, Optional<Address> reachedAt) {
-        Optional<String> reason = hello().rejectionReason(peer);
-        reason.ifPresent(text -> lastRejection = reason);
-        return reason.map(text -> new HandshakeRejection(HandshakeRejectionType.MISCONFIGURED, text));
+        Optional<HandshakeRejection> rejection = binding.admit(peer);
+        rejection.ifPresent(this::onRejected);
+        return rejection;
     }
 
     @Override
     public void onRejected(HandshakeRejection rejection) {
         lastRejection = Optional.of(rejection.reason());
+        binding.onRejection(rejection);
     }
 
     @Override
     public void onConnected(NodeId peer, long peerIncarnation) {
         unresponsive.clear(peer);
+        binding.onMemberSeen();
         connected.put(peer, peerIncarnation);
         lastRejection = Optional.empty();
     }
 
     @Override
     public void onDisconnected(NodeId peer, long peerIncarnation) {
+        binding.onMemberSeen();
         connected.remove(peer, peerIncarnation);
         awaitedSince.remove(peer);
         inFlight.values().forEach(outgoing -> outgoing.onDisconnect(peer));

@@ -22,7 +22,8 @@ import java.util.Optional;
  * <p>While no member is connected, the call waits. A call to one particular member waits only while a connection to that
  * member is being established. If a member rejects the call without executing it, because it is
  * closing or cannot reach a quorum, the call tries the next member. If the connection is lost after sending, the call
- * may have been executed, so it is {@linkplain ClientCall#retryCall retried} only if that is safe.
+ * may have been executed, so it is {@linkplain ClientCall#retryCall retried} only if that is safe. A call stops
+ * waiting once another cluster has {@linkplain MemberConnections#replacement replaced} the client's.
  */
 final class OutgoingCall<R> {
     private static final long RETRY_NANOS = 5_000_000L;
@@ -34,6 +35,7 @@ final class OutgoingCall<R> {
 
     private final MemberConnections connections;
     private final long number;
+    private final long fingerprint;
     private final List<NodeId> preferred;
     private final long deadline;
     private final Callback<R> callback;
@@ -55,12 +57,14 @@ final class OutgoingCall<R> {
             MemberConnections connections,
             long number,
             ClientCall<R> call,
+            long fingerprint,
             List<NodeId> preferred,
             long deadline,
             Callback<R> callback) {
         this.connections = connections;
         this.number = number;
         this.call = call;
+        this.fingerprint = fingerprint;
         this.preferred = preferred;
         this.deadline = deadline;
         this.callback = callback;
@@ -96,10 +100,13 @@ final class OutgoingCall<R> {
             }
             target = null;
         }
+        connections.discoverIfDisconnected();
+        if (failIfReplaced(pinned ? 0 : ClusterBinding.REPLACEMENT_GRACE_NANOS)) {
+            return;
+        }
         if (pinned && !awaitsConnection() && !connections.isConnected(preferred.get(0))) {
             failNotConnected();
         } else {
-            connections.discoverIfDisconnected();
             connections.timer().schedule(RETRY_NANOS, this::sendUnlessSent);
         }
     }
@@ -109,6 +116,16 @@ final class OutgoingCall<R> {
         boolean justEnded = wasConnecting;
         wasConnecting = connections.shouldAwaitConnection(preferred.get(0));
         return wasConnecting || justEnded;
+    }
+
+    /** Fails the call and returns true if another cluster has replaced the client's. */
+    private boolean failIfReplaced(long graceNanos) {
+        Optional<String> reason = connections.replacement(graceNanos);
+        if (reason.isPresent() && finish()) {
+            callback.onFailure(
+                    adjustOutcome(new Failure(FailureType.BUCKET_MISMATCH, Outcome.NOT_APPLIED, 0, 0, reason.get())));
+        }
+        return reason.isPresent();
     }
 
     private void failNotConnected() {
@@ -132,7 +149,9 @@ final class OutgoingCall<R> {
         long remaining = remainingNanos();
         target = member; // set before the connection can be lost
         boolean sent = connections.send(
-                        member, new ClientMessage.Call(number, remaining - remaining / RESPONSE_MARGIN_DIVISOR, body))
+                        member,
+                        new ClientMessage.Call(
+                                number, remaining - remaining / RESPONSE_MARGIN_DIVISOR, body, fingerprint))
                 == SendResult.SENT;
         wasSent |= sent;
         return sent;
@@ -280,6 +299,9 @@ final class OutgoingCall<R> {
         boolean sent;
         synchronized (this) {
             sent = wasSent;
+        }
+        if (!sent && failIfReplaced(0)) {
+            return;
         }
         if (sent) {
             fail(FailureType.TIMED_OUT, Outcome.UNKNOWN, "no member responded in time");

@@ -88,9 +88,10 @@ final class RemoteGateway implements Gateway {
         if (isPartial.isPresent()) {
             List<NodeId> connected =
                     replicaNodes.stream().filter(connections::isConnected).toList();
-            sendUntilComplete(call, isPartial.get(), connected, System.nanoTime() + options.timeoutNanos(), observed);
+            sendUntilComplete(
+                    call, bucket, isPartial.get(), connected, System.nanoTime() + options.timeoutNanos(), observed);
         } else {
-            send(call, replicaNodes, options.timeoutNanos(), observed);
+            connections.call(call, bucket, replicaNodes, options.timeoutNanos(), observed);
         }
     }
 
@@ -99,13 +100,18 @@ final class RemoteGateway implements Gateway {
      * if it is incomplete.
      */
     private <R> void sendUntilComplete(
-            DataCall<R> call, Predicate<R> isPartial, List<NodeId> replicaNodes, long deadline, Callback<R> callback) {
-        send(call, replicaNodes, Math.max(1, deadline - System.nanoTime()), new Callback<>() {
+            DataCall<R> call,
+            BucketDefinition bucket,
+            Predicate<R> isPartial,
+            List<NodeId> replicaNodes,
+            long deadline,
+            Callback<R> callback) {
+        connections.call(call, bucket, replicaNodes, Math.max(1, deadline - System.nanoTime()), new Callback<>() {
             @Override
             public void onSuccess(R result) {
                 if (isPartial.test(result) && replicaNodes.size() > 1) {
                     sendUntilComplete(
-                            call, isPartial, replicaNodes.subList(1, replicaNodes.size()), deadline, callback);
+                            call, bucket, isPartial, replicaNodes.subList(1, replicaNodes.size()), deadline, callback);
                 } else {
                     callback.onSuccess(result);
                 }
@@ -137,8 +143,9 @@ final class RemoteGateway implements Gateway {
         if (query.source() != null && preferred.remove(query.source().node())) {
             preferred.add(0, query.source().node());
         }
-        send(
+        connections.call(
                 new DataCall.FollowCall(bucket.number(), partition, query, options),
+                bucket,
                 preferred,
                 options.timeoutNanos(),
                 new Callback<>() {
@@ -158,15 +165,7 @@ final class RemoteGateway implements Gateway {
     @Override
     public void createBucket(
             String name, BucketOptions options, long timeoutNanos, Callback<BucketDefinition> callback) {
-        send(new CreateBucketCall(name, options), List.of(), timeoutNanos, callback);
-    }
-
-    private <R> void send(DataCall<R> call, List<NodeId> preferred, long nanos, Callback<R> callback) {
-        if (state().isEmpty()) {
-            callback.onFailure(NOT_CONNECTED);
-        } else {
-            connections.call(call, preferred, nanos, callback);
-        }
+        connections.call(new CreateBucketCall(name, options), List.of(), timeoutNanos, callback);
     }
 
     /**

@@ -39,6 +39,10 @@ import java.util.function.LongConsumer;
 final class ClientCallServer {
     private static final int MAX_NODE_CALLS = 16;
     private static final long RETRY_NANOS = 5_000_000L;
+    /** A bucket's number is reused only if the epoch that created it has been lost. */
+    private static final String ROLLED_BACK = "this cluster does not have the bucket that the client has opened,"
+            + " because its members were started from older copies of their data directories: close the client and"
+            + " connect a new one";
 
     private final Whorl whorl;
     private final Gateway node;
@@ -90,7 +94,7 @@ final class ClientCallServer {
                             + " does not know this call, because the client runs a newer version: upgrade the node");
             respond(client, message.request(), LazyCallFormat.FORMAT.encodeFailure(unknown), deadline);
         } else {
-            start(new IncomingCall<>(client, message.request(), call.get(), deadline));
+            start(new IncomingCall<>(client, message.request(), message.fingerprint(), call.get(), deadline));
         }
     }
 
@@ -122,12 +126,20 @@ final class ClientCallServer {
             if (System.nanoTime() + RETRY_NANOS < incoming.deadline) {
                 timer.schedule(RETRY_NANOS, () -> submit(call, incoming));
             } else {
-                incoming.onFailure(
-                        notApplied(FailureType.QUORUM_UNAVAILABLE, "the node does not know the cluster yet"));
+                incoming.onFailure(notApplied(
+                        FailureType.QUORUM_UNAVAILABLE,
+                        state.isEmpty()
+                                ? "the node does not know the cluster yet"
+                                : "the node does not know the bucket yet. If all members were started from older"
+                                        + " copies of their data directories, connect a new client"));
             }
         } else if (call.bucket() != 0 && bucket.isEmpty()) {
             incoming.onFailure(
                     notApplied(FailureType.BUCKET_MISMATCH, "the bucket was dropped; open it again by its name"));
+        } else if (incoming.fingerprint != 0
+                && bucket.isPresent()
+                && bucket.get().fingerprint() != incoming.fingerprint) {
+            incoming.onFailure(notApplied(FailureType.BUCKET_MISMATCH, ROLLED_BACK));
         } else if (incoming.authorize(bucket.map(BucketDefinition::name))) {
             if (call.newestTimestamp() != 0) {
                 observeTimestamp.accept(call.newestTimestamp());
@@ -215,13 +227,15 @@ final class ClientCallServer {
     private final class IncomingCall<R> implements Callback<R> {
         private final ClientSession client;
         private final long request;
+        private final long fingerprint;
         private final ClientCall<R> call;
         private final long deadline;
         private Optional<String> authorizedBucket = Optional.empty();
 
-        IncomingCall(ClientSession client, long request, ClientCall<R> call, long deadline) {
+        IncomingCall(ClientSession client, long request, long fingerprint, ClientCall<R> call, long deadline) {
             this.client = client;
             this.request = request;
+            this.fingerprint = fingerprint;
             this.call = call;
             this.deadline = deadline;
         }

@@ -18,8 +18,8 @@ import io.whorl.core.message.ClientMessage;
 import io.whorl.core.message.Envelope;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.handshake.ClientAdmission;
 import io.whorl.core.message.handshake.HandshakeRejection;
-import io.whorl.core.message.handshake.HandshakeRejection.HandshakeRejectionType;
 import io.whorl.core.message.handshake.Hello;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.BucketDefinition;
@@ -198,8 +198,7 @@ class ClientConnectionsTest {
 
         @Override
         public Optional<HandshakeRejection> checkClient(Hello peer, Optional<List<String>> names) {
-            return hello().rejectionReason(peer)
-                    .map(why -> new HandshakeRejection(HandshakeRejectionType.MISCONFIGURED, why));
+            return ClientAdmission.check(peer, hello());
         }
 
         @Override

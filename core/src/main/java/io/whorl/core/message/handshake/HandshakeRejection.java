@@ -19,7 +19,9 @@ public record HandshakeRejection(HandshakeRejectionType kind, String reason) {
         /** Another live process has the same identity. The rejected node stops. */
         IDENTITY_IN_USE,
         /** The rejected node's data directory is older than a position that it reported earlier. The node stops. */
-        ROLLED_BACK
+        ROLLED_BACK,
+        /** The rejected client belongs to another cluster than the node. The client retries at long intervals. */
+        OTHER_CLUSTER
     }
 
     /** Checks that no argument is null. */

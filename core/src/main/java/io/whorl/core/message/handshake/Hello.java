@@ -117,7 +117,10 @@ public record Hello(
                 0);
     }
 
-    /** Returns the reason to reject the peer, or empty to accept it. Both sides must belong to the same cluster. */
+    /**
+     * Returns the reason to reject another node, or empty to accept it. Both must belong to the same cluster.
+     * {@link ClientAdmission} has the rule for clients.
+     */
     public Optional<String> rejectionReason(Hello peer) {
         if (!clusterName.equals(peer.clusterName)) {
             return Optional.of(peer.describe() + " belongs to the cluster named '" + peer.clusterName + "', but node "
@@ -129,22 +132,24 @@ public record Hello(
                     + peer.cluster.get() + " with the same name '" + clusterName + "', but node " + node
                     + " belongs to "
                     + cluster.get()
-                    + ": the two were bootstrapped separately; start one with an empty data directory");
+                    + ": the two were bootstrapped separately, and each may have data that the other lacks."
+                    + " Correct the contact points or the data directory. To give up one of the clusters, back it up,"
+                    + " and start its nodes with new data directories");
         }
-        boolean related = peer.client
-                || lineage == peer.lineage
+        boolean related = lineage == peer.lineage
                 || previousLineage.equals(Optional.of(peer.lineage))
                 || peer.previousLineage.equals(Optional.of(lineage));
         if (cluster.isPresent() && peer.cluster.isPresent() && !related) {
             return Optional.of("node " + peer.node + " at " + peer.address + " and node " + node
                     + " did not take part in the same recovery of their cluster (recoverFrom):"
-                    + " start the one that was left out with an empty data directory");
+                    + " stop the one that was left out, keep its data directory until you know that no data is"
+                    + " missing, and start it with a new one");
         }
         return Optional.empty();
     }
 
     private String describe() {
-        return client ? "a client" : "node " + node + " at " + address;
+        return "node " + node + " at " + address;
     }
 
     /**

@@ -6,7 +6,12 @@ import io.whorl.api.Outcome;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Envelope;
 import io.whorl.core.message.Failure;
+import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.handshake.HandshakeRejection;
+import io.whorl.core.message.handshake.HandshakeRejection.HandshakeRejectionType;
+import io.whorl.core.message.handshake.Hello;
 import io.whorl.core.ring.Address;
+import io.whorl.core.ring.ClusterId;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.Transport;
@@ -17,11 +22,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import org.junit.jupiter.api.Test;
 
-/** Tests how long a call to one particular member waits for the connection to it. */
-class CallsToOneMemberTest {
+/** Tests how long calls wait for a connection, and to which cluster a client connects. */
+class MemberConnectionsTest {
     private static final NodeId MEMBER = new NodeId(7);
     private static final long INCARNATION = 1;
     private static final Duration LONG_TIMEOUT = Duration.ofMinutes(1);
@@ -33,7 +39,11 @@ class CallsToOneMemberTest {
     private final List<Failure> failures = new ArrayList<>();
 
     private void call(Duration timeout) {
-        connections.call(new StateCall(), MEMBER, timeout.toNanos(), new Callback<>() {
+        connections.call(new StateCall(), MEMBER, timeout.toNanos(), recordFailure());
+    }
+
+    private Callback<ClusterState> recordFailure() {
+        return new Callback<>() {
             @Override
             public void onSuccess(ClusterState state) {
                 throw new AssertionError("no member responds in this test");
@@ -43,7 +53,7 @@ class CallsToOneMemberTest {
             public void onFailure(Failure failure) {
                 failures.add(failure);
             }
-        });
+        };
     }
 
     private void assertFailedUnsent(int calls) {
@@ -110,6 +120,56 @@ class CallsToOneMemberTest {
         call(LONG_TIMEOUT);
 
         assertThat(failures).as("failures after a call in the next outage").hasSize(2);
+    }
+
+    private static Hello nodeOfCluster(long cluster) {
+        return new Hello("test", Optional.of(new ClusterId(cluster)), MEMBER, INCARNATION, 1, new Address("member", 1));
+    }
+
+    private void callAnyMember() {
+        connections.call(new StateCall(), List.of(), LONG_TIMEOUT.toNanos(), recordFailure());
+    }
+
+    @Test
+    void the_first_accepted_node_binds_the_client_to_its_cluster() {
+        assertThat(connections.checkPeer(nodeOfCluster(1), Optional.empty())).isEmpty();
+
+        assertThat(connections.hello().cluster()).contains(new ClusterId(1));
+        assertThat(connections.checkPeer(nodeOfCluster(2), Optional.empty()).map(HandshakeRejection::kind))
+                .contains(HandshakeRejectionType.OTHER_CLUSTER);
+    }
+
+    @Test
+    void calls_stop_waiting_once_another_cluster_has_replaced_the_own_one() {
+        connections.checkPeer(nodeOfCluster(1), Optional.empty());
+        callAnyMember();
+        connections.checkPeer(nodeOfCluster(2), Optional.empty());
+        lane.advance(Duration.ofSeconds(2));
+        assertThat(failures).as("failures while a member may still connect").isEmpty();
+
+        lane.advance(Duration.ofSeconds(2));
+        callAnyMember();
+        call(LONG_TIMEOUT);
+
+        assertThat(failures).hasSize(3).allSatisfy(failure -> {
+            assertThat(failure.kind()).isEqualTo(FailureType.BUCKET_MISMATCH);
+            assertThat(failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
+            assertThat(failure.detail()).contains("belongs to another cluster");
+        });
+    }
+
+    @Test
+    void another_cluster_at_one_address_does_not_fail_the_calls_of_a_later_outage() {
+        connections.checkPeer(nodeOfCluster(1), Optional.empty());
+        connections.onConnected(MEMBER, INCARNATION);
+        connections.checkPeer(nodeOfCluster(2), Optional.empty());
+        lane.advance(Duration.ofSeconds(10));
+
+        connections.onDisconnected(MEMBER, INCARNATION);
+        callAnyMember();
+        lane.advance(Duration.ofSeconds(10));
+
+        assertThat(failures).isEmpty();
     }
 
     /** Records the recipients of calls. The test decides whether a connection is being established. */
