@@ -193,6 +193,10 @@ public enum PlantedBug {
     DELETE_BY_FALLBACKS,
     /** The coordinator of a touch ignores the report that the touched value was deleted. */
     TOUCH_NOT_WITHDRAWN,
+    /** A delete does not wait for the replica node that coordinates the updates of its key. */
+    DELETE_SKIPS_FIRST_REPLICA,
+    /** An update may replace a value that its coordinator has reported to a delete. */
+    UPDATE_NOT_FENCED,
     /** An eviction also deletes the values that other replicas report, although they may be newer. */
     EVICTION_REMOVES_UNSEEN,
     /** Each lane keeps the bound of a bucket by itself, so that the node holds a multiple of it. */
