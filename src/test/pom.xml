@@ -191,6 +191,19 @@
               <outputDirectory>${project.build.directory}/released/protobuf-7c0a7da3</outputDirectory>
             </configuration>
           </execution>
+          <execution>
+            <id>released-96d9f88f</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>generate-test</goal>
+            </goals>
+            <configuration>
+              <sourceDirectories>
+                <sourceDirectory>${project.basedir}/released/96d9f88f</sourceDirectory>
+              </sourceDirectories>
+              <outputDirectory>${project.build.directory}/released/protobuf-96d9f88f</outputDirectory>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>

@@ -40,7 +40,15 @@ enum ReleasedVersion {
             "7c0a7da3c471b500d2534f619f105a1b6fc5298a",
             "7c0a7da3",
             SecondReleaseDataWriter.class,
-            List.of("backup/src/main/java", "src/test/java/io/whorl/processes/LockOwner.java"));
+            List.of("backup/src/main/java", "src/test/java/io/whorl/processes/LockOwner.java")),
+    THIRD(
+            "96d9f88fa3f3316f382a1ca28629236990efc0ae",
+            "96d9f88f",
+            ThirdReleaseDataWriter.class,
+            List.of(
+                    "extensions/backup/src/main/java",
+                    "extensions/json/src/main/java/io/whorl/json",
+                    "src/test/java/io/whorl/processes/LockOwner.java"));
 
     private static final Path TARGET = Path.of("target", "released");
     private static final List<String> SOURCES = List.of(

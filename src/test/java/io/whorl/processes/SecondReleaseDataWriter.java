@@ -72,7 +72,7 @@ public final class SecondReleaseDataWriter {
         Runtime.getRuntime().halt(0);
     }
 
-    private static List<Whorl> start(Path directory) {
+    static List<Whorl> start(Path directory) {
         List<Whorl> nodes = new ArrayList<>();
         for (int i = 0; i < NODES; i++) {
             nodes.add(Whorl.builder()

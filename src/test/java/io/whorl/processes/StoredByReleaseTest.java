@@ -3,6 +3,11 @@ package io.whorl.processes;
 import static io.whorl.processes.SecondReleaseDataWriter.ORDER_KEY;
 import static io.whorl.processes.SecondReleaseDataWriter.SECRET;
 import static io.whorl.processes.SecondReleaseDataWriter.TEXT;
+import static io.whorl.processes.ThirdReleaseDataWriter.KEYS;
+import static io.whorl.processes.ThirdReleaseDataWriter.METER_ID;
+import static io.whorl.processes.ThirdReleaseDataWriter.READING;
+import static io.whorl.processes.ThirdReleaseDataWriter.meter;
+import static io.whorl.processes.ThirdReleaseDataWriter.reading;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.Whorl;
@@ -12,10 +17,15 @@ import io.whorl.api.CausalContext;
 import io.whorl.api.Codec;
 import io.whorl.api.CompositeKey;
 import io.whorl.api.Held;
+import io.whorl.api.KeyEvent;
 import io.whorl.api.Lock;
+import io.whorl.api.Operation;
+import io.whorl.api.Subscription;
 import io.whorl.backup.Backup;
 import io.whorl.backup.Import;
+import io.whorl.backup.Mirror;
 import io.whorl.backup.Restore;
+import io.whorl.backup.RunningMirror;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Reader;
@@ -28,7 +38,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -84,10 +96,7 @@ class StoredByReleaseTest {
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
     void reads_the_expiries_counters_sets_registers_locks_and_scan_tokens_of_a_released_version() throws Exception {
         unpack(ReleasedVersion.SECOND.archive());
-        Properties saved = new Properties();
-        try (Reader reader = Files.newBufferedReader(directory.resolve("kept.properties"))) {
-            saved.load(reader);
-        }
+        Properties saved = savedProperties();
         try {
             open();
             for (Whorl node : nodes) {
@@ -129,6 +138,74 @@ class StoredByReleaseTest {
             Import.from(directory.resolve("sessions.jsonl")).into(node, "copy");
             assertThat(bucket(node, "copy").scan().count()).isEqualTo(51);
         }
+    }
+
+    @Test
+    @Timeout(value = 5, unit = TimeUnit.MINUTES)
+    void reads_the_json_tokens_mirror_positions_and_register_backups_of_a_released_version() throws Exception {
+        unpack(ReleasedVersion.THIRD.archive());
+        Properties saved = savedProperties();
+        try {
+            open();
+            nodes.forEach(StoredByReleaseTest::assertJsonAndRegisters);
+            Whorl node = nodes.get(1);
+            assertThat(node.registers("names", TEXT, TEXT)
+                            .with(Operation.parse(saved.getProperty("operation")))
+                            .putIfAbsent("claimed", "first")
+                            .applied())
+                    .as("a retry with a saved token reports the first attempt's result")
+                    .isTrue();
+            assertStreamResumes(bucket(node, "feed"), saved.getProperty("stream"));
+            assertMirrorResumes(node);
+        } finally {
+            nodes.forEach(Whorl::close);
+        }
+        try (Whorl node = Whorl.builder().requestTimeout(Duration.ofSeconds(30)).start()) {
+            Restore.from(directory.resolve("full")).withRegisters().into(node);
+            assertJsonAndRegisters(node);
+        }
+    }
+
+    private static void assertJsonAndRegisters(Whorl node) {
+        for (int i = 0; i < KEYS; i++) {
+            assertThat(node.bucket("readings", METER_ID, READING).get(meter(i))).contains(reading(i));
+            assertThat(bucket(node, "bounded").get("k" + i)).contains("v" + i);
+            assertThat(node.registers("names", TEXT, TEXT).asMap()).containsEntry("name" + i, "user" + i);
+        }
+    }
+
+    private static void assertStreamResumes(Bucket<String, String> feed, String token) {
+        Set<String> changed = ConcurrentHashMap.newKeySet();
+        Subscription subscription = feed.changes().after(token).subscribe(event -> {
+            if (event instanceof KeyEvent.Changed<String, String> change
+                    && change.key().startsWith("k")) {
+                changed.add(change.key());
+            }
+        });
+        try (subscription) {
+            Awaitility.await("the changes after the token")
+                    .atMost(HEALTH_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                    .until(() -> changed.size() == KEYS);
+        }
+    }
+
+    /** A mirror that did not recognize its saved state would reject the spare's bucket, because it is not empty. */
+    private void assertMirrorResumes(Whorl source) {
+        bucket(source, "feed").delete("k0");
+        try (Whorl spare = ThirdReleaseDataWriter.startSpare(directory);
+                RunningMirror mirror = Mirror.of(source).bucket("feed").to(spare)) {
+            mirror.awaitCurrent(Duration.ofSeconds(HEALTH_TIMEOUT_SECONDS));
+            assertThat(bucket(spare, "feed").get("k0")).isEmpty();
+            assertThat(bucket(spare, "feed").get("k1")).contains("after the token");
+        }
+    }
+
+    private Properties savedProperties() throws IOException {
+        Properties saved = new Properties();
+        try (Reader reader = Files.newBufferedReader(directory.resolve("kept.properties"))) {
+            saved.load(reader);
+        }
+        return saved;
     }
 
     /** Checks what {@link SecondReleaseDataWriter} wrote before its last backup. */

@@ -14,6 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Upgrades a cluster from a released version to this version under load, node by node, and rolls nodes back. */
 @Tag("slow")
@@ -50,10 +52,12 @@ class TwoVersionsTest {
      * One node is rolled back before the last node is upgraded. After that, the load may make the cluster raise its
      * level.
      */
-    @Test
+    @ParameterizedTest
+    @EnumSource(names = {"SECOND", "THIRD"})
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
-    void clients_of_both_versions_use_counters_touch_registers_and_locks_during_an_upgrade() throws Exception {
-        String released = ReleasedVersion.SECOND.classPath();
+    void clients_of_both_versions_use_counters_touch_registers_and_locks_during_an_upgrade(ReleasedVersion version)
+            throws Exception {
+        String released = version.classPath();
         String current = ClassDataArchive.INSTANCE.classPath();
         SplittableRandom random = new SplittableRandom(2);
         List<ChildProcess> clients = new ArrayList<>();
@@ -65,7 +69,7 @@ class TwoVersionsTest {
             cluster.startUntilServing(0, 1, 2);
             clients.add(ChildProcess.start(
                     List.of(),
-                    ReleasedVersion.SECOND.classPathWithTests(),
+                    version.classPathWithTests(),
                     ClientProcess.class.getName(),
                     "released",
                     cluster.contactPoints()));

@@ -3,6 +3,7 @@ package io.whorl.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.spring.cache.WhorlCaches;
+import io.whorl.spring.console.ConsoleProperties;
 import io.whorl.spring.session.WhorlSessionRepository;
 import io.whorl.testkit.release.ReleasedApi;
 import org.junit.jupiter.api.Test;
@@ -11,7 +12,11 @@ import org.junit.jupiter.api.Test;
 class ReleasedApiTest {
     @Test
     void the_released_api_is_still_present() throws Exception {
-        assertThat(ReleasedApi.check(WhorlProperties.class, WhorlCaches.class, WhorlSessionRepository.class))
+        assertThat(ReleasedApi.check(
+                        WhorlProperties.class,
+                        WhorlCaches.class,
+                        WhorlSessionRepository.class,
+                        ConsoleProperties.class))
                 .isPositive();
     }
 }

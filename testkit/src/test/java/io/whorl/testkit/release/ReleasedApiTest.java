@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.Whorl;
 import io.whorl.api.Bucket;
 import io.whorl.testkit.TestCluster;
+import io.whorl.testkit.simulation.Simulation;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class ReleasedApiTest {
     @Test
     void every_released_signature_still_exists() throws Exception {
-        assertThat(ReleasedApi.check(Whorl.class, Bucket.class, TestCluster.class))
+        assertThat(ReleasedApi.check(Whorl.class, Bucket.class, TestCluster.class, Simulation.class))
                 .isGreaterThan(500);
     }
 
