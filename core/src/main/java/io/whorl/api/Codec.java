@@ -54,6 +54,16 @@ public interface Codec<T> {
     }
 
     /**
+     * Returns the codec that a handle uses in place of this one for keys, parts of keys and elements of sets. It must
+     * encode to the same bytes. Its {@code decode} may be stricter: a value can tolerate a field that the stored bytes
+     * lack, but a key that encodes to other bytes than the stored ones does not find its entry. The default returns this
+     * codec.
+     */
+    default Codec<T> forKeys() {
+        return this;
+    }
+
+    /**
      * Returns a codec for composite keys, which have a partition part and a sort part. A bucket with this codec stores
      * all keys with the same partition part on the same nodes, ordered by the encoded sort part. A {@link Scan} can
      * read a range of them in order.

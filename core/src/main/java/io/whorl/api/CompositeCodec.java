@@ -54,6 +54,11 @@ record CompositeCodec<P, S>(Codec<P> partitions, Codec<S> sorts) implements Code
     }
 
     @Override
+    public Codec<CompositeKey<P, S>> forKeys() {
+        return new CompositeCodec<>(partitions.forKeys(), sorts.forKeys());
+    }
+
+    @Override
     public boolean isComposite() {
         return true;
     }
