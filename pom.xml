@@ -73,7 +73,7 @@
     <archunit.version>1.5.0</archunit.version>
     <bouncycastle.version>1.87</bouncycastle.version>
 
-    <jackson.version>2.21.4</jackson.version>
+    <jackson.version>2.21.9</jackson.version>
     <jackson3.version>3.1.8</jackson3.version>
     <picocli.version>4.7.7</picocli.version>
     <jmh.version>1.37</jmh.version>
