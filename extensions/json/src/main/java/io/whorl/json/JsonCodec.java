@@ -1,24 +1,20 @@
 package io.whorl.json;
 
 import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import io.whorl.api.Codec;
-import java.io.IOException;
-import java.util.List;
+import java.math.BigInteger;
 import java.util.Objects;
 
 /**
@@ -38,11 +34,15 @@ import java.util.Objects;
  * bean's property must be a public field, or have a getter and either a setter or a field of the same name. Other fields
  * are not restored.
  *
- * <p>The codec decodes the first value that it encodes. A type that Jackson can write but not read is therefore rejected
- * before any value is stored.
+ * <p>With any mapper, the codec reads each value back before it is stored. It rejects a value that Jackson cannot read,
+ * or that would lose a property, as a subclass does without {@code @JsonTypeInfo}. A decimal number in an {@code Object}
+ * or a {@code Number} is read as a {@code Double} if that keeps its digits, and otherwise as a {@code BigDecimal}. A
+ * stored number with a fraction is not read as an {@code int} or a {@code long}.
  *
  * <p>The codec can encode keys if equal keys have the same JSON. That is true of records of strings and numbers, but not
- * of sets and maps, whose order may differ. Instances are thread-safe.
+ * of sets and maps, whose order may differ. Any change of a key's type changes that JSON, except a new component with
+ * {@code @JsonInclude(NON_DEFAULT)}. A scan or a stream fails at a stored key that the type cannot address.
+ * Instances are thread-safe.
  *
  * @param <T> the application's type
  * @see Jackson3Codec
@@ -50,16 +50,14 @@ import java.util.Objects;
 public final class JsonCodec<T> implements Codec<T> {
     private static final ObjectMapper DEFAULT_MAPPER = defaultMapper();
 
-    private final ObjectWriter writer;
-    private final ObjectReader reader;
-    private final String typeName;
-    private final FirstValueCheck firstValue;
+    private final JsonMapping<T> mapping;
+    private final RoundTripCheck<T> check;
+    private final Codec<T> keys;
 
     private JsonCodec(ObjectMapper mapper, JavaType type) {
-        this.writer = mapper.writerFor(type);
-        this.reader = mapper.readerFor(type);
-        this.typeName = type.toCanonical();
-        this.firstValue = new FirstValueCheck(typeName);
+        this.mapping = new Jackson2Mapping<>(mapper, type);
+        this.check = new RoundTripCheck<>(mapping, mapper == DEFAULT_MAPPER ? JsonContent.EXACT_TEXT : JsonContent.ANY_TEXT);
+        this.keys = new JsonKeyCodec<>(mapping);
     }
 
     /** Returns a codec for a class, with the default mapper. */
@@ -86,12 +84,15 @@ public final class JsonCodec<T> implements Codec<T> {
 
     private static ObjectMapper defaultMapper() {
         // Whatever was written must be readable, and the node already limits the size of a value.
-        StreamReadConstraints anyString = StreamReadConstraints.builder()
+        StreamReadConstraints anyLength = StreamReadConstraints.builder()
                 .maxStringLength(Integer.MAX_VALUE)
+                .maxNumberLength(Integer.MAX_VALUE)
+                .maxNameLength(Integer.MAX_VALUE)
                 .build();
         return JsonMapper.builder(
-                        JsonFactory.builder().streamReadConstraints(anyString).build())
+                        JsonFactory.builder().streamReadConstraints(anyLength).enable(StreamReadFeature.USE_FAST_BIG_NUMBER_PARSER).build())
                 .addModules(new JavaTimeModule(), new Jdk8Module())
+                .addModule(new SimpleModule().addDeserializer(BigInteger.class, new ExactBigIntegerDeserializer()))
                 .accessorNaming(new RecordComponentNaming())
                 // Otherwise a second getter of the same list adds its elements again whenever the value is read.
                 .disable(MapperFeature.USE_GETTERS_AS_SETTERS)
@@ -107,36 +108,21 @@ public final class JsonCodec<T> implements Codec<T> {
 
     @Override
     public byte[] encode(T value) {
-        byte[] json;
-        try {
-            json = writer.writeValueAsBytes(value);
-        } catch (JsonProcessingException e) {
-            throw JsonErrors.unwritable(typeName, e);
-        }
-        firstValue.check(this, json);
-        return json;
+        return check.write(value);
     }
 
     @Override
     public T decode(byte[] bytes) {
-        try {
-            return reader.readValue(bytes);
-        } catch (InvalidDefinitionException e) {
-            throw JsonErrors.notConstructible(typeName, e);
-        } catch (JsonMappingException e) {
-            throw JsonErrors.mismatch(
-                    typeName, e.getPath().stream().map(JsonCodec::pathElement).toList());
-        } catch (IOException e) {
-            throw JsonErrors.mismatch(typeName, List.of());
-        }
+        return mapping.read(bytes);
     }
 
-    private static String pathElement(JsonMappingException.Reference reference) {
-        return Objects.requireNonNullElse(reference.getFieldName(), String.valueOf(reference.getIndex()));
+    @Override
+    public Codec<T> forKeys() {
+        return keys;
     }
 
     @Override
     public String toString() {
-        return "JsonCodec[" + typeName + "]";
+        return "JsonCodec[" + mapping.typeName() + "]";
     }
 }

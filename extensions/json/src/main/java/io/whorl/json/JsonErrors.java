@@ -1,9 +1,15 @@
 package io.whorl.json;
 
+import java.util.Arrays;
 import java.util.List;
 
 /** The exceptions of the JSON codecs. They name the type and the position, but never quote a stored value. */
 final class JsonErrors {
+    static final String FRACTION = "The number has a fraction, which an integer would lose; use a BigDecimal or a double";
+    static final String UNKNOWN_FIELD = "The type does not have this field. To ignore such fields, disable the mapper's"
+            + " DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES";
+
+    private static final String OTHER_WRITER = "Another codec or an incompatible version of the type may have written them";
     private static final int MAX_PATH_CHARS = 80;
 
     private JsonErrors() {}
@@ -18,17 +24,58 @@ final class JsonErrors {
 
     static IllegalArgumentException writtenButUnreadable(String type, Exception cause) {
         return new IllegalArgumentException(
-                "Jackson can write " + type + " but cannot read it back. Use a record, add a constructor without"
-                        + " parameters, or name the subtypes of an interface with @JsonTypeInfo and @JsonSubTypes",
+                "Jackson can write this " + type + " but cannot read it back; see the cause. If it cannot create an"
+                        + " object, use a record, add a constructor without parameters, or name the subtypes of an"
+                        + " interface with @JsonTypeInfo and @JsonSubTypes",
                 cause);
     }
 
-    /** Has no cause, because Jackson's message quotes the value, which may be a secret. */
-    static IllegalArgumentException mismatch(String type, List<String> path) {
+    static IllegalArgumentException readAsNull(String type) {
+        return new IllegalArgumentException(
+                "Jackson reads this " + type + " back as null. Wrap it in a record, or delete the key instead");
+    }
+
+    static IllegalArgumentException incomplete(String type, List<String> path) {
+        return new IllegalArgumentException("this " + type + " would be read back with content missing or changed"
+                + position(path) + ". For a subclass, name the subtypes with @JsonTypeInfo and @JsonSubTypes. For a"
+                + " getter, add a setter, or @JsonIgnore if its result need not be stored");
+    }
+
+    static IllegalArgumentException unreachableKey(String type) {
+        return new IllegalArgumentException("the stored key differs from the JSON that " + type + " has for it, so"
+                + " the key would not find its entry. If the type has gained a component, annotate that with"
+                + " @JsonInclude(NON_DEFAULT). After any other change, copy the entries to their new keys with a"
+                + " handle that has the old type or Codec.utf8(). A set or a map in a key needs a fixed order");
+    }
+
+    /**
+     * Has no cause, because Jackson's message quotes the value, which may be a secret.
+     *
+     * @param reason a sentence without a part of the value
+     */
+    static IllegalArgumentException mismatch(String type, List<String> path, String reason) {
+        return new IllegalArgumentException(
+                "the stored bytes are not the JSON of a " + type + position(path) + ". " + reason);
+    }
+
+    /** Returns what can be said about a failure without quoting its message. */
+    static String reason(Exception failure, Enum<?>[] features) {
+        String message = String.valueOf(failure.getMessage());
+        if (message.contains(FRACTION)) {
+            return FRACTION;
+        }
+        if (message.contains("StreamReadConstraints")) {
+            return "A number, a name, a text or the nesting exceeds the mapper's StreamReadConstraints";
+        }
+        return Arrays.stream(features)
+                .filter(feature -> message.contains("DeserializationFeature." + feature.name()))
+                .map(feature -> OTHER_WRITER + ", or see the mapper's DeserializationFeature." + feature.name())
+                .findFirst()
+                .orElse(OTHER_WRITER);
+    }
+
+    private static String position(List<String> path) {
         String pointer = "/" + String.join("/", path);
-        String position =
-                path.isEmpty() ? "" : " at " + pointer.substring(0, Math.min(pointer.length(), MAX_PATH_CHARS));
-        return new IllegalArgumentException("the stored bytes are not the JSON of a " + type + position
-                + ". Another codec or an incompatible version of the type may have written them");
+        return path.isEmpty() ? "" : " at " + pointer.substring(0, Math.min(pointer.length(), MAX_PATH_CHARS));
     }
 }

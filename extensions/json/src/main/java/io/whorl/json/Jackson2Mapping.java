@@ -1,0 +1,124 @@
+package io.whorl.json;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
+import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** Converts a type with a mapper of Jackson 2. */
+final class Jackson2Mapping<T> implements JsonMapping<T> {
+    private final JavaType type;
+    private final ObjectWriter writer;
+    private final ObjectWriter untypedWriter;
+    private final ObjectReader reader;
+
+    Jackson2Mapping(ObjectMapper mapper, JavaType type) {
+        this.type = type;
+        this.writer = mapper.writerFor(type);
+        this.untypedWriter = mapper.writer();
+        this.reader = mapper.readerFor(type);
+    }
+
+    @Override
+    public String typeName() {
+        return type.toCanonical();
+    }
+
+    @Override
+    public byte[] write(T value) {
+        return write(writer, value);
+    }
+
+    @Override
+    public byte[] writeAllProperties(T value) {
+        if (hasDeclaredType(value)) {
+            return write(value);
+        }
+        // For an array, the mapper would reuse the serializer that it has cached for the declared type.
+        return write(untypedWriter, value instanceof Object[] array ? Arrays.asList(array) : value);
+    }
+
+    @Override
+    public boolean hasDeclaredType(T value) {
+        return value != null && type.hasRawClass(value.getClass()) && !type.hasGenericTypes() && !type.isContainerType();
+    }
+
+    private byte[] write(ObjectWriter chosen, Object value) {
+        try {
+            return chosen.writeValueAsBytes(value);
+        } catch (JsonProcessingException e) {
+            throw JsonErrors.unwritable(typeName(), e);
+        }
+    }
+
+    @Override
+    public T read(byte[] json) {
+        try (JsonParser parser = new Jackson2ExactParser(reader.createParser(json))) {
+            return reader.readValue(parser);
+        } catch (InvalidDefinitionException e) {
+            throw JsonErrors.notConstructible(typeName(), e);
+        } catch (IOException | NumberFormatException e) {
+            throw mismatch(e);
+        }
+    }
+
+    private IllegalArgumentException mismatch(Exception failure) {
+        List<String> path = failure instanceof JsonMappingException mapping
+                ? mapping.getPath().stream().map(Jackson2Mapping::pathElement).toList()
+                : List.of();
+        String reason = failure instanceof UnrecognizedPropertyException
+                ? JsonErrors.UNKNOWN_FIELD
+                : JsonErrors.reason(failure, DeserializationFeature.values());
+        return JsonErrors.mismatch(typeName(), path, reason);
+    }
+
+    private static String pathElement(JsonMappingException.Reference reference) {
+        return Objects.requireNonNullElse(reference.getFieldName(), String.valueOf(reference.getIndex()));
+    }
+
+    @Override
+    public Object parse(byte[] json) {
+        try (JsonParser parser = reader.createParser(json)) {
+            parser.nextToken();
+            return parse(parser);
+        } catch (IOException e) {
+            throw JsonErrors.writtenButUnreadable(typeName(), mismatch(e));
+        }
+    }
+
+    private static Object parse(JsonParser parser) throws IOException {
+        if (parser.hasToken(JsonToken.START_OBJECT)) {
+            Map<String, Object> object = new LinkedHashMap<>();
+            for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+                parser.nextToken();
+                JsonContent.addProperty(object, name, parse(parser));
+            }
+            return object;
+        }
+        if (parser.hasToken(JsonToken.START_ARRAY)) {
+            List<Object> array = new ArrayList<>();
+            while (parser.nextToken() != JsonToken.END_ARRAY) {
+                array.add(parse(parser));
+            }
+            return array;
+        }
+        if (parser.currentToken().isNumeric()) {
+            return JsonNumbers.parse(parser.getText());
+        }
+        return parser.currentToken().isBoolean() ? parser.getBooleanValue() : parser.getValueAsString();
+    }
+}

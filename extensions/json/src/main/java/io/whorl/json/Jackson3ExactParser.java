@@ -1,0 +1,81 @@
+package io.whorl.json;
+
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.exc.InputCoercionException;
+import tools.jackson.core.util.JsonParserDelegate;
+
+/** Does for Jackson 3 what {@link Jackson2ExactParser} does for Jackson 2. */
+final class Jackson3ExactParser extends JsonParserDelegate {
+
+    Jackson3ExactParser(JsonParser parser) {
+        super(parser);
+    }
+
+    @Override
+    public NumberType getNumberType() {
+        return exceedsDouble() ? NumberType.BIG_DECIMAL : super.getNumberType();
+    }
+
+    @Override
+    public NumberTypeFP getNumberTypeFP() {
+        return exceedsDouble() ? NumberTypeFP.BIG_DECIMAL : super.getNumberTypeFP();
+    }
+
+    @Override
+    public Number getNumberValue() {
+        return exceedsDouble() ? getDecimalValue() : super.getNumberValue();
+    }
+
+    /** Jackson calls this to buffer the properties that precede a type id. */
+    @Override
+    public Object getNumberValueDeferred() {
+        return exceedsDouble() ? getDecimalValue() : super.getNumberValueDeferred();
+    }
+
+    private boolean exceedsDouble() {
+        return hasToken(JsonToken.VALUE_NUMBER_FLOAT) && !JsonNumbers.fitsDouble(getString());
+    }
+
+    @Override
+    public byte getByteValue() {
+        rejectFraction();
+        return super.getByteValue();
+    }
+
+    @Override
+    public short getShortValue() {
+        rejectFraction();
+        return super.getShortValue();
+    }
+
+    @Override
+    public int getIntValue() {
+        rejectFraction();
+        return super.getIntValue();
+    }
+
+    @Override
+    public long getLongValue() {
+        rejectFraction();
+        return super.getLongValue();
+    }
+
+    @Override
+    public int getValueAsInt() {
+        rejectFraction();
+        return super.getValueAsInt();
+    }
+
+    @Override
+    public long getValueAsLong() {
+        rejectFraction();
+        return super.getValueAsLong();
+    }
+
+    private void rejectFraction() {
+        if (hasToken(JsonToken.VALUE_NUMBER_FLOAT) && JsonNumbers.hasFraction(getDecimalValue())) {
+            throw new InputCoercionException(this, JsonErrors.FRACTION, currentToken(), Long.TYPE);
+        }
+    }
+}

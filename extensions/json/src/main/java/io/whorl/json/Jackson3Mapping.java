@@ -1,0 +1,124 @@
+package io.whorl.json;
+
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.exc.InvalidDefinitionException;
+import tools.jackson.databind.exc.UnrecognizedPropertyException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** Converts a type with a mapper of Jackson 3. */
+final class Jackson3Mapping<T> implements JsonMapping<T> {
+    private final JavaType type;
+    private final ObjectWriter writer;
+    private final ObjectWriter untypedWriter;
+    private final ObjectReader reader;
+
+    Jackson3Mapping(ObjectMapper mapper, JavaType type) {
+        this.type = type;
+        this.writer = mapper.writerFor(type);
+        this.untypedWriter = mapper.writer();
+        // Jackson 3 enables this by default, and applies it to missing fields too. A record that gains an int could
+        // then read none of its stored values.
+        this.reader = mapper.readerFor(type).without(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES);
+    }
+
+    @Override
+    public String typeName() {
+        return type.toCanonical();
+    }
+
+    @Override
+    public byte[] write(T value) {
+        return write(writer, value);
+    }
+
+    @Override
+    public byte[] writeAllProperties(T value) {
+        if (hasDeclaredType(value)) {
+            return write(value);
+        }
+        // For an array, the mapper would reuse the serializer that it has cached for the declared type.
+        return write(untypedWriter, value instanceof Object[] array ? Arrays.asList(array) : value);
+    }
+
+    @Override
+    public boolean hasDeclaredType(T value) {
+        return value != null && type.hasRawClass(value.getClass()) && !type.hasGenericTypes() && !type.isContainerType();
+    }
+
+    private byte[] write(ObjectWriter chosen, Object value) {
+        try {
+            return chosen.writeValueAsBytes(value);
+        } catch (JacksonException e) {
+            throw JsonErrors.unwritable(typeName(), e);
+        }
+    }
+
+    @Override
+    public T read(byte[] json) {
+        try (JsonParser parser = new Jackson3ExactParser(reader.createParser(json))) {
+            return reader.readValue(parser);
+        } catch (InvalidDefinitionException e) {
+            throw JsonErrors.notConstructible(typeName(), e);
+        } catch (JacksonException | NumberFormatException e) {
+            throw mismatch(e);
+        }
+    }
+
+    private IllegalArgumentException mismatch(Exception failure) {
+        List<String> path = failure instanceof JacksonException mapping
+                ? mapping.getPath().stream().map(Jackson3Mapping::pathElement).toList()
+                : List.of();
+        String reason = failure instanceof UnrecognizedPropertyException
+                ? JsonErrors.UNKNOWN_FIELD
+                : JsonErrors.reason(failure, DeserializationFeature.values());
+        return JsonErrors.mismatch(typeName(), path, reason);
+    }
+
+    private static String pathElement(JacksonException.Reference reference) {
+        return Objects.requireNonNullElse(reference.getPropertyName(), String.valueOf(reference.getIndex()));
+    }
+
+    @Override
+    public Object parse(byte[] json) {
+        try (JsonParser parser = reader.createParser(json)) {
+            parser.nextToken();
+            return parse(parser);
+        } catch (JacksonException e) {
+            throw JsonErrors.writtenButUnreadable(typeName(), mismatch(e));
+        }
+    }
+
+    private static Object parse(JsonParser parser) {
+        if (parser.hasToken(JsonToken.START_OBJECT)) {
+            Map<String, Object> object = new LinkedHashMap<>();
+            for (String name = parser.nextName(); name != null; name = parser.nextName()) {
+                parser.nextToken();
+                JsonContent.addProperty(object, name, parse(parser));
+            }
+            return object;
+        }
+        if (parser.hasToken(JsonToken.START_ARRAY)) {
+            List<Object> array = new ArrayList<>();
+            while (parser.nextToken() != JsonToken.END_ARRAY) {
+                array.add(parse(parser));
+            }
+            return array;
+        }
+        if (parser.currentToken().isNumeric()) {
+            return JsonNumbers.parse(parser.getString());
+        }
+        return parser.currentToken().isBoolean() ? parser.getBooleanValue() : parser.getValueAsString();
+    }
+}

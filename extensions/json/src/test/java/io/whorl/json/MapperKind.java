@@ -1,0 +1,29 @@
+package io.whorl.json;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import io.whorl.api.Codec;
+import tools.jackson.databind.json.JsonMapper;
+
+/** The mappers that a JSON codec can have. */
+enum MapperKind {
+    DEFAULT,
+    JACKSON_2,
+    JACKSON_3;
+
+    private static final ObjectMapper TWO =
+            new ObjectMapper().findAndRegisterModules().disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS);
+    private static final JsonMapper THREE = new JsonMapper();
+
+    <T> Codec<T> codec(Class<T> type) {
+        return switch (this) {
+            case DEFAULT -> JsonCodec.of(type);
+            case JACKSON_2 -> JsonCodec.of(TWO, type);
+            case JACKSON_3 -> Jackson3Codec.of(THREE, type);
+        };
+    }
+
+    <T> T roundTrip(Class<T> type, T value) {
+        return codec(type).decode(codec(type).encode(value));
+    }
+}
