@@ -227,4 +227,6 @@ public enum PlantedBug {
     DELIVERED_BEFORE_STORED,
     /** A near cache keeps a read that has not seen its follower's position. */
     CACHED_BEHIND_POSITION,
+    /** A replica keeps its stamp after a write, so the followers that watch it are not woken. */
+    STAMP_OUTLIVES_WRITE,
 }

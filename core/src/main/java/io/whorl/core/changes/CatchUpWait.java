@@ -102,6 +102,10 @@ final class CatchUpWait {
                     "too few replicas of partition " + partition.partition() + " can be reached for a read quorum");
             return;
         }
+        if (partition.keepsLostKeys() && !result.lost()) {
+            retry(partition, "the lost keys of partition " + partition.partition() + " have not been removed yet");
+            return;
+        }
         problems.remove(partition);
         behind.computeIfPresent(
                 partition,

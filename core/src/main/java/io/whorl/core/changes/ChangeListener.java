@@ -17,12 +17,15 @@ public interface ChangeListener {
      */
     default void onListingStart(int partition, ListingCause cause) {}
 
-    /** Called after the last page of a listing. */
+    /**
+     * Called after the last page of a listing. A listener that lists {@linkplain FollowScope.ListingContent#ALL all keys}
+     * is not called while the partition has a loss that no operator has accepted; another listing follows then.
+     */
     default void onListingEnd(int partition, ListingCause cause) {}
 
     /** Called when everything up to a new position of the partition has been delivered. */
     default void onPosition(int partition, FollowPosition position) {}
 
-    /** Called last, if the follower ends without being stopped: its bucket was dropped, or its node has closed. */
+    /** Called last, if the follower ends without being stopped: its bucket or cluster is gone, or its node has closed. */
     default void onEnd(Failure failure) {}
 }

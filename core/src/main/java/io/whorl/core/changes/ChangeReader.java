@@ -247,7 +247,10 @@ final class ChangeReader {
                 cursor,
                 more,
                 listFrom,
-                clusterMillis);
+                clusterMillis,
+                StampTable.NONE,
+                false,
+                NO_KEY);
     }
 
     private FollowResult without(FollowStatus status) {

@@ -34,6 +34,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * The change streams of one lane. It takes the queries of the followers that are connected to this node to a replica
@@ -50,18 +51,22 @@ public final class FollowRouter {
     private final FollowService service;
     private final RemoteReplicas remote;
 
-    /** @param onQuarantine called when a replica cannot be read */
+    /**
+     * @param isLost tests whether a replica's partition has a loss that no operator has accepted
+     * @param onQuarantine called when a replica cannot be read
+     */
     public FollowRouter(
             ShardContext shard,
             ReplicaRegistry replicas,
             FollowedBuckets followed,
             long incarnation,
             LongSupplier requestIds,
+            Predicate<ReplicaId> isLost,
             Runnable onQuarantine) {
         this.shard = shard;
         this.replicas = replicas;
         this.followed = followed;
-        this.service = new FollowService(shard, replicas, incarnation, onQuarantine);
+        this.service = new FollowService(shard, replicas, followed, incarnation, isLost, onQuarantine);
         this.remote = new RemoteReplicas(shard, requestIds);
     }
 
@@ -217,6 +222,7 @@ public final class FollowRouter {
         private FollowSource first;
         private int responded;
         private int outstanding;
+        private boolean lost;
         private boolean finished;
         private Lane.Timer timer;
         private String lastRejection = "none can be reached";
@@ -244,6 +250,7 @@ public final class FollowRouter {
         public void onResult(FollowResult result) {
             seen = seen.join(result.seen());
             first = first == null ? result.source() : first;
+            lost |= result.lost();
             responded++;
             if (--outstanding == 0 || responded >= required) {
                 finish();
@@ -269,7 +276,8 @@ public final class FollowRouter {
             } else {
                 FollowStatus status = responded >= required ? FollowStatus.SERVED : FollowStatus.PARTIAL;
                 callback.onSuccess(
-                        FollowResult.of(status, first, seen, shard.clock().lower()));
+                        FollowResult.of(status, first, seen, shard.clock().lower())
+                                .with(StampTable.NONE, lost));
             }
         }
     }

@@ -14,6 +14,7 @@ import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.store.ReplicaHealth;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,13 +22,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
- * Serves the queries of followers from this lane's replicas, and parks a poll while its replica has nothing to report.
- * The service keeps no other state about a follower. Used on the lane only.
+ * Serves the queries of followers from this lane's replicas, and parks a poll or a watch while it has nothing to
+ * report. The service keeps no other state about a follower. Used on the lane only.
  *
- * <p>A replica with parked polls has a watcher, which runs after the replica has stored a batch. The watcher only
- * schedules a task, so a write neither waits for a follower nor does its work.
+ * <p>A replica with parked polls or a stamp has a watcher, which runs after the replica has stored a batch. The watcher
+ * only schedules a task, and each task serves few queries, so a write does not wait for the followers.
  */
 final class FollowService {
     static final long PARK_NANOS = 10_000_000_000L;
@@ -35,20 +38,38 @@ final class FollowService {
     /** One timer ends all polls that have been parked for long enough. */
     static final long TICK_NANOS = 1_000_000_000L;
 
-    /** Beyond this number the oldest poll is answered early. Its follower has usually been closed. */
-    static final int MAX_PARKED = 16_384;
+    /** Beyond this number of parked queries, a poll is answered at once if its follower can send a watch instead. */
+    static final int MAX_PARKED_WITH_CHOICE = 16_384;
+
+    /** Beyond this number a query is rejected instead of parked, so its follower backs off. */
+    static final int MAX_PARKED = 262_144;
+
+    private static final int QUERIES_PER_TASK = 8;
 
     private final ShardContext shard;
     private final ReplicaRegistry replicas;
     private final long incarnation;
+    private final ReplicaStamps stamps;
+    private final Predicate<ReplicaId> isLost;
     private final Runnable onQuarantine;
 
-    /** The parked polls, oldest first. */
+    /** The parked polls and watches, oldest first. */
     private final Set<ReplicaQuery> parked = new LinkedHashSet<>();
 
     private final Map<ReplicaId, Set<ReplicaQuery>> parkedByReplica = new TreeMap<>();
     private final Set<ReplicaId> changed = new LinkedHashSet<>();
+
+    /** The parked watches by bucket. A bucket has an entry while this lane is a waiter of its {@link StampTable}. */
+    private final Map<Long, Set<ReplicaQuery>> watchesByBucket = new TreeMap<>();
+
+    /** The parked queries that have to be served again. */
+    private final Set<ReplicaQuery> due = new LinkedHashSet<>();
+
+    /** The replicas that were reported as lost. Their followers wait for the loss to be accepted. */
+    private final Set<ReplicaId> lost = new TreeSet<>();
+
     private boolean ticking;
+    private boolean serving;
 
     /** A query to one replica. Compared by identity. */
     private static final class ReplicaQuery {
@@ -58,6 +79,9 @@ final class FollowService {
         final FollowQuery query;
         final FollowResponder responder;
         final long receivedAt;
+
+        /** False once the query has to be answered, even if it has nothing to report. */
+        boolean mayPark = true;
 
         ReplicaQuery(
                 ReplicaId id,
@@ -75,31 +99,38 @@ final class FollowService {
         }
     }
 
-    FollowService(ShardContext shard, ReplicaRegistry replicas, long incarnation, Runnable onQuarantine) {
+    FollowService(
+            ShardContext shard,
+            ReplicaRegistry replicas,
+            FollowedBuckets followed,
+            long incarnation,
+            Predicate<ReplicaId> isLost,
+            Runnable onQuarantine) {
         this.shard = shard;
         this.replicas = replicas;
         this.incarnation = incarnation;
+        this.stamps = new ReplicaStamps(shard, followed);
+        this.isLost = isLost;
         this.onQuarantine = onQuarantine;
     }
 
     /** @param epoch the epoch in which the requester chose this node */
     void serve(ReplicaId id, long fingerprint, long epoch, FollowQuery query, FollowResponder responder) {
-        serve(new ReplicaQuery(id, fingerprint, epoch, query, responder, shard.now()), true);
-        if (parked.size() > MAX_PARKED) {
-            serve(parked.iterator().next(), false);
-        }
+        serve(new ReplicaQuery(id, fingerprint, epoch, query, responder, shard.now()));
     }
 
-    private void serve(ReplicaQuery pending, boolean mayPark) {
+    private void serve(ReplicaQuery pending) {
         FollowResponder outcome = new FollowResponder() {
             @Override
             public void onResult(FollowResult result) {
-                if (mayPark && hasNothingToReport(pending.query, result)) {
-                    park(pending);
-                } else {
+                if (!shouldPark(pending, result)) {
                     unpark(pending);
                     shard.meters().add(Counter.CHANGES_SENT, result.entries().size());
                     pending.responder.onResult(result);
+                } else if (parked.size() < MAX_PARKED || parked.contains(pending)) {
+                    park(pending);
+                } else {
+                    onRejected(RejectionReason.OVERLOADED, "too many polls are parked");
                 }
             }
 
@@ -124,7 +155,7 @@ final class FollowService {
         } else if (shard.hasStopped(id.partition())) {
             outcome.onRejected(RejectionReason.MOVING, "node " + shard.self() + " is about to give up replica " + id);
         } else {
-            read(openReplica(id), pending.query, outcome);
+            read(id, openReplica(id), pending.query, outcome);
         }
     }
 
@@ -133,7 +164,7 @@ final class FollowService {
         return replicas.isIdle(id) ? null : replicas.get(id);
     }
 
-    private void read(Replica replica, FollowQuery query, FollowResponder outcome) {
+    private void read(ReplicaId id, Replica replica, FollowQuery query, FollowResponder outcome) {
         if (replica != null && replica.health() != ReplicaHealth.HEALTHY) {
             boolean quarantined = replica.health().isQuarantined();
             outcome.onRejected(
@@ -144,7 +175,19 @@ final class FollowService {
                 new FollowSource(shard.self(), incarnation, replica == null ? FollowSource.IDLE : replica.generation());
         FollowResult result;
         try {
-            result = new ChangeReader(replica, source, query, shard.clock().lower(), shard.bugs()).read();
+            result = query.isWatch()
+                    ? compareStamps(id.bucket(), source, query)
+                    : annotated(
+                            id,
+                            replica,
+                            query,
+                            new ChangeReader(
+                                            replica,
+                                            source,
+                                            query,
+                                            shard.clock().lower(),
+                                            shard.bugs())
+                                    .read());
         } catch (RuntimeException e) {
             StorageFailure failure = StorageFailure.of(e);
             outcome.onRejected(failure.rejectionReason(), failure.message());
@@ -156,7 +199,48 @@ final class FollowService {
         outcome.onResult(result);
     }
 
+    /** Adds the stamp, if the result leaves nothing to send, and whether the partition is lost. */
+    private FollowResult annotated(ReplicaId id, Replica replica, FollowQuery query, FollowResult result) {
+        boolean isComplete = query.mode() != FollowMode.SURVEY
+                && result.status() == FollowStatus.SERVED
+                && !result.more()
+                && (replica == null
+                        || result.contextCursor() >= replica.repair().lastOwnContext());
+        long stamp = isComplete ? stamps.issue(id, replica) : StampTable.NONE;
+        updateWatcher(id);
+        boolean hasLoss = isLost.test(id);
+        if (hasLoss && lost.add(id)) {
+            scheduleTick();
+        }
+        return result.with(stamp, hasLoss);
+    }
+
+    private FollowResult compareStamps(long bucket, FollowSource self, FollowQuery watch) {
+        StampTable table = stamps.table(bucket);
+        // Before the comparison, because another lane can withdraw a stamp at any time.
+        if (watchesByBucket.putIfAbsent(bucket, new LinkedHashSet<>()) == null) {
+            table.onNextChange(() -> shard.execute(() -> recheckWatches(bucket)));
+        }
+        FollowSource issuer = watch.source();
+        boolean hasOwnStamps =
+                issuer != null && issuer.node().equals(self.node()) && issuer.incarnation() == incarnation;
+        BitSet unchanged = hasOwnStamps ? table.unchanged(watch.watched()) : new BitSet();
+        return FollowResult.ofWatch(self, unchanged, shard.clock().lower());
+    }
+
+    private boolean shouldPark(ReplicaQuery pending, FollowResult result) {
+        if (!pending.mayPark || !hasNothingToReport(pending.query, result)) {
+            return false;
+        }
+        boolean hasChoice = pending.query.mayWatch() && result.stamp() != StampTable.NONE;
+        return !hasChoice || parked.size() < MAX_PARKED_WITH_CHOICE;
+    }
+
     private static boolean hasNothingToReport(FollowQuery query, FollowResult result) {
+        if (query.isWatch()) {
+            return BitSet.valueOf(result.unchanged()).cardinality()
+                    == query.watched().length / FollowQuery.WATCHED_BYTES;
+        }
         return query.mode() == FollowMode.POLL
                 && result.status() == FollowStatus.SERVED
                 && result.entries().isEmpty()
@@ -165,71 +249,140 @@ final class FollowService {
                 && query.position().containsAll(result.seen());
     }
 
-    private void park(ReplicaQuery poll) {
-        ReplicaId id = poll.id;
-        parked.add(poll);
-        parkedByReplica.computeIfAbsent(id, replica -> new LinkedHashSet<>()).add(poll);
-        watch(id, () -> onChanged(id));
+    private void park(ReplicaQuery pending) {
+        ReplicaId id = pending.id;
+        parked.add(pending);
+        if (pending.query.isWatch()) {
+            watchesByBucket.get(id.bucket()).add(pending);
+        } else {
+            parkedByReplica
+                    .computeIfAbsent(id, replica -> new LinkedHashSet<>())
+                    .add(pending);
+            updateWatcher(id);
+        }
         scheduleTick();
     }
 
-    private void unpark(ReplicaQuery poll) {
-        if (parked.remove(poll)) {
-            Set<ReplicaQuery> polls = parkedByReplica.get(poll.id);
-            polls.remove(poll);
+    private void unpark(ReplicaQuery pending) {
+        if (!parked.remove(pending)) {
+            return;
+        }
+        due.remove(pending);
+        if (pending.query.isWatch()) {
+            watchesByBucket
+                    .getOrDefault(pending.id.bucket(), Collections.emptySet())
+                    .remove(pending);
+        } else {
+            Set<ReplicaQuery> polls = parkedByReplica.get(pending.id);
+            polls.remove(pending);
             if (polls.isEmpty()) {
-                parkedByReplica.remove(poll.id);
-                watch(poll.id, null);
+                parkedByReplica.remove(pending.id);
+                updateWatcher(pending.id);
             }
         }
     }
 
-    private void watch(ReplicaId id, Runnable watcher) {
+    private boolean isAwaited(ReplicaId id) {
+        return parkedByReplica.containsKey(id) || stamps.hasStamp(id);
+    }
+
+    private void updateWatcher(ReplicaId id) {
         Replica replica = openReplica(id);
         if (replica != null) {
-            replica.lockFreeReader().watch(watcher);
+            replica.lockFreeReader().watch(isAwaited(id) ? () -> onChanged(id) : null);
         }
     }
 
-    /** Serves the replica's parked polls again, in a later task. */
+    /** Checks the replica's stamp and serves its parked polls again, in a later task. */
     void onChanged(ReplicaId id) {
-        if (parkedByReplica.containsKey(id) && changed.add(id) && changed.size() == 1) {
-            shard.execute(this::serveChanged);
+        if (isAwaited(id) && changed.add(id) && changed.size() == 1) {
+            shard.execute(this::recheckChanged);
         }
     }
 
-    /** Serves all parked polls again, because their replicas may have been moved, dropped or quarantined. */
+    /** Checks all stamps and parked polls, because their replicas may have been moved, dropped or quarantined. */
     void recheckAll() {
+        stamps.recheckClusterState();
+        watchesByBucket.keySet().stream()
+                .filter(bucket -> shard.state().bucket(bucket).isEmpty())
+                .toList()
+                .forEach(this::recheckWatches);
+        stamps.openReplicas().forEach(this::onChanged);
         parkedByReplica.keySet().forEach(this::onChanged);
     }
 
-    private void serveChanged() {
-        List<ReplicaId> due = List.copyOf(changed);
+    private void recheckChanged() {
+        List<ReplicaId> ids = List.copyOf(changed);
         changed.clear();
-        for (ReplicaId id : due) {
-            for (ReplicaQuery poll : List.copyOf(parkedByReplica.getOrDefault(id, Collections.emptySet()))) {
-                if (parked.contains(poll)) {
-                    serve(poll, true);
-                }
-            }
+        for (ReplicaId id : ids) {
+            // Reading the seen-set stores what is staged, which can fail.
+            StorageFailure.run(() -> stamps.recheck(id, openReplica(id)), failure -> stamps.withdraw(id));
+            updateWatcher(id);
+            due.addAll(parkedByReplica.getOrDefault(id, Collections.emptySet()));
+        }
+        if (!serving) {
+            serveDue();
         }
     }
 
+    private void recheckWatches(long bucket) {
+        due.addAll(watchesByBucket.getOrDefault(bucket, Collections.emptySet()));
+        watchesByBucket.remove(bucket);
+        scheduleServing();
+    }
+
+    private void scheduleServing() {
+        if (!serving && !due.isEmpty()) {
+            serving = true;
+            shard.execute(() -> {
+                serving = false;
+                serveDue();
+            });
+        }
+    }
+
+    private void serveDue() {
+        for (int served = 0; served < QUERIES_PER_TASK && !due.isEmpty(); served++) {
+            ReplicaQuery next = due.iterator().next();
+            due.remove(next);
+            serve(next);
+        }
+        scheduleServing();
+    }
+
     private void scheduleTick() {
-        if (!ticking && !parked.isEmpty()) {
+        if (!ticking && !(parked.isEmpty() && lost.isEmpty())) {
             ticking = true;
             shard.schedule(TICK_NANOS, () -> {
                 ticking = false;
-                endOverduePolls();
+                endOverdueQueries();
+                reportAcceptedLosses();
+                scheduleServing();
                 scheduleTick();
             });
         }
     }
 
-    private void endOverduePolls() {
+    private void endOverdueQueries() {
         long now = shard.now();
-        while (!parked.isEmpty() && now - parked.iterator().next().receivedAt >= PARK_NANOS) {
-            serve(parked.iterator().next(), false);
+        for (ReplicaQuery oldest : parked) {
+            if (now - oldest.receivedAt < PARK_NANOS) {
+                return;
+            }
+            end(oldest);
         }
+    }
+
+    private void reportAcceptedLosses() {
+        for (ReplicaId id : lost.stream().filter(isLost.negate()).toList()) {
+            lost.remove(id);
+            stamps.withdraw(id);
+            parkedByReplica.getOrDefault(id, Collections.emptySet()).forEach(this::end);
+        }
+    }
+
+    private void end(ReplicaQuery pending) {
+        pending.mayPark = false;
+        due.add(pending);
     }
 }

@@ -1,5 +1,7 @@
 package io.whorl.core.changes;
 
+import io.whorl.core.state.ClusterState;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 
@@ -13,6 +15,7 @@ public final class FollowedBuckets {
 
     private final Map<Long, Long> followedAt = new ConcurrentSkipListMap<>();
     private final Map<Long, Long> noticeSentAt = new ConcurrentSkipListMap<>();
+    private final Map<Long, StampTable> stamps = new ConcurrentSkipListMap<>();
 
     /** Records a query of a follower that is connected to this node. Returns true if the members are due a notice. */
     boolean onQuery(long bucket, long now) {
@@ -27,8 +30,20 @@ public final class FollowedBuckets {
 
     void onNotice(long bucket, long now) {
         followedAt.put(bucket, now);
-        followedAt.values().removeIf(at -> now - at >= NOTICE_VALID_NANOS);
-        noticeSentAt.values().removeIf(at -> now - at >= NOTICE_VALID_NANOS);
+    }
+
+    /** Returns the stamps of a bucket's replicas. */
+    StampTable stamps(long bucket, int partitions) {
+        return stamps.computeIfAbsent(bucket, absent -> new StampTable(partitions));
+    }
+
+    /** Forgets the buckets that the state shows as dropped. */
+    void forgetDropped(ClusterState state) {
+        for (Map<Long, ?> byBucket : List.of(followedAt, noticeSentAt, stamps)) {
+            byBucket.keySet()
+                    .removeIf(bucket ->
+                            bucket <= state.epoch() && state.bucket(bucket).isEmpty());
+        }
     }
 
     /** Returns true if the bucket has had a follower recently. */

@@ -27,7 +27,8 @@ import java.util.function.Consumer;
  * {@value #MAX_PAGES} partitions at a time may ask for a large page.
  *
  * <p><b>Rate.</b> A partition that has received changes polls again when the {@link PollThrottle} permits. An idle
- * follower hears of a change at once, and a busy one receives many changes with each result.
+ * follower hears of a change at once, and a busy one receives many changes with each result. A partition
+ * that has had nothing to report stops polling, and joins the {@link QuietPartitions}.
  */
 public final class Follower {
     /** The timeout for queries other than surveys. It exceeds the time for which a replica may park a poll. */
@@ -55,6 +56,7 @@ public final class Follower {
 
     private final Deque<PartitionFollower> waitingForPage = new ArrayDeque<>();
     private final PollThrottle throttle;
+    private final QuietPartitions quiet;
     private final List<CatchUpWait> waits = new ArrayList<>();
     private int pages;
     private volatile boolean stopped;
@@ -75,6 +77,7 @@ public final class Follower {
         this.failures = new int[scope.partitions()];
         this.laggingSince = new AtomicLongArray(scope.partitions());
         this.throttle = new PollThrottle(lane);
+        this.quiet = new QuietPartitions(lane, this::sendWatch, this::onWake);
         long now = lane.nanoTime();
         for (int i = 0; i < scope.partitions(); i++) {
             partitions.add(new PartitionFollower(scope.firstPartition() + i, scope, options, listener, bugs));
@@ -164,11 +167,11 @@ public final class Follower {
 
     private void queryNext(PartitionFollower partition) {
         if (!partition.hasBacklog()) {
-            query(partition, false);
+            query(partition, false, true);
             return;
         }
         // A listing goes first, because the dot log must still reach back to its start when it ends.
-        if (partition.nextQuery().listFrom().length > 0) {
+        if (partition.isAmidListing()) {
             waitingForPage.addFirst(partition);
         } else {
             waitingForPage.addLast(partition);
@@ -179,19 +182,22 @@ public final class Follower {
     private void queryPages() {
         while (pages < MAX_PAGES && !waitingForPage.isEmpty()) {
             pages++;
-            query(waitingForPage.remove(), true);
+            query(waitingForPage.remove(), true, true);
         }
     }
 
-    private void query(PartitionFollower partition, boolean page) {
+    private void query(PartitionFollower partition, boolean page, boolean mayWatch) {
         long sentAt = lane.nanoTime();
         send(
                 partition,
-                partition.nextQuery(),
+                partition.nextQuery(mayWatch),
                 result -> {
                     pages -= page ? 1 : 0;
                     onResult(partition, result, sentAt);
                     queryPages();
+                    if (quiet.isWaitingForMore() && partitions.stream().noneMatch(PartitionFollower::isStarting)) {
+                        quiet.watchSoon();
+                    }
                 },
                 failure -> {
                     pages -= page ? 1 : 0;
@@ -202,6 +208,8 @@ public final class Follower {
 
     private void onResult(PartitionFollower partition, FollowResult result, long sentAt) {
         boolean hasNewDots = !partition.hasDelivered(result.seen());
+        boolean isActive =
+                !partition.isListing() && (hasNewDots || !result.entries().isEmpty());
         if (!partition.onResult(result, sentAt, lane.nanoTime())) {
             retry(partition, () -> queryNext(partition));
             return;
@@ -213,11 +221,24 @@ public final class Follower {
             return;
         }
         laggingSince.set(index(partition), CURRENT);
-        if (hasNewDots && result.covered().equals(result.seen()) && waits.isEmpty()) {
+        if (!isActive && result.stamp() != StampTable.NONE && partition.hasDelivered(result.seen())) {
+            quiet.add(partition.partition(), result.source(), result.stamp());
+        } else if (hasNewDots && result.covered().equals(result.seen()) && waits.isEmpty()) {
             throttle.submit(() -> queryNext(partition));
         } else {
             queryNext(partition);
         }
+    }
+
+    private void sendWatch(int partition, FollowQuery watch, Callback<FollowResult> callback) {
+        if (!stopped) {
+            port.send(partition, watch, callback);
+        }
+    }
+
+    /** After a failed watch the poll must be parked, or it could alternate with such watches without a pause. */
+    private void onWake(int partition, boolean watchFailed) {
+        query(partitions.get(partition - scope.firstPartition()), false, !watchFailed);
     }
 
     private void onFailure(PartitionFollower partition, Failure failure) {
@@ -306,7 +327,7 @@ public final class Follower {
      */
     public long lagNanos() {
         long now = lane.nanoTime();
-        long lag = 0;
+        long lag = quiet.lagNanos();
         for (int i = 0; i < laggingSince.length(); i++) {
             long since = laggingSince.get(i);
             lag = since == CURRENT ? lag : Math.max(lag, now - since);

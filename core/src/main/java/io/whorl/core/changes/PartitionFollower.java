@@ -36,6 +36,7 @@ final class PartitionFollower {
     private static final long SURVEYED_FLOOR_TIMEOUT_NANOS = 500_000_000L;
 
     private static final byte[] FIRST_PAGE = new byte[0];
+    private static final byte[] NOT_A_WATCH = new byte[0];
 
     private final int partition;
     private final FollowScope scope;
@@ -57,6 +58,12 @@ final class PartitionFollower {
 
     /** Why the partition is being listed; null while the follower reads the dot log. */
     private ListingCause listing = ListingCause.INITIAL;
+
+    /**
+     * True if a view has not been notified of the end of a listing, because the keys that the listing lacked are lost, not
+     * deleted. The partition is listed again once an operator has accepted the loss.
+     */
+    private boolean keepsLostKeys;
 
     private byte[] listFrom = FIRST_PAGE;
     private DotSet seenAtListingStart;
@@ -114,13 +121,38 @@ final class PartitionFollower {
         return !isListing() && position.containsAll(dots);
     }
 
-    FollowQuery nextQuery() {
+    boolean keepsLostKeys() {
+        return keepsLostKeys;
+    }
+
+    /** Returns true if the next query will not be parked, because it asks for a page or has no source yet. */
+    boolean isStarting() {
+        return source == null || hasBacklog();
+    }
+
+    /** Returns true if the listing has sent its first page. */
+    boolean isAmidListing() {
+        return listFrom.length > 0;
+    }
+
+    /** @param mayWatch see {@link FollowQuery#mayWatch} */
+    FollowQuery nextQuery(boolean mayWatch) {
         FollowMode mode = backlog ? FollowMode.CATCH_UP : FollowMode.POLL;
         if (isListing()) {
             mode = scope.listing() == ListingContent.NONE ? FollowMode.SKIP : FollowMode.LIST;
         }
         DotSet delivered = isListing() && scope.listing() == ListingContent.ALL ? DotSet.empty() : position;
-        return new FollowQuery(mode, delivered, floor, source, contextCursor, scope.prefix(), scope.values(), listFrom);
+        return new FollowQuery(
+                mode,
+                delivered,
+                floor,
+                source,
+                contextCursor,
+                scope.prefix(),
+                scope.values(),
+                listFrom,
+                mayWatch,
+                NOT_A_WATCH);
     }
 
     /**
@@ -197,6 +229,9 @@ final class PartitionFollower {
         if (wasListing || !position.equals(positionBefore) || !floor.equals(floorBefore)) {
             reportPosition();
         }
+        if (keepsLostKeys && !result.lost() && !isListing()) {
+            beginListing(ListingCause.GAP);
+        }
     }
 
     private DotSet coveredBy(FollowResult result) {
@@ -217,16 +252,20 @@ final class PartitionFollower {
         deliver(page);
         listFrom = page.listFrom();
         if (!page.more()) {
-            endListing();
+            endListing(page.lost());
         }
     }
 
-    private void endListing() {
+    private void endListing(boolean lost) {
         ListingCause cause = listing;
         listing = null;
         position = seenAtListingStart;
         known = true;
         published = position;
+        keepsLostKeys = lost && cause != ListingCause.INITIAL && scope.listing() == ListingContent.ALL;
+        if (keepsLostKeys) {
+            return;
+        }
         if (bugs.has(PlantedBug.LISTED_WITHOUT_MISSED)) {
             return;
         }
@@ -247,6 +286,8 @@ final class PartitionFollower {
     }
 
     private void reportPosition() {
-        listener.onPosition(partition, known ? new FollowPosition(position, floor, true) : FollowPosition.UNKNOWN);
+        listener.onPosition(
+                partition,
+                known && !keepsLostKeys ? new FollowPosition(position, floor, true) : FollowPosition.UNKNOWN);
     }
 }

@@ -47,16 +47,14 @@ final class RemoteReplicas {
     void send(NodeId node, ReplicaId id, long fingerprint, FollowQuery query, FollowResponder responder) {
         long request = requestIds.getAsLong();
         if (inFlight.size() >= FollowService.MAX_PARKED) {
-            inFlight.pollFirstEntry()
-                    .getValue()
-                    .responder
-                    .onRejected(RejectionReason.OVERLOADED, "too many polls are in flight");
+            responder.onRejected(RejectionReason.OVERLOADED, "too many polls are in flight");
+            return;
         }
         if (shard.send(node, new FollowMessage.Follow(request, id, fingerprint, query)) != SendResult.SENT) {
             responder.onRejected(RejectionReason.CLOSING, "node " + node + " cannot be reached");
             return;
         }
-        long parkNanos = query.mode() == FollowMode.POLL ? FollowService.PARK_NANOS : 0;
+        long parkNanos = query.mode() == FollowMode.POLL || query.isWatch() ? FollowService.PARK_NANOS : 0;
         inFlight.put(request, new SentQuery(node, shard.now() + parkNanos + RESPONSE_NANOS, responder));
         scheduleTick();
     }

@@ -7,6 +7,7 @@ import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.runtime.ConnectionTable;
 import io.whorl.core.runtime.GuardedLane;
 import io.whorl.core.runtime.LivenessTable;
@@ -149,5 +150,10 @@ public final class ClusterHost implements ClusterLink {
     @Override
     public boolean rejectsForward(NodeId peer, long incarnation) {
         return drainProtocol.rejectsForward(peer, incarnation);
+    }
+
+    @Override
+    public boolean isLost(ReplicaId id) {
+        return losses.isLost(id);
     }
 }

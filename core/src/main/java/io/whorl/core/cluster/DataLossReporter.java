@@ -9,6 +9,7 @@ import io.whorl.core.cluster.KeyCountEstimator.KeyCount;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.QuorumOverlap;
+import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.runtime.NodeContext;
 import io.whorl.core.runtime.Outbox;
 import io.whorl.core.spi.StorageException;
@@ -62,6 +63,11 @@ public final class DataLossReporter {
     /** Returns the losses that no operator has accepted yet. Callable on any thread. */
     public List<DataLoss> all() {
         return store == null ? List.of() : store.all();
+    }
+
+    /** Returns true if the replica's partition is among {@link #all}. Callable on any thread. */
+    boolean isLost(ReplicaId id) {
+        return store != null && store.isLost(id);
     }
 
     /**

@@ -4,6 +4,7 @@ import io.whorl.api.CopiesLeft;
 import io.whorl.api.DataLoss;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageFailure;
@@ -19,15 +20,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Records the partitions whose last copy was on a removed member, until an operator accepts the loss. The record is
- * stored on disk, so that a restart does not hide the loss. Modified on the cluster lane; {@link #all} can be called on
- * any thread.
+ * stored on disk, so that a restart does not hide the loss. Modified on the cluster lane; {@link #all} and
+ * {@link #isLost} can be called on any thread.
  *
  * <pre>
  * entry  = varint buckets | bucket …
@@ -41,7 +42,7 @@ final class DataLossStore {
     private static final byte[] KEY = "lost".getBytes(StandardCharsets.US_ASCII);
 
     private final StorageEngine storage;
-    private final TreeMap<Long, BucketLoss> entries = new TreeMap<>();
+    private final Map<Long, BucketLoss> entries = new ConcurrentSkipListMap<>();
     private volatile List<DataLoss> all = List.of();
     private boolean isPersisted = true;
 
@@ -86,6 +87,12 @@ final class DataLossStore {
     /** Returns the losses that have not been accepted, by bucket. */
     List<DataLoss> all() {
         return all;
+    }
+
+    /** Returns true if the replica's partition has a loss that has not been accepted. */
+    boolean isLost(ReplicaId id) {
+        BucketLoss loss = entries.get(id.bucket());
+        return loss != null && loss.partitions.contains(id.partition());
     }
 
     /** Applies a newer cluster state, and discards the losses of buckets that have been dropped. */

@@ -3,8 +3,10 @@ package io.whorl.core.message;
 import io.whorl.core.message.ReplicaMessage.KeyedRecord;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.ring.Ring;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Sibling;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
@@ -16,7 +18,7 @@ public sealed interface FollowMessage extends ReplicaMessage {
             implements FollowMessage, PeerRequest {
         @Override
         public long bytes() {
-            return MessageSizes.MESSAGE + query.prefix().length + query.listFrom().length;
+            return MessageSizes.MESSAGE + query.prefix().length + query.listFrom().length + query.watched().length;
         }
 
         @Override
@@ -98,6 +100,8 @@ public sealed interface FollowMessage extends ReplicaMessage {
      * @param prefix the beginning of the keys to return; empty for all keys
      * @param values whether to return the values
      * @param listFrom the first key of a listing's page; empty for the first page
+     * @param mayWatch whether the follower sends a watch instead of another poll if this one returns a stamp and no changes
+     * @param watched empty unless the query is a {@linkplain #watch watch}
      */
     record FollowQuery(
             FollowMode mode,
@@ -107,10 +111,17 @@ public sealed interface FollowMessage extends ReplicaMessage {
             long contextCursor,
             byte[] prefix,
             boolean values,
-            byte[] listFrom) {
+            byte[] listFrom,
+            boolean mayWatch,
+            byte[] watched) {
+        /** The size of an entry of {@link #watched}: a partition in two bytes and its stamp in eight, big endian. */
+        public static final int WATCHED_BYTES = Character.BYTES + Long.BYTES;
+
+        private static final byte[] NO_BYTES = new byte[0];
+
         /** Asks only for the seen-set. */
         public static final FollowQuery SURVEY = new FollowQuery(
-                FollowMode.SURVEY, DotSet.empty(), DotSet.empty(), null, 0, new byte[0], false, new byte[0]);
+                FollowMode.SURVEY, DotSet.empty(), DotSet.empty(), null, 0, NO_BYTES, false, NO_BYTES, false, NO_BYTES);
 
         /** The kinds of queries. */
         public enum FollowMode {
@@ -126,7 +137,7 @@ public sealed interface FollowMessage extends ReplicaMessage {
             SKIP
         }
 
-        /** Rejects missing components and a negative cursor. */
+        /** Rejects missing components, a negative cursor and a malformed watch. Older followers send no watch. */
         public FollowQuery {
             Objects.requireNonNull(mode, "mode");
             Objects.requireNonNull(position, "position");
@@ -136,12 +147,53 @@ public sealed interface FollowMessage extends ReplicaMessage {
             if (contextCursor < 0) {
                 throw new IllegalArgumentException("contextCursor must not be negative, but was " + contextCursor);
             }
+            watched = watched == null ? NO_BYTES : watched;
+            if (!isWatchedSize(watched.length)) {
+                throw new IllegalArgumentException("a watch of " + watched.length + " bytes is no list of stamps");
+            }
+        }
+
+        /** Returns true if {@link #watched} can have this number of bytes. */
+        public static boolean isWatchedSize(int bytes) {
+            return bytes % WATCHED_BYTES == 0 && bytes <= Ring.MAX_PARTITIONS * WATCHED_BYTES;
+        }
+
+        /**
+         * Returns a watch, which asks a node which of its replicas still have the given stamps. The node parks it while all
+         * have. Its mode is {@code SKIP}, so a version without watches responds at once, and vouches for no stamp.
+         */
+        public static FollowQuery watch(FollowSource source, byte[] watched) {
+            return new FollowQuery(
+                    FollowMode.SKIP,
+                    DotSet.empty(),
+                    DotSet.empty(),
+                    source,
+                    0,
+                    NO_BYTES,
+                    false,
+                    NO_BYTES,
+                    false,
+                    watched);
+        }
+
+        /** Returns true if the query is a {@linkplain #watch watch}. */
+        public boolean isWatch() {
+            return watched.length > 0;
         }
 
         /** Returns this query with both dot sets replaced by the mapper's results. */
         public FollowQuery mapDots(UnaryOperator<DotSet> mapper) {
             return new FollowQuery(
-                    mode, mapper.apply(position), mapper.apply(floor), source, contextCursor, prefix, values, listFrom);
+                    mode,
+                    mapper.apply(position),
+                    mapper.apply(floor),
+                    source,
+                    contextCursor,
+                    prefix,
+                    values,
+                    listFrom,
+                    mayWatch,
+                    watched);
         }
     }
 
@@ -157,6 +209,9 @@ public sealed interface FollowMessage extends ReplicaMessage {
      * @param more whether the replica has more to send at once
      * @param listFrom the first key of a listing's next page; empty if there is none
      * @param clusterMillis the cluster's time, by which values expire
+     * @param stamp names the replica's present state for a watch; 0 if the follower has to poll instead
+     * @param lost whether the partition has lost its last replica, and no operator has accepted that yet
+     * @param unchanged for a watch, the partitions that still have their stamps, as {@link BitSet#toByteArray} gives them
      */
     record FollowResult(
             FollowStatus status,
@@ -168,7 +223,12 @@ public sealed interface FollowMessage extends ReplicaMessage {
             long contextCursor,
             boolean more,
             byte[] listFrom,
-            long clusterMillis) {
+            long clusterMillis,
+            long stamp,
+            boolean lost,
+            byte[] unchanged) {
+        private static final byte[] NO_BYTES = new byte[0];
+
         /** The outcomes of a query. Of the first four, an earlier one is better for the follower. */
         public enum FollowStatus {
             /** The replica has served the query. */
@@ -183,6 +243,11 @@ public sealed interface FollowMessage extends ReplicaMessage {
             PARTIAL
         }
 
+        /** Older nodes send no {@code unchanged}. */
+        public FollowResult {
+            unchanged = unchanged == null ? NO_BYTES : unchanged;
+        }
+
         /** Returns a result that carries only a seen-set. */
         public static FollowResult of(FollowStatus status, FollowSource source, DotSet seen, long clusterMillis) {
             return new FollowResult(
@@ -194,8 +259,48 @@ public sealed interface FollowMessage extends ReplicaMessage {
                     DotSet.empty(),
                     0,
                     false,
-                    new byte[0],
-                    clusterMillis);
+                    NO_BYTES,
+                    clusterMillis,
+                    0,
+                    false,
+                    NO_BYTES);
+        }
+
+        /** Returns the response to a watch. */
+        public static FollowResult ofWatch(FollowSource source, BitSet unchanged, long clusterMillis) {
+            DotSet none = DotSet.empty();
+            return new FollowResult(
+                    FollowStatus.SERVED,
+                    source,
+                    none,
+                    List.of(),
+                    none,
+                    none,
+                    0,
+                    false,
+                    NO_BYTES,
+                    clusterMillis,
+                    0,
+                    false,
+                    unchanged.toByteArray());
+        }
+
+        /** Returns this result with what the node knows about the replica. */
+        public FollowResult with(long replicaStamp, boolean isLost) {
+            return new FollowResult(
+                    status,
+                    source,
+                    seen,
+                    entries,
+                    covered,
+                    beyond,
+                    contextCursor,
+                    more,
+                    listFrom,
+                    clusterMillis,
+                    replicaStamp,
+                    isLost,
+                    unchanged);
         }
 
         /** Returns the highest timestamp of the entries' values, or 0 if there is none. */
@@ -220,7 +325,10 @@ public sealed interface FollowMessage extends ReplicaMessage {
                     contextCursor,
                     more,
                     listFrom,
-                    clusterMillis);
+                    clusterMillis,
+                    stamp,
+                    lost,
+                    unchanged);
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.whorl.core.shard;
 
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.transfer.MoveReports;
 
 /** What a shard needs from the parts of the node that run on the cluster lane. */
@@ -19,4 +20,7 @@ public interface ClusterLink {
      * thread.
      */
     boolean rejectsForward(NodeId peer, long incarnation);
+
+    /** Returns true if the partition has lost its last replica, and no operator has accepted that. Callable on any thread. */
+    boolean isLost(ReplicaId id);
 }

@@ -201,7 +201,13 @@ public final class Shard {
         service = new ReplicaService(
                 context, replicas, antiEntropy, hintService, epochExchange, cluster, this::onQuarantine);
         followers = new FollowRouter(
-                context, replicas, followedBuckets, nodeContext.incarnation(), requestIds, this::onQuarantine);
+                context,
+                replicas,
+                followedBuckets,
+                nodeContext.incarnation(),
+                requestIds,
+                cluster::isLost,
+                this::onQuarantine);
         shardRequests = new ShardRequests(context, registers, inbox.deadlines, this::onQuarantine);
     }
 

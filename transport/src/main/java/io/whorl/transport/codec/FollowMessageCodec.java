@@ -50,11 +50,16 @@ final class FollowMessageCodec {
                 .setContextCursor(query.contextCursor())
                 .setPrefix(FieldCodec.bytes(query.prefix()))
                 .setValues(query.values())
-                .setListFrom(FieldCodec.bytes(query.listFrom()));
+                .setListFrom(FieldCodec.bytes(query.listFrom()))
+                .setMayWatch(query.mayWatch())
+                .setWatched(FieldCodec.bytes(query.watched()));
         return query.source() == null ? out : out.setSource(encode(query.source()));
     }
 
     private static FollowMessage.Follow decode(Wire.Follow m) {
+        if (!FollowQuery.isWatchedSize(m.getWatched().size())) {
+            throw FieldCodec.malformed("a watch of " + m.getWatched().size() + " bytes", "a list of stamps");
+        }
         return new FollowMessage.Follow(
                 m.getRequest(),
                 FieldCodec.replica(m.hasReplica(), m.getReplica()),
@@ -67,7 +72,9 @@ final class FollowMessageCodec {
                         FieldCodec.nonNegative(m.getContextCursor(), "a cursor"),
                         m.getPrefix().toByteArray(),
                         m.getValues(),
-                        m.getListFrom().toByteArray()));
+                        m.getListFrom().toByteArray(),
+                        m.getMayWatch(),
+                        m.getWatched().toByteArray()));
     }
 
     private static Wire.FollowAnswer.Builder encode(FollowMessage.FollowResponse m) {
@@ -84,7 +91,10 @@ final class FollowMessageCodec {
                 .setContextCursor(result.contextCursor())
                 .setMore(result.more())
                 .setListFrom(FieldCodec.bytes(result.listFrom()))
-                .setClusterMillis(result.clusterMillis());
+                .setClusterMillis(result.clusterMillis())
+                .setStamp(result.stamp())
+                .setLost(result.lost())
+                .setUnchanged(FieldCodec.bytes(result.unchanged()));
     }
 
     private static FollowMessage.FollowResponse decode(Wire.FollowAnswer m) {
@@ -102,7 +112,10 @@ final class FollowMessageCodec {
                         FieldCodec.nonNegative(m.getContextCursor(), "a cursor"),
                         m.getMore(),
                         m.getListFrom().toByteArray(),
-                        m.getClusterMillis()));
+                        m.getClusterMillis(),
+                        m.getStamp(),
+                        m.getLost(),
+                        m.getUnchanged().toByteArray()));
     }
 
     private static Wire.FollowSource.Builder encode(FollowSource source) {

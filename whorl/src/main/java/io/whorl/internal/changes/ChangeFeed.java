@@ -180,6 +180,7 @@ public final class ChangeFeed implements AutoCloseable {
         CoordinatorOptions options = query.mode() == FollowMode.SURVEY
                 ? reading
                 : new CoordinatorOptions(reading.quorum(), reading.quorums(), Follower.QUERY_TIMEOUT_NANOS);
+        boolean showsHealth = query.mode() != FollowMode.SURVEY && !query.isWatch();
         long skippedAtSend = clock.skippedMillis();
         requests.node().follow(bucket.definition(), partition, query, options, new Callback<>() {
             @Override
@@ -188,7 +189,7 @@ public final class ChangeFeed implements AutoCloseable {
                 if (query.mode() == FollowMode.LIST) {
                     listedPages.incrementAndGet();
                 }
-                if (query.mode() != FollowMode.SURVEY) {
+                if (showsHealth) {
                     health.onResult(partition, result);
                 }
                 callback.onSuccess(result);
@@ -200,7 +201,7 @@ public final class ChangeFeed implements AutoCloseable {
                     latestDenial = failure;
                     warnOfDenial(failure);
                 }
-                if (query.mode() != FollowMode.SURVEY) {
+                if (showsHealth) {
                     health.onFailure(partition, failure);
                 }
                 callback.onFailure(failure);

@@ -81,6 +81,7 @@ class FollowerSchedulesTest {
             case REPAIRED_DELETE_NOT_DELIVERED -> aDeleteIsReadRepairedAndThenLost();
             case DELIVERED_BEFORE_STORED -> aFullDiskRejectsAWrite();
             case CACHED_BEHIND_POSITION -> aQuorumLagsBehindTheSource();
+            case STAMP_OUTLIVES_WRITE -> aQuietPartitionIsWritten();
             default -> throw new AssertionError("there is no schedule for " + rule);
         }
         return world.healAndCheck();
@@ -174,6 +175,13 @@ class FollowerSchedulesTest {
         world.runUntil("the write ends", () -> rejected.ended);
         world.run(15_000);
         world.write(world.a, "stored", "s");
+    }
+
+    private void aQuietPartitionIsWritten() {
+        world.write(world.a, "k", "old");
+        world.startView();
+        world.run(30_000);
+        world.write(world.a, "k", "new");
     }
 
     private void aQuorumLagsBehindTheSource() {
