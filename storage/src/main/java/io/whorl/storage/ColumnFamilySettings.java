@@ -100,6 +100,7 @@ record ColumnFamilySettings(
                 .setCacheIndexAndFilterBlocksWithHighPriority(true)
                 .setPinL0FilterAndIndexBlocksInCache(true)
                 .setFormatVersion(TABLE_FORMAT);
+        TableCompatibility.keepReadableByOlderVersions(table);
         if (useBloomFilter) {
             table.setFilterPolicy(bloom)
                     .setIndexType(IndexType.kTwoLevelIndexSearch)

@@ -43,25 +43,29 @@ final class FreeSpaceGuard {
         this.checkIntervalBytes = Math.min(CHECK_EVERY_BYTES, this.reserveBytes / 4);
     }
 
-    /**
-     * Checks the free space before a write of the given size.
-     *
-     * @throws StorageException of kind {@code FULL} if less than the reserve is free; nothing has been written in that
-     *     case
-     */
-    void check(long bytes) {
+    /** Returns true if the reserve is free. Called before each write, with the size of that write. */
+    boolean admits(long bytes) {
         if (reserveBytes == 0 || uncheckedBytes.addAndGet(bytes) < checkIntervalBytes) {
-            return;
+            return true;
         }
-        long free = freeBytes();
-        if (free < reserveBytes) {
-            // The counter is not reset, so that the next call checks again.
-            throw new StorageException(
-                    StorageErrorType.FULL,
-                    "a write was rejected and not applied: " + free + " bytes are free for " + directory + ", and "
-                            + reserveBytes + " must stay free; free some space, and writes will resume automatically");
+        if (freeBytes() < reserveBytes) {
+            return false; // The counter is not reset, so that the next call checks again.
         }
         uncheckedBytes.set(0);
+        return true;
+    }
+
+    /** Returns true if a delete may be logged. Deletes may use the reserve, except for what RocksDB's files need. */
+    boolean admitsDelete() {
+        return freeBytes() >= Math.min(reserveBytes / 2, AMPLE_BYTES);
+    }
+
+    /** Returns the exception for a write that was not admitted. */
+    StorageException rejection() {
+        return new StorageException(
+                StorageErrorType.FULL,
+                "a write was rejected and not applied: " + freeBytes() + " bytes are free for " + directory + ", and "
+                        + reserveBytes + " must stay free; free some space, and writes will resume automatically");
     }
 
     /** Returns true if a write would currently be accepted. */

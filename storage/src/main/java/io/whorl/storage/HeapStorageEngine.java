@@ -13,6 +13,7 @@ import io.whorl.storage.ByteTree.TreeCursor;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * An in-memory {@link StorageEngine} for nodes without a data directory. No data survives {@link #close} or the end of
@@ -33,8 +34,48 @@ public final class HeapStorageEngine implements StorageEngine, SpaceReserve {
 
     private volatile HeapLimit limit = new HeapLimit(Long.MAX_VALUE);
 
-    /** The estimated heap that the current version occupies. Guarded by this engine's monitor. */
-    private long bytes;
+    /** What the current version occupies. Guarded by this engine's monitor. */
+    private final Occupancy occupied = new Occupancy();
+
+    /** What the batch that is being applied adds. Guarded by this engine's monitor. */
+    private final Occupancy growth = new Occupancy();
+
+    /** Null until a node has set one. Guarded by this engine's monitor. */
+    private Reclaimer reclaimer;
+
+    /** Estimated sizes on the heap. */
+    private static final class Occupancy {
+        long bytes;
+        long hintBytes;
+        long logBytes;
+        long logEntries;
+
+        /** Counts an entry that changes its size. An absent entry has the size 0. */
+        void count(Space space, long bytesBefore, long bytesAfter) {
+            long delta = bytesAfter - bytesBefore;
+            bytes += delta;
+            if (space == Space.HINTS) {
+                hintBytes += delta;
+            } else if (space == Space.DOTS) {
+                logBytes += delta;
+                logEntries += Long.signum(bytesAfter) - Long.signum(bytesBefore);
+            }
+        }
+
+        void add(Occupancy other) {
+            bytes += other.bytes;
+            hintBytes += other.hintBytes;
+            logBytes += other.logBytes;
+            logEntries += other.logEntries;
+        }
+
+        void clear() {
+            bytes = 0;
+            hintBytes = 0;
+            logBytes = 0;
+            logEntries = 0;
+        }
+    }
 
     /** Creates an empty engine without a limit. */
     public HeapStorageEngine() {
@@ -45,8 +86,8 @@ public final class HeapStorageEngine implements StorageEngine, SpaceReserve {
 
     /** Moves this engine's entries from its current limit to another, even if they exceed it. Returns this engine. */
     public synchronized HeapStorageEngine limitTo(HeapLimit other) {
-        limit.add(-bytes);
-        other.add(bytes);
+        leaveLimit();
+        other.add(occupied.bytes, occupied.logBytes);
         limit = other;
         return this;
     }
@@ -55,8 +96,8 @@ public final class HeapStorageEngine implements StorageEngine, SpaceReserve {
     public synchronized HeapStorageEngine copy() {
         HeapStorageEngine copy = new HeapStorageEngine();
         copy.version = current();
-        copy.bytes = bytes;
-        copy.limit.add(bytes);
+        copy.occupied.add(occupied);
+        copy.limit.add(occupied.bytes, occupied.logBytes);
         return copy;
     }
 
@@ -84,70 +125,70 @@ public final class HeapStorageEngine implements StorageEngine, SpaceReserve {
     }
 
     @Override
-    public synchronized void apply(WriteBatch batch) {
+    public void apply(WriteBatch batch) {
+        store(batch);
+        limit.reportShortage();
+    }
+
+    private synchronized void store(WriteBatch batch) {
         ByteTree[] next = current().clone();
         List<BatchOperation> changes = batch.changes();
-        long growth = 0;
+        growth.clear();
         for (int i = 0; i < changes.size(); i++) {
-            growth += change(next, changes.get(i));
+            change(next, changes.get(i));
         }
-        if (!limit.tryAdd(growth)) {
-            if (!isAcceptedWhenFull(changes)) {
-                throw limit.reject(growth);
-            }
-            limit.add(growth);
+        long dataGrowth = growth.bytes - growth.logBytes;
+        if (dataGrowth > 0 && !limit.admitsBatch(dataGrowth) && !isAcceptedWhenFull(batch)) {
+            throw limit.reject(dataGrowth);
         }
-        bytes += growth;
+        limit.add(growth.bytes, growth.logBytes);
+        occupied.add(growth);
         version = next;
     }
 
-    /** Replaces the tree that an operation changes. Returns the bytes by which it has grown. */
-    private static long change(ByteTree[] trees, BatchOperation change) {
-        int space = change.space().ordinal();
-        ByteTree tree = trees[space];
+    /** Replaces the tree that an operation changes, and counts the change in {@link #growth}. */
+    private void change(ByteTree[] trees, BatchOperation change) {
+        Space space = change.space();
+        ByteTree tree = trees[space.ordinal()];
         if (change instanceof WriteBatch.PutEntry put) {
+            byte[] key = put.key();
             byte[] value = put.value();
-            trees[space] = tree.put(put.key(), value);
-            return HeapLimit.bytesOf(put.key(), value) - HeapLimit.bytesOf(put.key(), tree.get(put.key()));
+            trees[space.ordinal()] = tree.put(key, value);
+            growth.count(space, HeapLimit.bytesOf(key, tree.get(key)), HeapLimit.bytesOf(key, value));
+        } else if (change instanceof WriteBatch.DeleteEntry delete) {
+            trees[space.ordinal()] = tree.remove(delete.key());
+            growth.count(space, HeapLimit.bytesOf(delete.key(), tree.get(delete.key())), 0);
+        } else {
+            WriteBatch.DeleteRange range = (WriteBatch.DeleteRange) change;
+            trees[space.ordinal()] = tree.removeRange(range.from(), range.to());
+            for (TreeCursor entries = tree.cursor(range.from(), range.to()); entries.next(); ) {
+                growth.count(space, HeapLimit.bytesOf(entries.key(), entries.value()), 0);
+            }
         }
-        if (change instanceof WriteBatch.DeleteEntry delete) {
-            trees[space] = tree.remove(delete.key());
-            return -HeapLimit.bytesOf(delete.key(), tree.get(delete.key()));
-        }
-        WriteBatch.DeleteRange range = (WriteBatch.DeleteRange) change;
-        trees[space] = tree.removeRange(range.from(), range.to());
-        long freed = 0;
-        for (TreeCursor entries = tree.cursor(range.from(), range.to()); entries.next(); ) {
-            freed += HeapLimit.bytesOf(entries.key(), entries.value());
-        }
-        return -freed;
     }
 
     /**
-     * Returns true if a batch that grows the engine has only metadata and deletes. A delete adds a log entry, and may
-     * leave a record without values, which together can be larger than what it removes.
+     * Returns true if a batch has only metadata and deletes. A delete may leave a record without values, which can be
+     * larger than what it removes.
      */
-    private boolean isAcceptedWhenFull(List<BatchOperation> changes) {
-        ByteTree records = current()[Space.RECORDS.ordinal()];
-        boolean logs = false;
-        boolean removes = false;
-        for (BatchOperation change : changes) {
-            if (change instanceof WriteBatch.PutEntry put && put.space() == Space.RECORDS) {
-                byte[] before = records.get(put.key());
-                boolean grows = before == null || before.length < put.value().length;
-                if (grows && StoredSize.hasValue(put.value())) {
-                    return false;
-                }
-                logs |= grows;
-            } else if (change instanceof WriteBatch.PutEntry put && put.space() == Space.HINTS) {
-                return false;
-            } else if (change instanceof WriteBatch.PutEntry put) {
-                logs |= put.space() == Space.DOTS;
-            } else {
-                removes |= change.space() == Space.RECORDS;
-            }
+    private boolean isAcceptedWhenFull(WriteBatch batch) {
+        if (StoredSize.addsValues(batch, current()[Space.RECORDS.ordinal()]::get)) {
+            return false;
         }
-        return !logs || removes || limit.admitsDelete();
+        return limit.admitsDelete()
+                || batch.changes().stream()
+                        .noneMatch(change -> change instanceof WriteBatch.PutEntry && change.space() == Space.RECORDS);
+    }
+
+    @Override
+    public Optional<SpaceReserve> reserve() {
+        return Optional.of(this);
+    }
+
+    @Override
+    public synchronized void setReclaimer(Reclaimer next) {
+        limit.replaceReclaimer(reclaimer, next);
+        reclaimer = next;
     }
 
     @Override
@@ -169,6 +210,31 @@ public final class HeapStorageEngine implements StorageEngine, SpaceReserve {
     }
 
     @Override
+    public synchronized boolean admitsHint(long bytes) {
+        return limit.admitsHint(occupied.hintBytes, HeapLimit.arrayBytes(bytes));
+    }
+
+    @Override
+    public boolean isNearlyFull() {
+        return limit.isNearlyFull();
+    }
+
+    @Override
+    public boolean isCritical() {
+        return limit.isCritical();
+    }
+
+    @Override
+    public synchronized long maxLogEntries() {
+        return limit.maxLogEntries(occupied.logEntries);
+    }
+
+    @Override
+    public long bytesToEvict() {
+        return limit.bytesToEvict();
+    }
+
+    @Override
     public void sync(SyncCallback completion) {
         current();
         completion.onSuccess();
@@ -177,8 +243,13 @@ public final class HeapStorageEngine implements StorageEngine, SpaceReserve {
     @Override
     public synchronized void close() {
         version = null;
-        limit.add(-bytes);
-        bytes = 0;
+        leaveLimit();
+        occupied.clear();
+    }
+
+    private void leaveLimit() {
+        limit.add(-occupied.bytes, -occupied.logBytes);
+        setReclaimer(null);
     }
 
     private ByteTree[] current() {

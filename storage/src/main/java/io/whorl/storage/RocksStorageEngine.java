@@ -8,6 +8,7 @@ import io.whorl.core.spi.StorageMemory;
 import io.whorl.core.spi.ValuePrefix;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.spi.WriteBatch.BatchOperation;
+import io.whorl.core.store.StoredSize;
 import io.whorl.core.version.MalformedBytesException;
 import io.whorl.storage.PurgeCompactor.PurgeDelay;
 import io.whorl.storage.RocksCursor.ScanMode;
@@ -149,6 +150,7 @@ public final class RocksStorageEngine implements StorageEngine {
             WalCompatibility.check(data.database());
             DirectoryLock lock = DirectoryLock.acquire(absolute);
             resources.push(lock);
+            TableCompatibility.check(data.database(), RocksDB.rocksdbVersion());
             NativePath nativePath = NativePath.of(absolute);
             resources.push(nativePath);
             RocksHandles rocks = openDatabase(data, nativePath, options, memory);
@@ -210,9 +212,8 @@ public final class RocksStorageEngine implements StorageEngine {
             throw errors.translateOpen(e);
         } catch (MalformedBytesException e) {
             boolean newer = e.kind() == MalformedBytesException.MalformationType.UNKNOWN_FORMAT;
-            String remedy = newer
-                    ? "Use the version that wrote it"
-                    : "Check the disk, and start the node with an empty directory; the other replicas have its data";
+            String remedy =
+                    newer ? "Use the version that wrote it" : "Check the disk. " + StorageException.REPLACE_NODE;
             throw new StorageException(
                     newer ? StorageErrorType.UNUSABLE : StorageErrorType.CORRUPTION,
                     "the journal of recent writes in " + directory + " cannot be read: " + e.getMessage() + ". "
@@ -228,9 +229,8 @@ public final class RocksStorageEngine implements StorageEngine {
                     "the database in " + directory
                             + " lost batches that had been synced: its write-ahead log is intact up "
                             + "to sequence number " + recovered + ", but " + durableMarker.sequence()
-                            + " was durable. A log file was corrupted or deleted. Check the disk, and restore the"
-                            + " directory "
-                            + "or start the node with an empty one");
+                            + " was durable. A log file was corrupted or deleted. Check the disk. "
+                            + StorageException.REPLACE_NODE);
         }
         if (!durableMarker.existed() && recovered > 0) {
             LOG.warn("{} had no DURABLE file; this start could not check whether synced batches were lost", directory);
@@ -274,9 +274,19 @@ public final class RocksStorageEngine implements StorageEngine {
         }
     }
 
+    /** Free space is not sufficient: after RocksDB has failed to write a file, it needs much more to resume. */
     @Override
     public boolean hasSpace() {
-        return freeSpace.isEnough();
+        return freeSpace.isEnough() && (!writer.hasFailed() || hasResumed());
+    }
+
+    private boolean hasResumed() {
+        int stripe = guard.enter();
+        try {
+            return loss.failure() == null && syncs.failure() == null && writer.probe();
+        } finally {
+            guard.exit(stripe);
+        }
     }
 
     @Override
@@ -378,14 +388,27 @@ public final class RocksStorageEngine implements StorageEngine {
         try {
             rejectAfterFailure();
             long requiredBytes = requiredBytes(batch);
-            if (requiredBytes > 0) {
-                freeSpace.check(requiredBytes);
+            if (requiredBytes > 0 && !freeSpace.admits(requiredBytes) && !isAdmittedDelete(batch)) {
+                throw freeSpace.rejection();
             }
             journal.apply(batch.changes());
         } catch (RocksDBException e) {
             throw errors.translateWrite("applying a batch", e);
         } finally {
             guard.exit(stripe);
+        }
+    }
+
+    private boolean isAdmittedDelete(WriteBatch batch) {
+        return freeSpace.admitsDelete() && !StoredSize.addsValues(batch, this::readableRecord);
+    }
+
+    /** Returns null for a record that cannot be read. A read of its replica will report the failure. */
+    private byte[] readableRecord(byte[] key) {
+        try {
+            return rocks.db().get(rocks.family(Space.RECORDS), rocks.readOptions(), key);
+        } catch (RocksDBException e) {
+            return null;
         }
     }
 

@@ -35,6 +35,7 @@ final class StallAwareWriter {
     private final FreeSpaceGuard freeSpace;
     private final StorageErrorTranslator errors;
     private volatile boolean stuck;
+    private volatile boolean failed;
 
     StallAwareWriter(RocksHandles rocks, FreeSpaceGuard freeSpace, StorageErrorTranslator errors) {
         this.rocks = rocks;
@@ -55,10 +56,11 @@ final class StallAwareWriter {
         while (true) {
             try {
                 rocks.db().write(writeOptions, batch);
-                stuck = false;
+                onWritten();
                 return;
             } catch (RocksDBException e) {
-                if (e.getStatus() == null || e.getStatus().getCode() != Status.Code.Incomplete) {
+                if (!isStall(e)) {
+                    failed = true;
                     throw e;
                 }
                 boolean stopped = rocks.db().getLongProperty(STOPPED) != 0;
@@ -67,6 +69,7 @@ final class StallAwareWriter {
                 boolean idle = !busy && (stuck || System.nanoTime() - lastBusyNanos > IDLE_NANOS);
                 if (stopped && (idle || !freeSpace.isAmple()) && rocks.db().getLongProperty(ERRORS) > 0) {
                     stuck = true;
+                    failed = true;
                     throw errors.diskFull("writing the engine's files", e);
                 }
                 writeOptions = stopped || !freeSpace.isAmple()
@@ -77,6 +80,31 @@ final class StallAwareWriter {
                 }
             }
         }
+    }
+
+    /** Returns true if RocksDB has rejected a write, and has accepted none since. */
+    boolean hasFailed() {
+        return failed;
+    }
+
+    /** Returns true if RocksDB accepts writes, which it tests with an empty batch. Does not wait for a stall. */
+    boolean probe() {
+        try (WriteBatch empty = new WriteBatch()) {
+            rocks.db().write(rocks.nonBlockingWriteOptions(), empty);
+            onWritten();
+            return true;
+        } catch (RocksDBException e) {
+            return false;
+        }
+    }
+
+    private void onWritten() {
+        stuck = false;
+        failed = false;
+    }
+
+    private static boolean isStall(RocksDBException e) {
+        return e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete;
     }
 
     private boolean hasBackgroundWork() throws RocksDBException {

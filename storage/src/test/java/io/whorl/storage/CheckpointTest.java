@@ -46,7 +46,7 @@ class CheckpointTest {
         StorageException failure = catchThrowableOfType(
                 StorageException.class, () -> RocksStorageEngine.open(copy, RocksOptions.defaults()));
         assertThat(failure.kind()).isEqualTo(StorageErrorType.UNUSABLE);
-        assertThat(failure).hasMessageContaining("is a checkpoint").hasMessageContaining("empty directory");
+        assertThat(failure).hasMessageContaining("is a checkpoint").hasMessageContaining("Keep the directory");
     }
 
     @Test

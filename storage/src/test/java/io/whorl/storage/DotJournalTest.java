@@ -240,7 +240,7 @@ class DotJournalTest {
         }
         assertThatThrownBy(() -> open(directory))
                 .isInstanceOf(StorageException.class)
-                .hasMessageContainingAll("journal", directory.toString(), "empty directory");
+                .hasMessageContainingAll("journal", directory.toString(), "Keep the directory");
     }
 
     private List<Integer> entriesAndPages(Path path) throws RocksDBException {

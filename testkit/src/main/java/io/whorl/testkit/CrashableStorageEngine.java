@@ -8,6 +8,7 @@ import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageMemory;
 import io.whorl.core.spi.ValuePrefix;
 import io.whorl.core.spi.WriteBatch;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -15,7 +16,7 @@ import java.util.function.Consumer;
  * syncs are discarded while the node keeps running, as a process may for an instant before it dies. Closing this engine
  * leaves an in-memory disk open.
  */
-final class CrashableStorageEngine implements StorageEngine, SpaceReserve {
+final class CrashableStorageEngine implements StorageEngine {
     private final StorageEngine disk;
     private final boolean outlivesNode;
     private volatile boolean cut;
@@ -51,15 +52,8 @@ final class CrashableStorageEngine implements StorageEngine, SpaceReserve {
     }
 
     @Override
-    public void requireSpace(long valueBytes) {
-        if (disk instanceof SpaceReserve reserve) {
-            reserve.requireSpace(valueBytes);
-        }
-    }
-
-    @Override
-    public boolean hasReserve() {
-        return disk instanceof SpaceReserve reserve && reserve.hasReserve();
+    public Optional<SpaceReserve> reserve() {
+        return disk.reserve();
     }
 
     @Override

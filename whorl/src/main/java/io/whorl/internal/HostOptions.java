@@ -32,9 +32,6 @@ public final class HostOptions {
     private static final int MAX_LANES = 16;
     private static final long MIN_IN_MEMORY_BYTES = 1 << 20;
 
-    /** Hints for other nodes may take this fraction of a node's data in memory, so that they do not displace its own. */
-    private static final int IN_MEMORY_HINTS_DIVISOR = 4;
-
     /** The address to listen on. If not set, the node has no socket. */
     public static final ConfigOption<Address> LISTEN = optional("listen");
 
@@ -114,7 +111,7 @@ public final class HostOptions {
                 .with(NodeOptions.KEY_INDEXES, keyIndexLimits(config))
                 .with(
                         NodeOptions.HINTS,
-                        HintOptions.DEFAULT.withBounds(config.get(HINT_BYTES_PER_TARGET), hintBytes(config)));
+                        HintOptions.DEFAULT.withBounds(config.get(HINT_BYTES_PER_TARGET), config.get(HINT_BYTES)));
     }
 
     /** A node without a data directory needs no key indexes, because its scans do not touch the values. */
@@ -127,12 +124,6 @@ public final class HostOptions {
     /** Returns a limit for the storage engine of a node without a data directory. */
     public static HeapLimit heapLimit(Config config) {
         return config.find(MAX_IN_MEMORY_BYTES).map(HeapLimit::new).orElseGet(HeapLimit::shared);
-    }
-
-    private static long hintBytes(Config config) {
-        return config.find(DATA_DIRECTORY).isPresent()
-                ? config.get(HINT_BYTES)
-                : Math.min(config.get(HINT_BYTES), heapLimit(config).maxBytes() / IN_MEMORY_HINTS_DIVISOR);
     }
 
     private static ConfigOption<Duration> timeout(String name, Duration defaultValue, Duration max) {

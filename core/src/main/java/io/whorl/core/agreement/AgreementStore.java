@@ -59,7 +59,7 @@ public final class AgreementStore {
                             + e.getMessage()
                             + (isOfNewerVersion(e)
                                     ? ". Start the node with the newer version that it was used with"
-                                    : ". Start the node with an empty data directory; its peers have its data"),
+                                    : ". Check the disk. " + StorageException.REPLACE_NODE),
                     e);
         }
     }

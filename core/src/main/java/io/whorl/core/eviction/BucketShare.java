@@ -16,19 +16,18 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * One lane's replicas of a bounded bucket. It surveys them, lists their oldest keys for an {@link EvictionRound}, and
  * evicts from them. Confined to the lane, except where a method says otherwise.
  */
 final class BucketShare implements SizeLedger.SizeAccount {
-    /** The ledgers of a bucket may list this many keys on a node, which takes about 10 MiB. Large buckets list more. */
-    private static final int MIN_LISTED_KEYS = 1 << 16;
-
-    private static final int MIN_LISTED_KEYS_PER_REPLICA = 16;
-
     /** Bounds the time for which a round occupies the lane. */
     private static final int MAX_KEYS_PER_ROUND = 4_096;
+
+    /** The same for the evictions that a lane makes by itself, for which a write may be waiting. */
+    private static final int MAX_KEYS_PER_STEP = 1_024;
 
     private static final int SURVEY_PAGE_BYTES = 256 << 10;
     private static final long RECOUNT_DELAY_NANOS = 1_000_000_000L;
@@ -42,6 +41,7 @@ final class BucketShare implements SizeLedger.SizeAccount {
     private final Map<Integer, Replica> replicas = new TreeMap<>();
 
     private volatile long maxBytes;
+    private int minCapacity;
     private boolean countScheduled;
 
     /** By how much writes have grown the replicas since the last call of {@link #evictOverflow}, while near the limit. */
@@ -67,9 +67,7 @@ final class BucketShare implements SizeLedger.SizeAccount {
     /** Gives a replica a ledger, unless it has one. */
     void add(Replica replica) {
         if (replicas.putIfAbsent(replica.id().partition(), replica) == null) {
-            int capacity = MIN_LISTED_KEYS / shard.state().ring().partitions();
-            replica.maintenance()
-                    .openLedger(this, Math.max(MIN_LISTED_KEYS_PER_REPLICA, capacity), replica.isUntouched());
+            replica.maintenance().openLedger(this, replica.isUntouched());
             if (!ledger(replica).isCounted()) {
                 scheduleCount(0);
             }
@@ -96,6 +94,22 @@ final class BucketShare implements SizeLedger.SizeAccount {
         }
     }
 
+    void setMinCapacity(int keys) {
+        minCapacity = keys;
+    }
+
+    /** Returns the size of the bucket in all lanes of the node. */
+    long nodeBytes() {
+        return usage.bytes();
+    }
+
+    /** Returns the size of the bucket in this lane. */
+    long laneBytes() {
+        return replicas.values().stream()
+                .mapToLong(replica -> ledger(replica).bytes())
+                .sum();
+    }
+
     private static SizeLedger ledger(Replica replica) {
         return replica.maintenance().ledger();
     }
@@ -106,6 +120,16 @@ final class BucketShare implements SizeLedger.SizeAccount {
     @Override
     public long maxBytes() {
         return maxBytes;
+    }
+
+    @Override
+    public int minCapacity() {
+        return minCapacity;
+    }
+
+    @Override
+    public void onKeysChanged(long delta) {
+        usage.addKeys(delta);
     }
 
     @Override
@@ -158,16 +182,24 @@ final class BucketShare implements SizeLedger.SizeAccount {
      */
     void afterSurveys(Runnable task) {
         shard.execute(() -> {
-            for (Replica replica : replicas.values()) {
-                if (!replica.health().isQuarantined() && ledger(replica).needsSurvey()) {
-                    StorageFailure.runUnlessQuarantined(
-                            () -> replica.maintenance().survey(SURVEY_PAGE_BYTES), failure -> onQuarantine.run());
-                    afterSurveys(task);
-                    return;
-                }
+            if (surveyPage()) {
+                afterSurveys(task);
+            } else {
+                task.run();
             }
-            task.run();
         });
+    }
+
+    /** Reads one page for a ledger that needs a survey. Returns false if none does. */
+    private boolean surveyPage() {
+        for (Replica replica : replicas.values()) {
+            if (!replica.health().isQuarantined() && ledger(replica).needsSurvey()) {
+                StorageFailure.runUnlessQuarantined(
+                        () -> replica.maintenance().survey(SURVEY_PAGE_BYTES), failure -> onQuarantine.run());
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Callable on any thread. */
@@ -190,18 +222,26 @@ final class BucketShare implements SizeLedger.SizeAccount {
         }
     }
 
-    /** Lists the oldest keys of this lane, until they have the given size or the next one is not known. */
+    /**
+     * Lists the expired keys of this lane and then the oldest, until they have the given size or the next one is not
+     * known.
+     */
     OldestKeys listOldest(long bytes) {
+        return listOldest(bytes, MAX_KEYS_PER_ROUND, replica -> true);
+    }
+
+    private OldestKeys listOldest(long bytes, int maxKeys, Predicate<Replica> included) {
+        long now = shard.clock().lower();
         Queue<ListHead> heads = new PriorityQueue<>();
         for (Replica replica : replicas.values()) {
-            if (ledger(replica).oldest() != null) {
-                Iterator<ListedKey> keys = ledger(replica).oldestFirst();
+            Iterator<ListedKey> keys = ledger(replica).inEvictionOrder(now);
+            if (keys.hasNext() && included.test(replica)) {
                 heads.add(new ListHead(replica, keys.next(), keys));
             }
         }
         List<Victim> victims = new ArrayList<>();
         long listedBytes = 0;
-        while (!heads.isEmpty() && listedBytes < bytes && victims.size() < MAX_KEYS_PER_ROUND) {
+        while (!heads.isEmpty() && listedBytes < bytes && victims.size() < maxKeys) {
             ListHead head = heads.remove();
             victims.add(new Victim(head.replica, head.listed));
             listedBytes += head.listed.bytes();
@@ -247,25 +287,34 @@ final class BucketShare implements SizeLedger.SizeAccount {
         long excess = Math.min(overflowGrowth, usage.bytes() - overflowLimit);
         overflowGrowth = 0;
         while (excess > 0) {
-            Victim victim = oldestEvictable();
-            if (victim == null || !evict(victim.replica(), List.of(victim.listed()))) {
+            long evicted = evictOldest(excess);
+            if (evicted == 0) {
                 return;
             }
-            excess -= victim.listed().bytes();
+            excess -= evicted;
         }
     }
 
-    private Victim oldestEvictable() {
-        Victim oldest = null;
-        for (Replica replica : replicas.values()) {
-            ListedKey listed = ledger(replica).oldest();
-            if (listed != null
-                    && (oldest == null || listed.compareTo(oldest.listed()) < 0)
-                    && mayEvict(replica, true)) {
-                oldest = new Victim(replica, listed);
-            }
+    /**
+     * Takes one step to evict up to about the given size, whatever the bound: a page of a survey, or an eviction.
+     * Returns false if this lane has nothing to evict.
+     */
+    boolean giveWay(long bytes) {
+        return surveyPage() || evictOldest(bytes) > 0;
+    }
+
+    /** Evicts some of this lane's oldest keys without a round, up to about the given size. Returns their size. */
+    private long evictOldest(long bytes) {
+        List<Victim> victims = listOldest(bytes, MAX_KEYS_PER_STEP, replica -> mayEvict(replica, true))
+                .victims();
+        evict(victims, true);
+        long evicted = 0;
+        for (Victim victim : victims) {
+            evicted += ledger(victim.replica()).isCurrent(victim.listed())
+                    ? 0
+                    : victim.listed().bytes();
         }
-        return oldest;
+        return evicted;
     }
 
     private boolean mayEvict(Replica replica, boolean forced) {

@@ -24,6 +24,7 @@ final class BucketUsage {
     private static final long WAIT_NANOS = 250_000_000L;
 
     private final AtomicLong bytes = new AtomicLong();
+    private final AtomicLong keys = new AtomicLong();
     private final AtomicReferenceArray<BucketShare> shares;
     private final AtomicBoolean roundRunning = new AtomicBoolean();
 
@@ -47,6 +48,14 @@ final class BucketUsage {
 
     long bytes() {
         return bytes.get();
+    }
+
+    long keys() {
+        return keys.get();
+    }
+
+    void addKeys(long delta) {
+        keys.addAndGet(delta);
     }
 
     /** Returns the size below which a round evicts nothing more. */

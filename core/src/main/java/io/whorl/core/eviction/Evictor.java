@@ -8,6 +8,7 @@ import io.whorl.core.replica.ReplicaRegistry;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.state.ClusterState;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,11 +19,20 @@ import java.util.TreeMap;
  * the cluster state and with the lane's replicas. Confined to the lane.
  */
 public final class Evictor implements ReplicaRegistry.ReplicaObserver {
+    /**
+     * The ledgers of a bucket may list this many keys on a node, which takes about 10 MiB. Large buckets list more. On a
+     * node in memory all buckets share this number, because their data takes most of the heap.
+     */
+    private static final int MIN_LISTED_KEYS = 1 << 16;
+
+    private static final int MIN_LISTED_KEYS_PER_REPLICA = 16;
+
     private final ShardContext shard;
     private final int lane;
     private final ReplicaRegistry replicas;
     private final BucketUsages usages;
     private final Runnable onQuarantine;
+    private final boolean inMemory;
 
     /** By bucket number. */
     private final Map<Long, BucketShare> shares = new TreeMap<>();
@@ -31,13 +41,21 @@ public final class Evictor implements ReplicaRegistry.ReplicaObserver {
 
     /**
      * @param lane the index of the shard's lane
+     * @param inMemory whether the node keeps its data on the heap
      * @param onQuarantine called when a replica cannot be read
      */
-    public Evictor(ShardContext shard, int lane, ReplicaRegistry replicas, BucketUsages usages, Runnable onQuarantine) {
+    public Evictor(
+            ShardContext shard,
+            int lane,
+            ReplicaRegistry replicas,
+            BucketUsages usages,
+            boolean inMemory,
+            Runnable onQuarantine) {
         this.shard = shard;
         this.lane = lane;
         this.replicas = replicas;
         this.usages = countedUsages(usages, lane, shard.bugs());
+        this.inMemory = inMemory;
         this.onQuarantine = onQuarantine;
     }
 
@@ -64,6 +82,8 @@ public final class Evictor implements ReplicaRegistry.ReplicaObserver {
             bucket.options().maxBytes().ifPresent(maxBytes -> bound(bucket.number(), maxBytes));
         }
         if (!shares.isEmpty()) {
+            int capacity = MIN_LISTED_KEYS / state.ring().partitions() / (inMemory ? shares.size() : 1);
+            shares.values().forEach(share -> share.setMinCapacity(Math.max(MIN_LISTED_KEYS_PER_REPLICA, capacity)));
             replicas.openReplicas().forEach(this::onOpened);
         }
     }
@@ -100,6 +120,31 @@ public final class Evictor implements ReplicaRegistry.ReplicaObserver {
         if (share != null) {
             share.remove(id.partition());
         }
+    }
+
+    /**
+     * Takes one step to evict up to about the given size from the node's largest bounded bucket, so that a small cache
+     * is not displaced by a large one. Returns false if this lane has nothing to evict from any bucket.
+     */
+    boolean giveWay(long bytes) {
+        // Other lanes change the sizes meanwhile, so each is read once.
+        record SizedShare(BucketShare share, long nodeBytes) {}
+        List<SizedShare> largestFirst = shares.values().stream()
+                .map(share -> new SizedShare(share, share.nodeBytes()))
+                .filter(sized -> sized.nodeBytes > 0)
+                .sorted(Comparator.comparingLong(SizedShare::nodeBytes).reversed())
+                .toList();
+        for (SizedShare sized : largestFirst) {
+            if (sized.share.giveWay(bytes)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the size of this lane's replicas of all bounded buckets, including staged changes. */
+    long bytes() {
+        return shares.values().stream().mapToLong(BucketShare::laneBytes).sum();
     }
 
     /** The task covers the writes that do not come from a request or a message, such as one that a timer resumes. */

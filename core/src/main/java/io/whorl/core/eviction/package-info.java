@@ -6,6 +6,8 @@
  * lane, and a {@code BucketUsage} those of the node. When the node is over the bound, an {@code EvictionRound} selects
  * the oldest keys of all lanes. The delete itself is an {@code Eviction}, which is replicated like any write.
  *
+ * <p>On a node in memory, a {@code MemoryReclaimer} also evicts, and cuts the dot logs, when memory is short.
+ *
  * <p>Invariants:
  *
  * <ul>

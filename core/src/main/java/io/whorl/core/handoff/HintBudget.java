@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongPredicate;
 
 /**
  * Tracks and limits the bytes of hints that a node stores, per target and in total. Shared by the node's lanes, and
@@ -18,6 +19,7 @@ public final class HintBudget {
 
     private final long maxBytesPerTarget;
     private final long maxBytes;
+    private final LongPredicate hasSpaceFor;
     private final AtomicLong bytes = new AtomicLong();
     private final Map<NodeId, TargetUsage> usages = new ConcurrentSkipListMap<>();
 
@@ -43,6 +45,12 @@ public final class HintBudget {
 
     /** Creates an empty budget with the limits of the given options. */
     public HintBudget(HintOptions options) {
+        this(options, delta -> true);
+    }
+
+    /** @param hasSpaceFor tests whether the storage engine lets the hints grow by a number of bytes */
+    public HintBudget(HintOptions options, LongPredicate hasSpaceFor) {
+        this.hasSpaceFor = hasSpaceFor;
         this.maxBytesPerTarget = options.bytesPerTarget();
         this.maxBytes = options.bytes();
     }
@@ -56,7 +64,7 @@ public final class HintBudget {
             release(target, -delta);
             return true;
         }
-        if (!tryAdd(bytes, delta, maxBytes)) {
+        if (!hasSpaceFor.test(delta) || !tryAdd(bytes, delta, maxBytes)) {
             return false;
         }
         if (!tryAdd(usage(target).bytes, delta, maxBytesPerTarget)) {

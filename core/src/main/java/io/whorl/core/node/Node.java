@@ -59,7 +59,7 @@ public final class Node implements Gateway, ShutdownControl {
         this.context = new NodeContext(options, ports, listener);
         this.liveness = new LivenessTable(NodeOptions.liveness(options).interval());
         this.outbox = new Outbox(context, liveness, connections);
-        this.hintBudget = new HintBudget(options.get(NodeOptions.HINTS));
+        this.hintBudget = new HintBudget(options.get(NodeOptions.HINTS), context.diskSpace()::admitsHint);
         this.timestamps = new TimestampSource(options.get(NodeOptions.MAX_CLOCK_AHEAD_MILLIS), context.meters());
         this.shards = new ShardGroup(context);
         this.cluster = new ClusterHost(context, connections, liveness, outbox, shards, hintBudget);
@@ -84,6 +84,7 @@ public final class Node implements Gateway, ShutdownControl {
         startIncarnation();
         cluster.losses().load();
         BucketUsages bucketUsages = new BucketUsages(context.ports().lanes().size());
+        context.ports().storage().reserve().ifPresent(reserve -> reserve.setReclaimer(bucketUsages));
         shards.open(new ShardServices(outbox, liveness, timestamps, hintBudget, bucketUsages, cluster));
         cluster.open();
         TransportListener listener =

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -40,8 +41,12 @@ public final class AntiEntropy {
     private final Map<NodeId, PeerRepair> peerRepairs = new TreeMap<>();
     private final Map<NodeId, Long> lastMessageAt = new TreeMap<>();
 
-    /** @param requestIds supplies increasing request ids */
-    public AntiEntropy(ReplicaContext shard, LongSupplier requestIds, RepairSettings settings) {
+    /**
+     * @param requestIds supplies increasing request ids
+     * @param memoryNearlyFull tests whether a node in memory will soon reject writes
+     */
+    public AntiEntropy(
+            ReplicaContext shard, LongSupplier requestIds, RepairSettings settings, BooleanSupplier memoryNearlyFull) {
         this.shard = shard;
         this.requestIds = requestIds;
         this.settings = settings;
@@ -52,7 +57,7 @@ public final class AntiEntropy {
         this.spacing = new RepairRoundSpacing(() -> shard.commits().served());
         this.pruning = new PruningSchedule(() -> shard.commits().served());
         this.sweeps = new SweepScheduler(
-                shard, throttle, replicas, id -> exchanges.get(id).values(), this::refresh);
+                shard, throttle, replicas, id -> exchanges.get(id).values(), this::refresh, memoryNearlyFull);
         this.responder = new RepairResponder(
                 shard, new RepairRateLimiter(settings.bytesPerSecond(), settings.batchBytes()), throttle);
     }

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -41,7 +42,7 @@ final class SweepScheduler {
 
     /**
      * Bounds the expired records that pile up while a member is down: after an hour they are swept without waiting for
-     * hints.
+     * hints, and earlier if they would fill the node's memory.
      */
     private static final long MAX_WAIT_FOR_HINTS_NANOS = 3_600_000_000_000L;
 
@@ -53,6 +54,7 @@ final class SweepScheduler {
     private final Map<ReplicaId, LocalReplica> replicas;
     private final Function<ReplicaId, Collection<RepairExchange>> exchanges;
     private final Predicate<ReplicaId> refresh;
+    private final BooleanSupplier memoryNearlyFull;
     private boolean scheduled;
     private boolean hasSwept;
 
@@ -68,13 +70,15 @@ final class SweepScheduler {
             RepairThrottle throttle,
             Map<ReplicaId, LocalReplica> replicas,
             Function<ReplicaId, Collection<RepairExchange>> exchanges,
-            Predicate<ReplicaId> refresh) {
+            Predicate<ReplicaId> refresh,
+            BooleanSupplier memoryNearlyFull) {
         this.shard = shard;
         this.bugs = shard.bugs();
         this.throttle = throttle;
         this.replicas = replicas;
         this.exchanges = exchanges;
         this.refresh = refresh;
+        this.memoryNearlyFull = memoryNearlyFull;
     }
 
     /** Starts the periodic sweeps, unless they are already scheduled. */
@@ -178,7 +182,7 @@ final class SweepScheduler {
         if (waitingForHintsSince.isEmpty()) {
             waitingForHintsSince = OptionalLong.of(now);
         }
-        return now - waitingForHintsSince.getAsLong() < MAX_WAIT_FOR_HINTS_NANOS;
+        return now - waitingForHintsSince.getAsLong() < MAX_WAIT_FOR_HINTS_NANOS && !memoryNearlyFull.getAsBoolean();
     }
 
     private boolean hasExpiredCounters(Replica replica, long now) {

@@ -144,8 +144,8 @@ public final class ReplicaMaintenance {
     }
 
     /** See {@link ReplicaStore#openLedger}. */
-    public void openLedger(SizeLedger.SizeAccount account, int minCapacity, boolean empty) {
-        store.openLedger(account, minCapacity, empty);
+    public void openLedger(SizeLedger.SizeAccount account, boolean empty) {
+        store.openLedger(account, empty);
     }
 
     /** See {@link ReplicaStore#closeLedger}. */
@@ -163,6 +163,24 @@ public final class ReplicaMaintenance {
     /** Returns true if the dot log has entries, including staged ones. */
     public boolean isLogging() {
         return !store.log().dots().isEmpty();
+    }
+
+    /** Returns the number of entries in the dot log, including staged ones. */
+    public long logSize() {
+        return store.log().dots().size();
+    }
+
+    /**
+     * Cuts the dot log to its newest entries, whether or not the peers and followers have the others. Only for a replica
+     * in memory, whose dots need no sync.
+     *
+     * @return the removed dots
+     */
+    public DotSet cutLog(long limit) {
+        return steps.call(() -> {
+            DotSet oldest = store.log().oldestBeyond(limit);
+            return store.prune(new PruneResult(oldest, 0)).dots();
+        });
     }
 
     /** Returns the logged dots that another replica may lack, including staged ones. */

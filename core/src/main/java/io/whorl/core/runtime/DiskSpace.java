@@ -25,7 +25,7 @@ public final class DiskSpace {
 
     DiskSpace(NodeContext context, StorageEngine engine) {
         this.context = context;
-        this.reserve = engine instanceof SpaceReserve reserving ? reserving : null;
+        this.reserve = engine.reserve().orElse(null);
     }
 
     /** Returns true if there is space for data from other nodes. */
@@ -36,6 +36,16 @@ public final class DiskSpace {
     /** Returns true if the engine keeps a {@link SpaceReserve}, and it is not used up. */
     public boolean hasReserve() {
         return reserve != null && reserve.hasReserve();
+    }
+
+    /** See {@link SpaceReserve#admitsHint}. Always true for a disk. */
+    public boolean admitsHint(long bytes) {
+        return reserve == null || reserve.admitsHint(bytes);
+    }
+
+    /** See {@link SpaceReserve#isNearlyFull}. Always false for a disk. */
+    public boolean isMemoryNearlyFull() {
+        return reserve != null && reserve.isNearlyFull();
     }
 
     /** See {@link SpaceReserve#requireSpace}. */

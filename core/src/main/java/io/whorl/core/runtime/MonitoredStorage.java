@@ -3,12 +3,14 @@ package io.whorl.core.runtime;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.meter.Meters;
 import io.whorl.core.spi.Space;
+import io.whorl.core.spi.SpaceReserve;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.spi.ValuePrefix;
 import io.whorl.core.spi.WriteBatch;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -86,6 +88,11 @@ final class MonitoredStorage implements StorageEngine {
     @Override
     public boolean hasSpace() {
         return monitored(engine::hasSpace);
+    }
+
+    @Override
+    public Optional<SpaceReserve> reserve() {
+        return engine.reserve();
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.whorl.core.coordinate.RequestTable;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.coordinate.ShardContext.ShardStorage;
 import io.whorl.core.eviction.Evictor;
+import io.whorl.core.eviction.MemoryReclaimer;
 import io.whorl.core.handoff.HintDispatcher;
 import io.whorl.core.handoff.HintService;
 import io.whorl.core.handoff.HintStore;
@@ -105,6 +106,10 @@ public final class Shard {
     private final RegisterHost registers;
     private final ReplicaRoster roster;
     private final Evictor evictor;
+
+    /** Null on a node with a data directory. */
+    private final MemoryReclaimer reclaimer;
+
     private final RepairScheduler repairScheduler;
     private final LaneStatusReporter statusReporter;
     private final ParkedMessages parked;
@@ -183,11 +188,21 @@ public final class Shard {
                 options.get(NodeOptions.REPAIR_BATCH_BYTES),
                 options.get(NodeOptions.REPAIR_BYTES_PER_SECOND) / lanes,
                 options.get(NodeOptions.DOT_LOG_LIMIT));
-        antiEntropy = new AntiEntropy(context, requestIds, repair);
+        antiEntropy = new AntiEntropy(context, requestIds, repair, nodeContext.diskSpace()::isMemoryNearlyFull);
         recovery = new ReplicaRecovery(context, antiEntropy);
         roster = new ReplicaRoster(
                 nodeContext, context, ownsPartition, replicas, directReads, antiEntropy, recovery, retirement);
-        evictor = new Evictor(context, index, replicas, services.bucketUsages(), this::onQuarantine);
+        evictor = new Evictor(
+                context,
+                index,
+                replicas,
+                services.bucketUsages(),
+                storage.reserve().isPresent(),
+                this::onQuarantine);
+        reclaimer = storage.reserve()
+                .map(reserve -> MemoryReclaimer.start(
+                        context, reserve, replicas, evictor, services.bucketUsages(), this::onQuarantine))
+                .orElse(null);
         replicas.observe(evictor);
         statusReporter = new LaneStatusReporter(index, replicas, antiEntropy, gauges);
         registers = new RegisterHost(nodeContext, outbox, context, ownsPartition, random.fork("registers"));
@@ -251,8 +266,15 @@ public final class Shard {
 
     /** Starts a caller's request that has been admitted and has not expired. */
     private void handle(PendingRequest<?> request) {
+        reclaimMemory();
         shardRequests.start(request);
         evictor.evictOverflow();
+    }
+
+    private void reclaimMemory() {
+        if (reclaimer != null) {
+            reclaimer.reclaimIfCritical();
+        }
     }
 
     /**
@@ -301,6 +323,7 @@ public final class Shard {
             if (admitted == null) {
                 inbox.rejectFrozen(delivery);
             } else {
+                reclaimMemory();
                 dispatch(admitted);
                 evictor.evictOverflow();
             }

@@ -1,6 +1,7 @@
 package io.whorl.core.spi;
 
 import io.whorl.core.spi.StorageException.StorageErrorType;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -69,11 +70,16 @@ public interface StorageEngine extends AutoCloseable {
 
     /**
      * Returns true if there is disk space for batches that store data. The call is cheap. While it returns false,
-     * {@link #apply} rejects batches with a put into any space other than {@link Space#META}; the remaining space is
-     * reserved for metadata that a node must always be able to store.
+     * {@link #apply} rejects batches that add values or hints. The remaining space is reserved for {@link Space#META},
+     * which a node must always be able to store, and for deletes as long as it lasts.
      */
     default boolean hasSpace() {
         return true;
+    }
+
+    /** Returns the memory limit of an engine that keeps its data on the heap, and empty for any other engine. */
+    default Optional<SpaceReserve> reserve() {
+        return Optional.empty();
     }
 
     /** Returns the current off-heap memory usage, which is zero once the engine is closed. */

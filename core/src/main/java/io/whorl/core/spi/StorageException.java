@@ -2,6 +2,10 @@ package io.whorl.core.spi;
 
 /** Thrown when the storage engine fails. The effect of the operation is unknown unless the kind states otherwise. */
 public final class StorageException extends RuntimeException {
+    /** The advice for a node that cannot use its data directory. The node cannot know what the other members have. */
+    public static final String REPLACE_NODE = "Keep the directory, because it may have the only copy of some data. If"
+            + " other members have the data, replace this node with a new one in another directory (replaces)";
+
     private static final long serialVersionUID = 1L;
 
     /** The kind of failure, which determines how the node reacts. */

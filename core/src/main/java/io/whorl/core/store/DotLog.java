@@ -183,6 +183,20 @@ public final class DotLog {
         return new PruneResult(durableEverywhere.join(overflow), overflow.size());
     }
 
+    /** Returns the dots beyond a limit: the same fraction of the oldest dots of each actor. */
+    public DotSet oldestBeyond(long limit) {
+        DotSet dots = dots();
+        double fraction = 1 - (double) limit / Math.max(1, dots.size());
+        DotSetBuilder oldest = DotSet.builder();
+        if (fraction > 0) {
+            for (Actor actor : dots.actors()) {
+                DotSet ofActor = dots.onlyOf(actor);
+                oldest.join(first(ofActor, (long) Math.ceil(fraction * ofActor.size())));
+            }
+        }
+        return oldest.build();
+    }
+
     /** Removes entries, and adds their dots to the checkpoint in the same batch. */
     void remove(DotSet pruned, DotSet seen, WriteBatch batch) {
         checkpoint(pruned, seen, batch);

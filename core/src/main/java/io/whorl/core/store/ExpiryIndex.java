@@ -49,6 +49,32 @@ public final class ExpiryIndex {
         return earliest;
     }
 
+    /**
+     * Adds to the batch the removal of the entries of values that a write replaces. Otherwise those stay until they are
+     * due, which for a key that is overwritten all the time takes more space than its record.
+     */
+    void removeReplaced(byte[] key, Record before, Record after, WriteBatch batch) {
+        for (int i = 0; i < before.siblings().size(); i++) {
+            Sibling sibling = before.siblings().get(i);
+            int minute = minuteAfter(sibling.expiry());
+            if (sibling.expiry() != 0 && !mayNeedEntry(minute, before, after)) {
+                batch.delete(Space.META, ReplicaKeys.expiry(id, minute, key));
+            }
+        }
+    }
+
+    /** A value that was stored before may have had its check postponed to any later minute. */
+    private static boolean mayNeedEntry(int minute, Record before, Record after) {
+        for (int i = 0; i < after.siblings().size(); i++) {
+            Sibling sibling = after.siblings().get(i);
+            int due = minuteAfter(sibling.expiry());
+            if (sibling.expiry() != 0 && (due == minute || (due < minute && before.has(sibling.dot())))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Adds an entry to the batch, so that the key is checked in the given minute since 1970. */
     public void schedule(byte[] key, int minute, WriteBatch batch) {
         batch.put(Space.META, ReplicaKeys.expiry(id, minute, key), EMPTY);

@@ -112,7 +112,7 @@ public final class HealthTracker {
             throw new StorageException(
                     StorageErrorType.IO,
                     "the storage engine still reports corruption after all unreadable data was removed: " + reason()
-                            + ". Start the node with an empty data directory, on another disk");
+                            + ". Check the disk. " + StorageException.REPLACE_NODE);
         }
     }
 

@@ -41,6 +41,14 @@ public final class ReplicaStore {
     private final ExpiryIndex expiryIndex;
     private final HealthTracker healthTracker;
     private final LockFreeReader lockFreeReader;
+    private final boolean expiresAsWholeRecord;
+
+    /** Whether the storage engine is on the heap, where space is scarce and a read is cheap. */
+    private final boolean inMemory;
+
+    /** Whether the expiry index may have entries. */
+    private boolean hasExpiries;
+
     private final RetirementHistory retirementHistory = new RetirementHistory();
     private DotSet seen = DotSet.empty();
     private DotSet durable = DotSet.empty();
@@ -71,6 +79,8 @@ public final class ReplicaStore {
         this.id = id;
         this.storage = storage;
         this.bugs = bugs;
+        this.expiresAsWholeRecord = bucket.expiresAsWholeRecord();
+        this.inMemory = storage.reserve().isPresent();
         this.records = new StoredRecords(id, storage, bugs);
         this.log = new DotLog(id, storage);
         this.ownContexts = new OwnContextIndex(id);
@@ -209,6 +219,7 @@ public final class ReplicaStore {
         }
         recoverOwnContexts();
         unsweptExpiry = expiryIndex.earliest();
+        hasExpiries = unsweptExpiry != Long.MAX_VALUE;
         seen = recovered;
     }
 
@@ -296,11 +307,10 @@ public final class ReplicaStore {
     /**
      * Starts to track the replica's size. No change may be staged.
      *
-     * @param minCapacity how many keys the ledger may list, however small the replica is
      * @param empty true if the replica is known to have no records
      */
-    public void openLedger(SizeLedger.SizeAccount account, int minCapacity, boolean empty) {
-        ledger = new SizeLedger(records, account, minCapacity, empty);
+    public void openLedger(SizeLedger.SizeAccount account, boolean empty) {
+        ledger = new SizeLedger(records, account, expiresAsWholeRecord, empty);
     }
 
     /** Stops tracking the replica's size, and takes it out of its account. */
@@ -321,6 +331,9 @@ public final class ReplicaStore {
      */
     public Record store(byte[] key, Record stored, Record filled, DotSet after, WriteBatch batch) {
         Record stripped = filled.strip(after);
+        if (inMemory && hasExpiries) {
+            expiryIndex.removeReplaced(key, stored.isEmpty() ? records.head(key) : stored, stripped, batch);
+        }
         if (ledger != null) {
             ledger.onStore(key, stored, stripped);
         }
@@ -338,6 +351,7 @@ public final class ReplicaStore {
             records.beforePut(key);
             records.put(key, stripped, batch);
             unsweptExpiry = Math.min(unsweptExpiry, expiryIndex.add(key, stored, stripped, batch));
+            hasExpiries |= unsweptExpiry != Long.MAX_VALUE;
             ownContexts.update(key, stripped.context(), batch);
             stage(key, stripped);
         }

@@ -2,10 +2,13 @@ package io.whorl.core.store;
 
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
+import io.whorl.core.spi.WriteBatch;
+import io.whorl.core.version.DotSet;
 import io.whorl.core.version.MalformedBytesException;
 import java.nio.ByteBuffer;
+import java.util.function.UnaryOperator;
 
-/** Estimates the size of a bucket in a storage engine. */
+/** Estimates the size of a bucket in a storage engine, and whether a batch adds to it. */
 public final class StoredSize {
     /** The maximum number of records that are counted individually. */
     private static final int MAX_COUNTED_RECORDS = 2_048;
@@ -44,9 +47,39 @@ public final class StoredSize {
     }
 
     /** Returns true if a stored record has a value, or is unreadable and so may have had one. */
-    public static boolean hasValue(byte[] stored) {
+    private static boolean hasValue(byte[] stored) {
         try {
             return !StoredValueCodec.openRecord(stored, false).siblings().isEmpty();
+        } catch (MalformedBytesException e) {
+            return true;
+        }
+    }
+
+    /**
+     * Returns true if a batch stores a hint, or a value that its record does not have yet. The batch of a delete does
+     * neither, although it adds a log entry and may rewrite the record.
+     *
+     * @param stored returns the record that is stored under a key, or null
+     */
+    public static boolean addsValues(WriteBatch batch, UnaryOperator<byte[]> stored) {
+        for (WriteBatch.BatchOperation change : batch.changes()) {
+            if (change instanceof WriteBatch.PutEntry put
+                    && (put.space() == Space.HINTS || (put.space() == Space.RECORDS && addsValue(put, stored)))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean addsValue(WriteBatch.PutEntry put, UnaryOperator<byte[]> stored) {
+        try {
+            DotSet values = StoredValueCodec.openRecord(put.value(), false).siblingDots();
+            if (values.isEmpty()) {
+                return false;
+            }
+            byte[] before = stored.apply(put.key());
+            return before == null
+                    || !StoredValueCodec.openRecord(before, false).siblingDots().containsAll(values);
         } catch (MalformedBytesException e) {
             return true;
         }

@@ -144,7 +144,10 @@ final class RepairTestCluster {
                 throw failure;
             });
             repair = new AntiEntropy(
-                    this, () -> ++numbers, new RepairSettings(INTERVAL, batchBytes, bytesPerSecond, dotLogLimit));
+                    this,
+                    () -> ++numbers,
+                    new RepairSettings(INTERVAL, batchBytes, bytesPerSecond, dotLogLimit),
+                    () -> false);
             replicas.clear();
             openReplicas(bucket, false);
             round(ownIncarnation);

@@ -99,8 +99,8 @@ public final class DataDirectory {
             if (Files.exists(path.resolve(CHECKPOINT))) {
                 throw unusable(
                         "is a checkpoint of a node's data. The node may have made promises since the checkpoint was"
-                                + " taken and would forget them, so no node can start from it. Start the node with"
-                                + " an empty directory; the other replicas have its data");
+                                + " taken and would forget them, so no node can start from it. "
+                                + StorageException.REPLACE_NODE);
             }
             if (Files.exists(format)) {
                 checkFormat(format);

@@ -262,7 +262,7 @@ public final class DirectoryWatcher implements AutoCloseable {
                 StorageErrorType.IO,
                 "the data directory " + data.path() + " changed while the node ran: it " + description
                         + ". Writes made since then may be lost. Find out what changed it, then start the node with"
-                        + " the original directory or with an empty one");
+                        + " the original directory. If that is lost, replace the node with a new one (replaces)");
     }
 
     /** Stops the watcher and waits for its thread to exit, unless called on that thread. */

@@ -25,6 +25,10 @@ public final class StorageErrorTranslator {
     private static final String TOO_MANY_OPEN_FILES = "Too many open files";
     private static final String QUOTA = "quota";
 
+    /** RocksDB also reports corruption for a file in a format that it does not know. */
+    private static final String CORRUPTION_ADVICE = "If a newer version of RocksDB has used the directory, go back to"
+            + " that version; otherwise check the disk. " + StorageException.REPLACE_NODE;
+
     /** A disk with less free space than this is considered full. */
     private static final long MIN_USABLE_BYTES = 64 << 10;
 
@@ -81,7 +85,7 @@ public final class StorageErrorTranslator {
                         StorageErrorType.IO,
                         operation + " failed in " + directory + " because a compaction found corrupt data: "
                                 + cause.getMessage()
-                                + ". Check the disk, and start the node with an empty directory",
+                                + ". " + CORRUPTION_ADVICE,
                         cause);
     }
 
@@ -124,8 +128,8 @@ public final class StorageErrorTranslator {
             return new StorageException(
                     StorageErrorType.CORRUPTION,
                     "the database in " + directory
-                            + " is missing, although it existed before; restore the directory, or "
-                            + "start the node with an empty one",
+                            + " is missing, although it existed before. Check that the whole volume is mounted. "
+                            + StorageException.REPLACE_NODE,
                     cause);
         }
         Status.Code code = code(cause.getStatus());
@@ -161,8 +165,7 @@ public final class StorageErrorTranslator {
         return new StorageException(
                 StorageErrorType.CORRUPTION,
                 operation + " found corrupt or missing data in " + directory + ": " + cause.getMessage()
-                        + ". The affected data cannot be read; check the disk, and restore the directory or "
-                        + "start the node with an empty one",
+                        + ". The affected data cannot be read. " + CORRUPTION_ADVICE,
                 cause);
     }
 

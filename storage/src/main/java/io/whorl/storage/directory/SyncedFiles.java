@@ -19,7 +19,7 @@ public final class SyncedFiles {
     private SyncedFiles() {}
 
     /** Replaces a file atomically and durably, by writing a temporary file in the same directory and renaming it. */
-    static void replace(Path file, Path tempFile, byte[] content) throws IOException {
+    public static void replace(Path file, Path tempFile, byte[] content) throws IOException {
         write(tempFile, content);
         Files.move(tempFile, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         syncDirectory(file.getParent());
