@@ -68,6 +68,22 @@ class MonitoringCommandsTest {
         assertThat(tooFew.err()).contains("has 3 of 4 members");
     }
 
+    @Test
+    @Tag("slow")
+    void status_says_that_requests_fail_for_lack_of_a_quorum() {
+        cluster.node(0).bucket("carts", Codec.utf8(), Codec.utf8());
+        cluster.crash(1);
+        cluster.crash(2);
+        String problem = "Reads and writes fail in bucket 'carts'";
+
+        Printed json = runUntilReported(problem, "status", "--json");
+        assertThat(json.err()).contains("No quorum: " + cluster.node(0).address() + " cannot reach", problem);
+        assertThat(json.code()).isEqualTo(5);
+        assertThat(runUntilReported(problem, "status", cluster.node(0).address())
+                        .code())
+                .isEqualTo(7);
+    }
+
     /** A short timeout also limits the connection, so on a busy machine the command can report that instead. */
     private Printed runUntilReported(String obstacle, String... arguments) {
         long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);

@@ -151,6 +151,28 @@ class ConsolePageTest {
                 () -> assertThat(texts("#values")).singleElement().asString().contains("The key has no value"));
     }
 
+    @Test
+    void turns_red_without_a_quorum_and_explains_a_rebuilt_cluster() throws IOException {
+        cluster.node(0).bucket("carts", Codec.utf8(), Codec.utf8());
+        cluster.crash(1);
+        cluster.crash(2);
+        soon.untilAsserted(() -> assertThat(texts(".banner.bad")).singleElement().asString().contains("No quorum"));
+        soon.untilAsserted(() -> assertThat(texts("#health .bad")).hasSize(1));
+        screenshot("quorum");
+
+        try (TestCluster single = TestCluster.start(1);
+                Console bound = Console.builder(single.client()).start()) {
+            browser.get(bound.uri().toString());
+            awaitTexts("#health", "Healthy");
+            single.lose(0);
+            single.restart(0);
+
+            soon.untilAsserted(() -> assertThat(texts("#error").get(0)).contains("another cluster", "restart the"));
+            awaitTexts("#health", "No status");
+            screenshot("rebuilt");
+        }
+    }
+
     private void click(String link) {
         soon.untilAsserted(() -> browser.findElement(By.linkText(link)).click());
     }

@@ -1,12 +1,14 @@
 package io.whorl.console;
 
 import io.whorl.NodeOperations;
+import io.whorl.api.BucketOptions;
 import io.whorl.api.Liveness;
 import io.whorl.api.MemberStatus;
 import io.whorl.api.MoveStatus;
 import io.whorl.api.NodeStatus;
 import io.whorl.api.RingStatus;
 import io.whorl.api.Standing;
+import io.whorl.internal.status.QuorumLoss;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -29,8 +31,10 @@ final class ClusterOverview {
     private final ClusterSource source;
     private final MemberPoller<NodeStatus> statuses;
     private final TrafficHistory traffic;
-    private RingStatus ring;
-    private long ringEpoch;
+    private ClusterLayout layout;
+
+    /** What changes only with the epoch. */
+    private record ClusterLayout(long epoch, RingStatus ring, SortedMap<String, BucketOptions> buckets) {}
 
     /**
      * @param observer the address of the node on which the console runs; empty on a client
@@ -72,16 +76,17 @@ final class ClusterOverview {
                 .sorted(Comparator.comparing(MemberStatus::zone).thenComparing(MemberStatus::address))
                 .map(member -> describe(member, newest, all))
                 .toList();
-        RingStatus current = ring(newest.epoch());
+        ClusterLayout current = layout(newest);
+        List<QuorumLoss> quorumLosses = QuorumLoss.find(all, current.ring(), current.buckets());
         return new ClusterReport(
-                current.clusterName(),
+                current.ring().clusterName(),
                 source.isNode() ? Optional.of(newest.address()) : Optional.empty(),
                 newest.epoch(),
                 members,
-                ranks(current, members),
+                ranks(current.ring(), members),
                 moves(newest, all),
                 newest.slotsLeft(),
-                ClusterWarning.of(members, all, traffic.latest()));
+                ClusterWarning.of(quorumLosses, members, all, traffic.latest()));
     }
 
     /** A member's liveness is the worst that another member reports, so that a network partition is visible. */
@@ -121,15 +126,16 @@ final class ClusterOverview {
         return moves.values();
     }
 
-    private synchronized RingStatus ring(long epoch) {
-        if (ring == null || epoch != ringEpoch) {
-            ring = source.observable().get().values().stream()
-                    .findFirst()
-                    .orElseThrow(() -> new RequestRejection(503, "No member responds."))
-                    .ring();
-            ringEpoch = epoch;
+    private synchronized ClusterLayout layout(NodeStatus newest) {
+        if (layout == null || layout.epoch() != newest.epoch()) {
+            NodeOperations member = source.observable().get().get(newest.nodeId());
+            if (member == null) {
+                throw new RequestRejection(503, newest.address() + " has stopped responding.");
+            }
+            layout = new ClusterLayout(
+                    newest.epoch(), member.ring(), source.buckets().buckets());
         }
-        return ring;
+        return layout;
     }
 
     private static List<List<Integer>> ranks(RingStatus ring, List<MemberReport> members) {

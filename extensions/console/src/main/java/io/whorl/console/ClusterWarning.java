@@ -6,6 +6,7 @@ import io.whorl.api.Liveness;
 import io.whorl.api.Metrics;
 import io.whorl.api.NodeStatus;
 import io.whorl.api.Standing;
+import io.whorl.internal.status.QuorumLoss;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -28,8 +29,15 @@ record ClusterWarning(boolean critical, String problem, String remedy) {
      * @param metrics the latest metrics of the observable members, by id
      */
     static List<ClusterWarning> of(
-            List<ClusterOverview.MemberReport> members, Collection<NodeStatus> statuses, Map<String, Metrics> metrics) {
+            List<QuorumLoss> quorumLosses,
+            List<ClusterOverview.MemberReport> members,
+            Collection<NodeStatus> statuses,
+            Map<String, Metrics> metrics) {
         List<ClusterWarning> warnings = new ArrayList<>();
+        quorumLosses.forEach(loss -> warnings.add(new ClusterWarning(
+                loss.failsRequests(),
+                loss.description(),
+                "Start the missing members with their data, or repair the network.")));
         members.forEach(member -> addLiveness(member, warnings));
         for (NodeStatus status : statuses) {
             addDataProblems(status, warnings);

@@ -28,13 +28,13 @@ import java.util.concurrent.atomic.AtomicInteger;
  * hints; a console on a client shows those of all members. Thread-safe.
  */
 public final class Console implements AutoCloseable {
-    private static final int MAX_HANDLER_THREADS = 8;
-
     private final HttpServer server;
     private final URI uri;
-    private final ExecutorService handlers = Executors.newFixedThreadPool(MAX_HANDLER_THREADS, daemon("http"));
+    private final ExchangeExecutor exchanges = new ExchangeExecutor(daemon("http"));
     private final ExecutorService pollers = Executors.newCachedThreadPool(daemon("poller"));
-    private final ScheduledExecutorService sampler = Executors.newSingleThreadScheduledExecutor(daemon("sampler"));
+    /** One thread for each task, because a sample may wait for the cluster. */
+    private final ScheduledExecutorService timers = Executors.newScheduledThreadPool(2, daemon("timer"));
+
     private final AtomicBoolean closed = new AtomicBoolean();
 
     Console(ClusterSource source, HttpServer server, RequestGuard guard, URI uri, boolean showValues) {
@@ -44,10 +44,12 @@ public final class Console implements AutoCloseable {
         BucketDirectory buckets = new BucketDirectory(source, pollers);
         ClusterOverview overview = new ClusterOverview(source, pollers, traffic);
         server.createContext(
-                "/", new ConsoleHandler(guard, overview, traffic, buckets, new KeyBrowser(buckets, showValues)));
-        server.setExecutor(handlers);
+                "/",
+                new ConsoleHandler(exchanges, guard, overview, traffic, buckets, new KeyBrowser(buckets, showValues)));
+        server.setExecutor(exchanges);
         server.start();
-        sampler.scheduleWithFixedDelay(traffic::sample, 0, TrafficHistory.INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        timers.scheduleWithFixedDelay(traffic::sample, 0, TrafficHistory.INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        timers.scheduleWithFixedDelay(() -> exchanges.closeOverdue(System.nanoTime()), 1, 1, TimeUnit.SECONDS);
     }
 
     /**
@@ -82,8 +84,8 @@ public final class Console implements AutoCloseable {
     public void close() {
         if (closed.compareAndSet(false, true)) {
             server.stop(0);
-            sampler.shutdownNow();
-            handlers.shutdownNow();
+            timers.shutdownNow();
+            exchanges.close();
             pollers.shutdownNow();
         }
     }

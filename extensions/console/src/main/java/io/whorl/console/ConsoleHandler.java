@@ -4,6 +4,7 @@ import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import io.whorl.api.AccessDeniedException;
+import io.whorl.api.BucketMismatchException;
 import io.whorl.api.WhorlException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,6 +23,8 @@ import org.slf4j.LoggerFactory;
 final class ConsoleHandler implements HttpHandler {
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleHandler.class);
     private static final Pattern FILE_NAME = Pattern.compile("[a-z]+\\.(html|css|js|svg)");
+    private static final Pattern NEW_CLIENT =
+            Pattern.compile("close the client and connect a new one(, or restart its application)?");
     private static final Map<String, String> CONTENT_TYPES =
             Map.of("html", "text/html", "css", "text/css", "js", "text/javascript", "svg", "image/svg+xml");
 
@@ -30,6 +33,7 @@ final class ConsoleHandler implements HttpHandler {
             "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
                     + " require-trusted-types-for 'script'";
 
+    private final ExchangeExecutor exchanges;
     private final RequestGuard guard;
     private final ClusterOverview overview;
     private final TrafficHistory traffic;
@@ -47,11 +51,13 @@ final class ConsoleHandler implements HttpHandler {
     }
 
     ConsoleHandler(
+            ExchangeExecutor exchanges,
             RequestGuard guard,
             ClusterOverview overview,
             TrafficHistory traffic,
             BucketDirectory buckets,
             KeyBrowser keys) {
+        this.exchanges = exchanges;
         this.guard = guard;
         this.overview = overview;
         this.traffic = traffic;
@@ -62,7 +68,7 @@ final class ConsoleHandler implements HttpHandler {
     @Override
     public void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
-            ConsoleResponse response = respond(exchange);
+            ConsoleResponse response = exchanges.betweenTransfers(() -> respond(exchange));
             Headers headers = exchange.getResponseHeaders();
             headers.set("Content-Type", response.contentType() + "; charset=utf-8");
             headers.set("Content-Security-Policy", CONTENT_SECURITY_POLICY);
@@ -78,7 +84,7 @@ final class ConsoleHandler implements HttpHandler {
         }
     }
 
-    private ConsoleResponse respond(HttpExchange exchange) throws IOException {
+    private ConsoleResponse respond(HttpExchange exchange) {
         try {
             String path = guard.admit(exchange);
             return route(path, parseQuery(exchange.getRequestURI().getRawQuery()));
@@ -88,12 +94,23 @@ final class ConsoleHandler implements HttpHandler {
             return ConsoleResponse.error(400, "The request is invalid: " + e.getMessage());
         } catch (AccessDeniedException e) {
             return ConsoleResponse.error(403, "The console's certificate lacks a right: " + e.getMessage());
+        } catch (BucketMismatchException e) {
+            return ConsoleResponse.error(409, describe(e));
         } catch (WhorlException e) {
             return ConsoleResponse.error(503, "The cluster could not answer: " + e.getMessage());
-        } catch (RuntimeException e) {
+        } catch (IOException | RuntimeException e) {
             LOG.warn("The console failed to serve a request", e);
             return ConsoleResponse.error(500, "The console failed. Its log has the cause.");
         }
+    }
+
+    /** The bucket of a request was dropped meanwhile, or the console's client finds another cluster than its own. */
+    private static String describe(BucketMismatchException mismatch) {
+        return "The console cannot reach what it has been showing: "
+                + NEW_CLIENT
+                        .matcher(mismatch.getMessage())
+                        .replaceFirst("restart the command or the application that serves this console")
+                + ".";
     }
 
     private ConsoleResponse route(String path, Map<String, String> query) throws IOException {

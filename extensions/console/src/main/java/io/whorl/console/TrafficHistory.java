@@ -1,5 +1,6 @@
 package io.whorl.console;
 
+import io.whorl.api.BucketMismatchException;
 import io.whorl.api.Latencies;
 import io.whorl.api.Metrics;
 import io.whorl.api.RequestKind;
@@ -33,6 +34,9 @@ final class TrafficHistory {
     private final Deque<TrafficSample> samples = new ArrayDeque<>();
     private volatile Map<String, TimedMetrics> previous = Map.of();
 
+    /** Why the last sample failed, if another cluster has taken the place of the console's; null otherwise. */
+    private volatile BucketMismatchException otherCluster;
+
     private record TimedMetrics(long nanoTime, Metrics metrics) {}
 
     /** @param failures the failed requests of the interval, by cause */
@@ -57,6 +61,10 @@ final class TrafficHistory {
         Map<String, TimedMetrics> current;
         try {
             current = poller.poll();
+            otherCluster = null;
+        } catch (BucketMismatchException e) {
+            otherCluster = e;
+            return;
         } catch (RuntimeException e) {
             LOG.debug("The console could not sample the metrics", e);
             return;
@@ -138,8 +146,16 @@ final class TrafficHistory {
         samples.addLast(sample);
     }
 
-    /** Returns the samples, oldest first. */
+    /**
+     * Returns the samples, oldest first.
+     *
+     * @throws BucketMismatchException if another cluster has taken the place of the console's
+     */
     synchronized List<TrafficSample> report() {
+        BucketMismatchException failure = otherCluster;
+        if (failure != null) {
+            throw failure;
+        }
         return List.copyOf(samples);
     }
 

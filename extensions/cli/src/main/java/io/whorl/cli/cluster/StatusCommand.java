@@ -5,12 +5,16 @@ import io.whorl.WhorlClient;
 import io.whorl.api.CountText;
 import io.whorl.api.MemberStatus;
 import io.whorl.api.NodeStatus;
+import io.whorl.api.WhorlException;
 import io.whorl.cli.command.ClusterCommand;
 import io.whorl.cli.command.ExitCodeHandler;
 import io.whorl.cli.command.TextTable;
+import io.whorl.internal.status.QuorumLoss;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -18,11 +22,12 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "status",
         description = "Shows a table of the members, or the detailed status of one member. Exits with 5 if a member"
-                + " does not respond, and with 7 if data is lost, a replica is quarantined, a disk is full, or a"
+                + " does not respond, and with 7 if a quorum or data is lost, a replica is quarantined, a disk is full, or a"
                 + " certificate expires within 14 days.",
         footer = {"", "Examples:", "  whorl status", "  whorl status shop-1:7701", "  whorl status --json"})
 public final class StatusCommand extends ClusterCommand {
     private static final String UNKNOWN = "-";
+    private static final String QUORUM_REMEDY = "Start the missing members with their data, or repair the network.";
 
     @Parameters(arity = "0..1", paramLabel = "NODE", description = "A member's id, id prefix or address.")
     private String node;
@@ -41,15 +46,14 @@ public final class StatusCommand extends ClusterCommand {
             MemberHealth health =
                     MemberHealth.of(client.node(findMember(client, node).nodeId()));
             print(health.status(), health.status());
-            health.problems().forEach(this::remark);
-            return health.problems().isEmpty() ? 0 : ExitCodeHandler.NEEDS_ATTENTION;
+            List<String> problems = problems(client, List.of(health));
+            problems.forEach(this::remark);
+            return problems.isEmpty() ? 0 : ExitCodeHandler.NEEDS_ATTENTION;
         }
         List<MemberReport<MemberHealth>> reports = MemberReport.ofAll(client, MemberHealth::of);
-        List<String> problems = reports.stream()
-                .flatMap(report -> report.response().stream())
-                .flatMap(health -> health.problems().stream())
-                .distinct()
-                .toList();
+        List<String> problems = problems(
+                client,
+                reports.stream().flatMap(report -> report.response().stream()).toList());
         if (isJson()) {
             reports.forEach(report -> print(
                     null,
@@ -65,6 +69,29 @@ public final class StatusCommand extends ClusterCommand {
             return ExitCodeHandler.UNAVAILABLE;
         }
         return problems.isEmpty() ? 0 : ExitCodeHandler.NEEDS_ATTENTION;
+    }
+
+    private static List<String> problems(WhorlClient client, List<MemberHealth> members) {
+        List<NodeStatus> statuses = members.stream().map(MemberHealth::status).toList();
+        return Stream.concat(
+                        quorumLosses(client, statuses).stream().map(loss -> loss.description() + " " + QUORUM_REMEDY),
+                        members.stream().flatMap(health -> health.problems().stream()))
+                .distinct()
+                .toList();
+    }
+
+    private static List<QuorumLoss> quorumLosses(WhorlClient client, List<NodeStatus> statuses) {
+        if (statuses.stream().allMatch(NodeStatus::isHealthy)) {
+            return List.of();
+        }
+        NodeStatus newest = Collections.max(statuses, Comparator.comparingLong(NodeStatus::epoch));
+        try {
+            return QuorumLoss.find(statuses, client.node(newest.nodeId()).ring(), client.buckets());
+        } catch (WhorlException e) {
+            // The member is too old to describe the ring, or has just stopped. The table still shows whom each one
+            // misses.
+            return List.of();
+        }
     }
 
     private void printTable(List<MemberReport<MemberHealth>> reports) {

@@ -1,15 +1,21 @@
 // Requests to the console's server. The paths are relative, so they carry the token of the page's address.
 
+/** Without a limit, a tunnel that hangs would leave the page showing an old state as the current one. */
+const TIMEOUT_MILLIS = 30_000;
+
 /** Returns the JSON of an endpoint, or throws an error whose message is meant for the user. */
 export async function get(endpoint, parameters = {}) {
   let response;
+  let body;
   try {
-    response = await fetch(`api/${endpoint}?${new URLSearchParams(parameters)}`);
+    response = await fetch(`api/${endpoint}?${new URLSearchParams(parameters)}`,
+      { signal: AbortSignal.timeout(TIMEOUT_MILLIS) });
+    body = await response.text();
   } catch {
     throw new Error('The console does not respond. This page shows the last known state, and keeps trying.');
   }
   if (!response.ok) {
-    throw new Error(await response.text());
+    throw new Error(body);
   }
-  return response.json();
+  return JSON.parse(body);
 }
