@@ -3,6 +3,7 @@ package io.whorl.cli.cluster;
 import io.whorl.ClusterMember;
 import io.whorl.WhorlClient;
 import io.whorl.api.AccessDeniedException;
+import io.whorl.api.BucketMismatchException;
 import io.whorl.api.ChangeRefusedException;
 import io.whorl.api.DurationText;
 import io.whorl.api.StartFailedException;
@@ -75,7 +76,7 @@ public final class WaitCommand extends ClusterCommand {
                 return Optional.of("the cluster has " + members.size() + " of " + nodes + " members");
             }
             return awaitThroughAny(client, members);
-        } catch (AccessDeniedException | ChangeRefusedException e) {
+        } catch (AccessDeniedException | BucketMismatchException | ChangeRefusedException e) {
             throw e;
         } catch (WhorlException e) {
             // The time in a member's message is that of one attempt.

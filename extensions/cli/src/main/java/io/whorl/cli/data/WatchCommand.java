@@ -1,6 +1,7 @@
 package io.whorl.cli.data;
 
 import io.whorl.WhorlClient;
+import io.whorl.api.BucketMismatchException;
 import io.whorl.api.Changes;
 import io.whorl.api.KeyEvent;
 import io.whorl.api.Subscription;
@@ -8,6 +9,7 @@ import io.whorl.api.WhorlException;
 import io.whorl.cli.command.ExitCodeHandler.CommandRejectedException;
 import io.whorl.cli.command.StopSignal;
 import io.whorl.cli.data.BucketAdapter.RawChanges;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -22,6 +24,9 @@ import picocli.CommandLine.Option;
         footer = {"", "Examples:", "  whorl watch carts --prefix guest-", "  whorl watch flags --from-beginning --json"
         })
 public final class WatchCommand extends ListingCommand {
+    /** Valid in every kind of bucket, because a plain key ignores the sort part. */
+    private static final RawKey ANY_KEY = new RawKey(new byte[1], Optional.of(new byte[1]));
+
     @Option(names = "--from-beginning", description = "First print the keys that exist.")
     private boolean fromBeginning;
 
@@ -43,10 +48,10 @@ public final class WatchCommand extends ListingCommand {
 
     @Override
     void list(WhorlClient client, String name, BucketAdapter bucket) {
-        watch(client, name, bucket.changes());
+        watch(client, name, bucket, bucket.changes());
     }
 
-    private <V> void watch(WhorlClient client, String name, RawChanges<V> raw) {
+    private <V> void watch(WhorlClient client, String name, BucketAdapter bucket, RawChanges<V> raw) {
         String id = client.bucketIds().get(name);
         EntryPrinter printer = new EntryPrinter(this, name, keyFormat(), ValueFormat.of(base64));
         Predicate<RawKey> selected = keyFilter();
@@ -60,7 +65,7 @@ public final class WatchCommand extends ListingCommand {
                     endOnFailure(() -> printChange(printer, change.key(), raw.valueOf(change)));
                 } else if (event instanceof KeyEvent.Missed<RawKey, V>) {
                     endOnFailure(() -> {
-                        requireSameBucket(client, name, id);
+                        requireSameBucket(client, name, id, bucket);
                         printer.printMissed();
                     });
                 }
@@ -94,17 +99,18 @@ public final class WatchCommand extends ListingCommand {
         }
     }
 
-    /** The stream of a bucket that is dropped ends with a {@code Missed}. */
-    private static void requireSameBucket(WhorlClient client, String name, String id) {
-        String currentId;
+    /** A stream also ends with a {@code Missed}: if its bucket is dropped, or its cluster is rebuilt or rolled back. */
+    private static void requireSameBucket(WhorlClient client, String name, String id, BucketAdapter bucket) {
         try {
-            currentId = client.bucketIds().get(name);
+            if (!Objects.equals(id, client.bucketIds().get(name))) {
+                throw new CommandRejectedException("bucket '" + name + "' was dropped");
+            }
+            // A cluster that was rolled back may have reused the id. Only a request to the bucket reveals that.
+            bucket.get(ANY_KEY);
+        } catch (BucketMismatchException e) {
+            throw e;
         } catch (WhorlException outage) {
             // A member has just reported a drop, if there was one. So this is an outage, which the stream outlasts.
-            return;
-        }
-        if (currentId == null || !currentId.equals(id)) {
-            throw new CommandRejectedException("bucket '" + name + "' was dropped");
         }
     }
 }
