@@ -1,16 +1,16 @@
 package io.whorl.cli;
 
 import io.whorl.cli.command.ExitCodeHandler;
-import io.whorl.cli.command.FileNames;
+import io.whorl.cli.command.OptionText;
 import io.whorl.cli.command.PrivateKeyRedactor;
 import io.whorl.cli.command.Terminal;
 import io.whorl.cli.command.UsageErrorHandler;
-import java.io.PrintWriter;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
+import io.whorl.cli.command.UserEnvironment;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * Assembles the commands of the {@code whorl} program. This class is not API: it is public so that the server's jar can
@@ -26,16 +26,19 @@ public final class CommandTree {
      */
     public static CommandLine ofProcess(List<?> serverCommands) {
         Terminal terminal = Terminal.ofProcess();
-        // Scheduled jobs and containers often have no locale, and Java would then print '?' for non-ASCII characters.
-        Charset charset = terminal.isAttached() ? System.console().charset() : StandardCharsets.UTF_8;
-        return of(terminal, serverCommands)
-                .setOut(new PrintWriter(System.out, true, charset))
-                .setErr(new PrintWriter(System.err, true, charset));
+        return of(terminal, UserEnvironment.ofProcess(), serverCommands)
+                .setOut(terminal.writerTo(System.out))
+                .setErr(terminal.writerTo(System.err));
     }
 
-    /** Like {@link #ofProcess}, with the given terminal. */
+    /** Like {@link #ofProcess}, with the given terminal, and without environment variables or a home directory. */
     public static CommandLine of(Terminal terminal, List<?> serverCommands) {
-        CommandLine line = new CommandLine(new RootCommand(terminal));
+        return of(terminal, UserEnvironment.NONE, serverCommands);
+    }
+
+    /** Like {@link #ofProcess}, with the given terminal and environment. */
+    public static CommandLine of(Terminal terminal, UserEnvironment environment, List<?> serverCommands) {
+        CommandLine line = new CommandLine(new RootCommand(terminal, environment));
         serverCommands.forEach(line::addSubcommand);
         for (String name : MissingServerCommand.NAMES) {
             if (!line.getSubcommands().containsKey(name)) {
@@ -44,17 +47,18 @@ public final class CommandTree {
         }
         line.setExecutionExceptionHandler(new ExitCodeHandler());
         line.setParameterExceptionHandler(PrivateKeyRedactor.guard(new UsageErrorHandler()));
-        line.registerConverter(Path.class, CommandTree::toPath);
+        line.registerConverter(Path.class, argument -> toPath(argument, environment));
         line.setCaseInsensitiveEnumValuesAllowed(true);
         line.setUsageHelpAutoWidth(true);
         line.setExpandAtFiles(false); // a key or a value may start with @
+        line.setPosixClusteredShortOptionsAllowed(false); // or with -h, which must not ask for help
         line.setExecutionStrategy(CommandTree::run);
         return line;
     }
 
-    private static Path toPath(String argument) {
+    private static Path toPath(String argument, UserEnvironment environment) {
         try {
-            return FileNames.toPath(argument);
+            return OptionText.ofArgument(argument).toPath(environment);
         } catch (IllegalArgumentException e) {
             throw new CommandLine.TypeConversionException(e.getMessage());
         }
@@ -70,6 +74,7 @@ public final class CommandTree {
                             "whorl: an argument is not valid text in this locale; run the command with LC_ALL=C.UTF-8");
             return ExitCodeHandler.USAGE;
         }
+        rejectHelpAmongArguments(parsed);
         int code = new CommandLine.RunLast().execute(parsed);
         // Commands check their own output. This covers what picocli prints: help and the version.
         if (code == 0 && line.getOut().checkError()) {
@@ -77,5 +82,30 @@ public final class CommandTree {
             return ExitCodeHandler.REJECTED;
         }
         return code;
+    }
+
+    /**
+     * Among arguments, {@code -h} may be a key, a value or an attempt to name a host. If it printed the help, the command
+     * would do nothing and report success.
+     */
+    private static void rejectHelpAmongArguments(CommandLine.ParseResult parsed) {
+        if (parsed.originalArgs().contains("--help") || parsed.originalArgs().contains("--version")) {
+            return;
+        }
+        List<CommandLine> commands = parsed.asCommandLineList();
+        boolean hasArguments = commands.stream()
+                .map(CommandLine::getParseResult)
+                .anyMatch(result -> !result.matchedPositionals().isEmpty()
+                        || !result.unmatched().isEmpty());
+        Optional<OptionSpec> help = commands.stream()
+                .flatMap(command -> command.getParseResult().matchedOptions().stream())
+                .filter(option -> option.usageHelp() || option.versionHelp())
+                .findFirst();
+        if (hasArguments && help.isPresent()) {
+            throw new CommandLine.ParameterException(
+                    commands.get(commands.size() - 1),
+                    help.get().shortestName() + " means " + help.get().longestName() + ", and takes no arguments. "
+                            + UsageErrorHandler.NOT_AN_OPTION);
+        }
     }
 }

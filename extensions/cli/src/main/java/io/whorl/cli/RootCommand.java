@@ -18,8 +18,9 @@ import io.whorl.cli.cluster.ReplaceCommand;
 import io.whorl.cli.cluster.ReweighCommand;
 import io.whorl.cli.cluster.StatusCommand;
 import io.whorl.cli.cluster.WaitCommand;
+import io.whorl.cli.command.CommandContext;
 import io.whorl.cli.command.Terminal;
-import io.whorl.cli.command.TerminalProvider;
+import io.whorl.cli.command.UserEnvironment;
 import io.whorl.cli.data.BucketCommand;
 import io.whorl.cli.data.DeleteCommand;
 import io.whorl.cli.data.GetCommand;
@@ -79,16 +80,23 @@ import picocli.CommandLine.Command;
                     + " outcome unknown, 7 the cluster needs attention, 8 the node failed. With codes 2 to 5, nothing"
                     + " was changed."
         })
-final class RootCommand implements TerminalProvider {
+final class RootCommand implements CommandContext {
     private final Terminal terminal;
+    private final UserEnvironment environment;
 
-    RootCommand(Terminal terminal) {
+    RootCommand(Terminal terminal, UserEnvironment environment) {
         this.terminal = terminal;
+        this.environment = environment;
     }
 
     @Override
     public Terminal terminal() {
         return terminal;
+    }
+
+    @Override
+    public UserEnvironment environment() {
+        return environment;
     }
 
     /** Provides the version from the jar's manifest. */

@@ -55,6 +55,7 @@ class FileNamesTest {
                         "sh",
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
+                        "-Duser.home=" + directory,
                         "-cp",
                         System.getProperty("java.class.path"),
                         Main.class.getName())
@@ -62,6 +63,7 @@ class FileNamesTest {
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile());
         builder.environment().put("LC_ALL", "C");
+        builder.environment().put("HOME", directory.toString());
         Process process = builder.start();
         try {
             assertThat(process.waitFor(3, TimeUnit.MINUTES)).isTrue();

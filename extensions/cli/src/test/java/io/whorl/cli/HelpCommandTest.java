@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.cli.CommandRunner.Printed;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the commands that need no cluster because they only explain. */
 class HelpCommandTest {
@@ -41,6 +43,42 @@ class HelpCommandTest {
         assertThat(whorl.run("put", "carts", "alice", "--if-absnet").err())
                 .contains("--if-absent")
                 .doesNotContain("then --,");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "put carts alice -hQ7x",
+                "get carts -hello",
+                "get carts -hh",
+                "get carts -h",
+                "put carts alice -h=false",
+                "status -h shop-1",
+                "wait -h shop-1",
+                "-V get carts alice"
+            })
+    void an_argument_that_resembles_a_short_option_is_no_request_for_help(String arguments) {
+        Printed printed = whorl.run(arguments.split(" "));
+
+        assertThat(printed.code()).isEqualTo(2);
+        assertThat(printed.out()).isEmpty();
+        assertThat(printed.err()).contains("then --, then the arguments");
+    }
+
+    @Test
+    void a_word_that_begins_like_a_short_option_is_no_command() {
+        for (Printed printed : List.of(whorl.run("-Verbose"), whorl.run("bucket", "-hV"))) {
+            assertThat(printed.code()).isEqualTo(2);
+            assertThat(printed.err()).contains("Unknown option");
+        }
+    }
+
+    @Test
+    void prints_help_for_the_short_option_alone_and_for_the_long_option_anywhere() {
+        assertThat(whorl.out("put", "-h")).startsWith("Usage: whorl put");
+        assertThat(whorl.out("bucket", "create", "-h")).startsWith("Usage: whorl bucket create");
+        assertThat(whorl.out("put", "carts", "alice", "--help")).startsWith("Usage: whorl put");
+        assertThat(whorl.out("-V")).startsWith("whorl ");
     }
 
     @Test

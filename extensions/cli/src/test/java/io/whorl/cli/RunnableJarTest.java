@@ -9,18 +9,29 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that the runnable jar works without any other class path entries. */
 class RunnableJarTest {
     @Test
-    void contains_all_classes_needed_to_connect() throws Exception {
+    void contains_all_classes_needed_to_connect(@TempDir Path home) throws Exception {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             String at = "127.0.0.1:" + silent.getLocalPort();
-            Process process = new ProcessBuilder(
-                            java, "-jar", "target/whorl.jar", "status", "--at", at, "--timeout", "1")
-                    .redirectErrorStream(true)
-                    .start();
+            ProcessBuilder builder = new ProcessBuilder(
+                            java,
+                            "-Duser.home=" + home,
+                            "-jar",
+                            "target/whorl.jar",
+                            "status",
+                            "--at",
+                            at,
+                            "--timeout",
+                            "1")
+                    .redirectErrorStream(true);
+            builder.environment().keySet().removeIf(name -> name.startsWith("WHORL_"));
+            builder.environment().put("HOME", home.toString());
+            Process process = builder.start();
             String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             assertThat(process.waitFor(1, TimeUnit.MINUTES)).isTrue();
             assertThat(output)

@@ -1,10 +1,12 @@
 package io.whorl.server;
 
 import io.whorl.BucketOperations;
-import io.whorl.cli.command.ExitCodeHandler.CommandRejectedException;
+import io.whorl.cli.command.CommandFailedException;
+import io.whorl.cli.command.ExitCodeHandler;
 import io.whorl.console.Console;
 import io.whorl.core.ring.Address;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.List;
@@ -35,8 +37,19 @@ record ConsoleSettings(Address address, boolean showValues, List<String> hostNam
         try {
             new ServerSocket(address.port(), 1, InetAddress.getByName(address.host())).close();
         } catch (IOException e) {
-            throw new CommandRejectedException("the console cannot listen on " + address + " (" + e.getMessage()
-                    + "); choose another address, or port 0 for any free port");
+            throw new CommandFailedException(
+                    ExitCodeHandler.NODE_FAILED,
+                    "the console cannot listen on " + address + " (" + e.getMessage()
+                            + "); choose another address, or port 0 for any free port");
+        }
+    }
+
+    /** Starts the console of a command that runs nodes, for which a taken port is a failed start. */
+    Console startWithNode(BucketOperations cluster) {
+        try {
+            return start(cluster);
+        } catch (UncheckedIOException e) {
+            throw new CommandFailedException(ExitCodeHandler.NODE_FAILED, e.getMessage());
         }
     }
 

@@ -67,6 +67,7 @@ public final class DevCommand extends PrintingCommand {
         }
         ConsoleSettings console =
                 new ConsoleSettings(new OptionValue("--console", consoleAddress).asAddress(), true, List.of());
+        console.requireFreeAddress();
         try (StopSignal signal = StopSignal.install()) {
             signal.interrupting(this::start).ifPresent(cluster -> serve(cluster, console, signal));
             return 0;
@@ -98,7 +99,7 @@ public final class DevCommand extends PrintingCommand {
     /** On a client, the console shows the traffic of all three nodes, and survives when one of them leaves. */
     private void serveConsole(DevCluster cluster, ConsoleSettings settings, StopSignal signal) {
         try (WhorlClient client = cluster.connect();
-                Console console = settings.start(client)) {
+                Console console = settings.startWithNode(client)) {
             announce(cluster, console.uri());
             signal.awaitOr(cluster.allStopped());
         }

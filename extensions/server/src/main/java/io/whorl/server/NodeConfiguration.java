@@ -26,7 +26,7 @@ record NodeConfiguration(ServerSettings settings) {
         configureAddresses(builder);
         configureTls(builder);
         apply(ServerOption.CLUSTER, value -> builder.clusterName(value.text()));
-        apply(ServerOption.DATA, value -> builder.dataDirectory(value.asPath()));
+        settings.find(ServerOption.DATA).map(OptionValue::asPath).ifPresent(builder::dataDirectory);
         apply(ServerOption.ZONE, value -> builder.zone(value.text()));
         apply(ServerOption.WEIGHT, value -> builder.weight(value.asInt()));
         apply(ServerOption.FOUNDING_NODES, value -> builder.foundingNodes(value.asInt()));
@@ -60,6 +60,11 @@ record NodeConfiguration(ServerSettings settings) {
         if (!settings.has(ServerOption.DATA)) {
             warnings.add("without --data, this node keeps its data in memory, and loses it when it stops");
         }
+        settings.find(ServerOption.DATA)
+                .filter(value -> value.written().namesLiteralFile())
+                .ifPresent(value -> warnings.add(value.origin() + " is taken literally, because the directory '"
+                        + value.asPath().toAbsolutePath() + "' has data; to use the intended name, stop the node and"
+                        + " move that directory there"));
         if (!settings.has(ServerOption.TLS) && !listenAddress().host().matches("localhost|::1|127\\.[\\d.]+")) {
             warnings.add("without --tls, any process that can reach " + listenAddress() + " has all rights");
         }
@@ -99,7 +104,7 @@ record NodeConfiguration(ServerSettings settings) {
         requires(ServerOption.MEMBERS, ServerOption.TLS);
         requires(ServerOption.ACCESS, ServerOption.MEMBERS);
         apply(ServerOption.TLS, value -> builder.tls(tls(value.asPath())));
-        apply(ServerOption.ACCESS, value -> builder.access(value.asPath()));
+        settings.find(ServerOption.ACCESS).map(OptionValue::asPath).ifPresent(builder::access);
     }
 
     private Tls tls(Path certificates) {

@@ -1,6 +1,7 @@
 package io.whorl.server;
 
-import io.whorl.cli.command.FileNames;
+import io.whorl.cli.command.OptionText;
+import io.whorl.cli.command.UserEnvironment;
 import io.whorl.core.ring.Address;
 import io.whorl.transport.tls.SecretRedactor;
 import java.nio.file.Path;
@@ -16,8 +17,9 @@ import java.util.regex.Pattern;
  * The text of one option. Each conversion throws an {@link IllegalArgumentException} that names the text's origin.
  *
  * @param origin the flag, the environment variable, or the property and its file
+ * @param environment supplies the home directory for a path
  */
-record OptionValue(String origin, String text) {
+record OptionValue(String origin, OptionText written, UserEnvironment environment) {
     static final String LOOPBACK = "127.0.0.1";
 
     private static final Pattern AMOUNT = Pattern.compile("(\\d{1,18}) ?([a-z]*)");
@@ -31,24 +33,33 @@ record OptionValue(String origin, String text) {
             "h", ChronoUnit.HOURS,
             "d", ChronoUnit.DAYS);
 
+    /** Creates the value of a flag that is not a path. */
+    OptionValue(String flag, String argument) {
+        this(flag, OptionText.ofArgument(argument), UserEnvironment.NONE);
+    }
+
+    String text() {
+        return written.text();
+    }
+
     int asInt() {
         try {
-            return Integer.parseInt(text);
+            return Integer.parseInt(text());
         } catch (NumberFormatException e) {
             throw invalid("a whole number");
         }
     }
 
     boolean asBoolean() {
-        if (!text.matches("(?i)true|false")) {
+        if (!text().matches("(?i)true|false")) {
             throw invalid("true or false");
         }
-        return Boolean.parseBoolean(text);
+        return Boolean.parseBoolean(text());
     }
 
     /** A kilobyte has 1,024 bytes, as in Spring Boot. */
     long asBytes() {
-        Matcher amount = AMOUNT.matcher(text.toLowerCase(Locale.ROOT));
+        Matcher amount = AMOUNT.matcher(text().toLowerCase(Locale.ROOT));
         if (amount.matches() && SIZE_SHIFTS.containsKey(amount.group(2))) {
             long count = Long.parseLong(amount.group(1));
             int shift = SIZE_SHIFTS.get(amount.group(2));
@@ -60,11 +71,11 @@ record OptionValue(String origin, String text) {
     }
 
     Duration asDuration() {
-        Matcher amount = AMOUNT.matcher(text.toLowerCase(Locale.ROOT));
+        Matcher amount = AMOUNT.matcher(text().toLowerCase(Locale.ROOT));
         try {
             return amount.matches() && TIME_UNITS.containsKey(amount.group(2))
                     ? Duration.of(Long.parseLong(amount.group(1)), TIME_UNITS.get(amount.group(2)))
-                    : Duration.parse(text);
+                    : Duration.parse(text());
         } catch (DateTimeParseException | ArithmeticException e) {
             throw invalid("a time with its unit, such as 500ms, 30s, 2m, 1h or 7d");
         }
@@ -73,29 +84,29 @@ record OptionValue(String origin, String text) {
     /** A port alone means that port on the loopback interface. */
     Address asAddress() {
         try {
-            return Address.parse(text.matches("\\d+") ? LOOPBACK + ":" + text : text);
+            return Address.parse(text().matches("\\d+") ? LOOPBACK + ":" + text() : text());
         } catch (IllegalArgumentException e) {
             throw invalid("HOST:PORT, such as 10.0.0.1:7701 or [::1]:7701");
         }
     }
 
     Path asPath() {
-        if (SecretRedactor.looksLikeKey(text)) {
+        if (SecretRedactor.looksLikeKey(text())) {
             throw invalid("the name of a file, not its content");
         }
         try {
-            return FileNames.toPath(text);
+            return written.toPath(environment);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(origin + " was '" + text + "': " + e.getMessage(), e);
+            throw new IllegalArgumentException(origin + " was '" + text() + "': " + e.getMessage(), e);
         }
     }
 
     String[] asList() {
-        return text.split("\\s*,\\s*");
+        return text().split("\\s*,\\s*");
     }
 
     IllegalArgumentException invalid(String expected) {
         return new IllegalArgumentException(
-                origin + " was '" + SecretRedactor.redact(text) + "'; expected " + expected);
+                origin + " was '" + SecretRedactor.redact(text()) + "'; expected " + expected);
     }
 }

@@ -1,7 +1,8 @@
 package io.whorl.server;
 
 import io.whorl.Whorl;
-import io.whorl.cli.command.ExitCodeHandler.CommandRejectedException;
+import io.whorl.cli.command.CommandFailedException;
+import io.whorl.cli.command.ExitCodeHandler;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -32,14 +33,15 @@ final class ReadyFile implements AutoCloseable {
     static ReadyFile prepare(Path file, Duration timeout) {
         try {
             if (Files.exists(file) && !(Files.isRegularFile(file) && Files.size(file) == 0)) {
-                throw new CommandRejectedException(
+                throw new IllegalArgumentException(
                         "the ready file " + file + " exists and is not an empty file; choose another name");
             }
             Files.deleteIfExists(file);
             Files.delete(Files.createTempFile(file.toAbsolutePath().getParent(), ".whorl", ".probe"));
             return new ReadyFile(file, timeout);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot write the ready file " + file + ": " + e, e);
+            throw new CommandFailedException(
+                    ExitCodeHandler.NODE_FAILED, "cannot write the ready file " + file + ": " + e);
         }
     }
 

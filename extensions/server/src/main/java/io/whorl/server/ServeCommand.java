@@ -64,8 +64,8 @@ public final class ServeCommand extends PrintingCommand {
 
     @Override
     public Integer call() {
-        ServerSettings settings = ServerSettings.read(
-                command.commandLine().getParseResult(), System.getenv(), Optional.ofNullable(config));
+        ServerSettings settings =
+                ServerSettings.read(command.commandLine().getParseResult(), environment(), Optional.ofNullable(config));
         ServerLog.configure(settings.find(ServerOption.LOG_LEVEL));
         NodeConfiguration configuration = new NodeConfiguration(settings);
         WhorlBuilder builder = configuration.builder();
@@ -95,7 +95,7 @@ public final class ServeCommand extends PrintingCommand {
     private int serve(
             Whorl node, Optional<ConsoleSettings> consoleSettings, Optional<ReadyFile> readyFile, StopSignal signal) {
         try (node) {
-            Optional<Console> console = consoleSettings.map(settings -> settings.start(node));
+            Optional<Console> console = consoleSettings.map(settings -> settings.startWithNode(node));
             try {
                 readyFile.ifPresent(file -> file.createWhenNextMayStop(node));
                 announce(node, console.map(Console::uri));

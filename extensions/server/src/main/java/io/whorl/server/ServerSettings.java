@@ -1,18 +1,16 @@
 package io.whorl.server;
 
-import java.io.IOException;
-import java.io.StringReader;
+import io.whorl.cli.command.OptionFile;
+import io.whorl.cli.command.OptionText;
+import io.whorl.cli.command.UserEnvironment;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
@@ -29,17 +27,23 @@ final class ServerSettings {
 
     private final Map<ServerOption, OptionValue> values = new EnumMap<>(ServerOption.class);
     private final List<String> unknownVariables = new ArrayList<>();
+    private final UserEnvironment environment;
 
-    private ServerSettings() {}
+    private ServerSettings(UserEnvironment environment) {
+        this.environment = environment;
+    }
 
-    /** @param config the value of {@code --config} */
-    static ServerSettings read(ParseResult flags, Map<String, String> environment, Optional<Path> config) {
-        ServerSettings settings = new ServerSettings();
-        config.or(() -> Optional.ofNullable(environment.get(CONFIG_VARIABLE))
+    /**
+     * @param config the value of {@code --config}
+     * @throws IllegalArgumentException if the file cannot be read, or an option is unknown or empty
+     */
+    static ServerSettings read(ParseResult flags, UserEnvironment environment, Optional<Path> config) {
+        ServerSettings settings = new ServerSettings(environment);
+        config.or(() -> Optional.ofNullable(environment.variables().get(CONFIG_VARIABLE))
                         .filter(text -> !text.isBlank())
-                        .map(text -> new OptionValue(CONFIG_VARIABLE, text).asPath()))
+                        .map(text -> settings.line(CONFIG_VARIABLE, text).asPath()))
                 .ifPresent(settings::readFile);
-        settings.readEnvironment(environment);
+        settings.readEnvironment();
         settings.readFlags(flags);
         return settings;
     }
@@ -62,39 +66,36 @@ final class ServerSettings {
     }
 
     private void readFile(Path file) {
-        Properties properties = new Properties();
+        Map<String, String> lines;
         try {
-            // A backslash in a Windows path must not start an escape sequence.
-            properties.load(new StringReader(
-                    Files.readString(file).replaceFirst("^\ufeff", "").replace("\\", "\\\\")));
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot read " + file + ": " + e, e);
+            lines = OptionFile.read(file);
+        } catch (UncheckedIOException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
         }
         Map<ServerOption, OptionValue> found = new EnumMap<>(ServerOption.class);
-        for (String name : new TreeSet<>(properties.stringPropertyNames())) {
+        for (String name : lines.keySet()) {
             // If the file is a private key by mistake, its lines are parsed as names, and must not be repeated.
             ServerOption option = ServerOption.named(name)
                     .orElseThrow(() -> new IllegalArgumentException(file + " has an unknown option"
                             + (PROPERTY_NAME.matcher(name).matches() ? " '" + name + "'" : "")
                             + "; expected lines such as listen=10.0.0.1:7701, with the names that 'whorl help serve'"
                             + " lists"));
-            add(
-                    found,
-                    option,
-                    new OptionValue(
-                            name + " in " + file, properties.getProperty(name).strip()));
+            add(found, option, line(name + " in " + file, lines.get(name)));
         }
         values.putAll(found);
     }
 
-    private void readEnvironment(Map<String, String> environment) {
+    private OptionValue line(String origin, String text) {
+        return new OptionValue(origin, OptionText.ofLine(text), environment);
+    }
+
+    private void readEnvironment() {
         Map<ServerOption, OptionValue> found = new EnumMap<>(ServerOption.class);
-        new TreeMap<>(environment).forEach((name, text) -> {
+        new TreeMap<>(environment.variables()).forEach((name, text) -> {
             if (name.startsWith("WHORL_") && !FOREIGN_VARIABLE.matcher(name).matches()) {
                 ServerOption.named(name)
                         .ifPresentOrElse(
-                                option -> add(found, option, new OptionValue(name, text.strip())),
-                                () -> unknownVariables.add(name));
+                                option -> add(found, option, line(name, text)), () -> unknownVariables.add(name));
             }
         });
         values.putAll(found);
@@ -105,7 +106,8 @@ final class ServerSettings {
             OptionSpec flag = flags.matchedOption(option.flag());
             if (flag != null) {
                 Object value = flag.getValue();
-                values.put(option, requireText(new OptionValue(option.flag(), value.toString())));
+                OptionText argument = OptionText.ofArgument(value.toString());
+                values.put(option, requireText(new OptionValue(option.flag(), argument, environment)));
             }
         }
     }

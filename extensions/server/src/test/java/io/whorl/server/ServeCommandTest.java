@@ -8,6 +8,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks how a server's process starts and ends. */
@@ -53,6 +55,28 @@ class ServeCommandTest {
 
         assertThat(server.terminate()).as(server.errors()).isZero();
         assertThat(server.errors()).contains("without --data, this node keeps its data in memory");
+    }
+
+    @Test
+    @EnabledOnOs({OS.LINUX, OS.MAC})
+    void keeps_the_data_of_a_directory_named_tilde_and_stops_in_order_after_hangups() throws Exception {
+        WhorlProcess first = shell.start("serve", "--listen", "0", "--partitions", "4", "--data", "./~/store");
+        String node = first.awaitLine("^ready: node (\\w+)");
+        assertThat(first.terminate()).as(first.errors()).isZero();
+
+        WhorlProcess second = shell.start("serve", "--listen", "0", "--data=~/store", "--ready-file", "ready");
+        assertThat(second.awaitLine("^ready: node (\\w+)")).isEqualTo(node);
+        assertThat(second.errors()).contains("--data is taken literally");
+        assertThat(home.resolve("store")).doesNotExist();
+        OperatorShell.await("the ready file exists", () -> Files.exists(home.resolve("ready")));
+
+        // Under nohup the hangups are ignored. Otherwise SIGTERM is the first signal that could end the process at
+        // once.
+        second.signal("HUP");
+        second.signal("HUP");
+        second.terminate();
+        assertThat(second.errors()).contains("has stopped");
+        assertThat(home.resolve("ready")).doesNotExist();
     }
 
     @Test

@@ -4,14 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whorl.cli.command.CommandFailedException;
+import io.whorl.cli.command.UserEnvironment;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,7 +30,9 @@ class ServerSettingsTest {
     private ServerSettings read(String file, Map<String, String> environment, String... flags) throws IOException {
         Path config = Files.writeString(directory.resolve("server.properties"), file);
         return ServerSettings.read(
-                new CommandLine(ServeCommand.withFlags()).parseArgs(flags), environment, Optional.of(config));
+                new CommandLine(ServeCommand.withFlags()).parseArgs(flags),
+                new UserEnvironment(environment, ""),
+                Optional.of(config));
     }
 
     private static String text(ServerSettings settings, ServerOption option) {
@@ -60,6 +66,7 @@ class ServerSettingsTest {
                     WHORL_MAX_VALUE_SIZE | 4GB        | WHORL_MAX_VALUE_SIZE was '4GB'; expected
                     WHORL_START_TIMEOUT  | 30         | WHORL_START_TIMEOUT was '30'; expected a time with its unit
                     WHORL_TLS            | " "        | WHORL_TLS is empty
+                    WHORL_DATA           | $HOME/x    | WHORL_DATA was '$HOME/x': variables in a file's name
                     WHORL_ACCESS         | access     | WHORL_ACCESS requires --members
                     WHORL_MEMBERS        | *.nodes    | WHORL_MEMBERS requires --tls
                     """)
@@ -67,6 +74,52 @@ class ServerSettingsTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new NodeConfiguration(read("", Map.of(variable, value))).builder())
                 .withMessageStartingWith(message);
+    }
+
+    @Test
+    void every_source_may_have_quotes_and_a_tilde_and_lines_may_have_comments() throws IOException {
+        ServerSettings settings = read(
+                "data = '~/store'  # the large disk\nweight=2 # new hardware\n",
+                Map.of("HOME", directory.toString(), "WHORL_ACCESS", "\"~/access\" # rights"),
+                "--tls=~/node.pem",
+                "--zone=\"east\"");
+
+        assertThat(Stream.of(ServerOption.DATA, ServerOption.ACCESS, ServerOption.TLS))
+                .map(option -> settings.find(option).orElseThrow().asPath())
+                .containsExactly(
+                        directory.resolve("store"), directory.resolve("access"), directory.resolve("node.pem"));
+        assertThat(text(settings, ServerOption.WEIGHT)).isEqualTo("2");
+        assertThat(text(settings, ServerOption.ZONE)).isEqualTo("east");
+    }
+
+    @Test
+    void a_comment_or_a_pair_of_quotes_is_no_value() {
+        for (String line : List.of("tls= # later", "tls=\"\"")) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> read(line, Map.of()))
+                    .withMessageContaining("is empty");
+        }
+    }
+
+    @Test
+    void warns_of_a_data_directory_whose_name_includes_the_comment() throws IOException {
+        Path literal = Files.createDirectory(directory.resolve("store # large"));
+        Files.createFile(literal.resolve("CURRENT"));
+
+        assertThat(new NodeConfiguration(read("data=" + literal, Map.of())).warnings())
+                .singleElement()
+                .asString()
+                .contains("is taken literally", literal.toString());
+    }
+
+    @Test
+    void a_missing_configuration_file_is_an_invalid_option() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> ServerSettings.read(
+                        new CommandLine(ServeCommand.withFlags()).parseArgs(),
+                        new UserEnvironment(Map.of("WHORL_CONFIG", "~/absent"), directory.toString()),
+                        Optional.empty()))
+                .withMessageStartingWith("cannot read " + directory.resolve("absent"));
     }
 
     @Test
@@ -114,7 +167,11 @@ class ServerSettingsTest {
                     .orElseThrow();
 
             assertThat(console.showValues()).isFalse();
-            assertThatThrownBy(console::requireFreeAddress).hasMessageContaining("cannot listen on 127.0.0.1:");
+            assertThatThrownBy(console::requireFreeAddress)
+                    .hasMessageContaining("cannot listen on 127.0.0.1:")
+                    .isInstanceOfSatisfying(
+                            CommandFailedException.class,
+                            failure -> assertThat(failure.exitCode()).isEqualTo(8));
         }
     }
 

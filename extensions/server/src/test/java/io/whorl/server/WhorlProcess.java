@@ -58,6 +58,7 @@ final class WhorlProcess implements AutoCloseable {
         builder.environment().keySet().removeIf(name -> name.startsWith("WHORL_"));
         // The JVM announces these variables on standard error.
         builder.environment().keySet().removeAll(List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"));
+        builder.environment().put("HOME", home.toString());
         builder.environment().putAll(environment);
         Process process = builder.start();
         process.getOutputStream().close();
@@ -119,6 +120,13 @@ final class WhorlProcess implements AutoCloseable {
     int terminate() throws InterruptedException {
         process.toHandle().destroy();
         return awaitExit();
+    }
+
+    /** Sends a signal, such as {@code HUP}. */
+    void signal(String name) throws IOException, InterruptedException {
+        new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid())
+                .start()
+                .waitFor();
     }
 
     String errors() {

@@ -7,15 +7,11 @@ import io.whorl.WhorlClient;
 import io.whorl.api.StartFailedException;
 import io.whorl.cli.command.ExitCodeHandler.CommandRejectedException;
 import io.whorl.transport.tls.TlsException;
-import java.io.IOException;
-import java.io.StringReader;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
+import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
@@ -91,15 +87,14 @@ final class ConnectionOptions {
     }
 
     /** Connects to the cluster. The timeout applies to connecting, and to each request. */
-    WhorlClient connect(Duration responseTimeout) {
-        Properties file = loadConfig();
-        String contacts = setting(at, file, "at");
-        if (contacts == null && isSpare) {
-            throw new IllegalArgumentException(config + " has no line at=HOST:PORT; add one, or pass --to HOST:PORT");
-        } else if (contacts == null) {
-            throw new IllegalArgumentException(
-                    "no cluster address given; pass --at HOST:PORT, or add a line at=HOST:PORT to ~/" + CONFIG_FILE);
-        }
+    WhorlClient connect(Duration responseTimeout, UserEnvironment environment) {
+        Optional<Path> file =
+                Optional.ofNullable(config).or(() -> isSpare ? Optional.empty() : environment.findInHome(CONFIG_FILE));
+        // A file that the user has named says which cluster is meant, so the environment must not override it.
+        ConnectionDefaults defaults = new ConnectionDefaults(
+                config == null && !isSpare ? environment.variables() : Map.of(),
+                file.<Map<String, String>>map(OptionFile::read).orElse(Map.of()));
+        String contacts = defaults.text("at", at).orElseThrow(() -> noAddress(file, environment));
         WhorlBuilder builder = Whorl.builder()
                 .maxValueSize(MAX_VALUE_BYTES)
                 .requestTimeout(responseTimeout)
@@ -110,16 +105,13 @@ final class ConnectionOptions {
             throw new IllegalArgumentException(
                     e.getMessage().replaceFirst("^contactPoints", isSpare ? "--to" : "--at"), e);
         }
-        String name = setting(cluster, file, "cluster");
-        if (name != null) {
-            builder.clusterName(name);
-        }
-        String certificates = setting(tls, file, "tls");
-        if (certificates != null) {
-            Tls encryption = Tls.pem(certificateFile(certificates));
-            String names = setting(members, file, "members");
-            builder.tls(names == null ? encryption : encryption.members(names.split("\\s*,\\s*")));
-        }
+        defaults.text("cluster", cluster).ifPresent(builder::clusterName);
+        defaults.fileName("tls", tls).ifPresent(certificates -> {
+            Tls encryption = Tls.pem(certificateFile(certificates, environment));
+            builder.tls(defaults.text("members", members)
+                    .map(names -> encryption.members(names.split("\\s*,\\s*")))
+                    .orElse(encryption));
+        });
         try {
             return builder.connect();
         } catch (StartFailedException e) {
@@ -127,9 +119,20 @@ final class ConnectionOptions {
         }
     }
 
-    private Path certificateFile(String name) {
+    private IllegalArgumentException noAddress(Optional<Path> file, UserEnvironment environment) {
+        if (isSpare) {
+            return new IllegalArgumentException(config + " has no line at=HOST:PORT; add one, or pass --to HOST:PORT");
+        }
+        return new IllegalArgumentException("no cluster address given; pass --at HOST:PORT, or "
+                + file.map(Path::toString)
+                        .or(() -> environment.home().map(home -> home + File.separator + CONFIG_FILE))
+                        .map(name -> "add a line at=HOST:PORT to " + name)
+                        .orElse("set WHORL_AT"));
+    }
+
+    private Path certificateFile(OptionText name, UserEnvironment environment) {
         try {
-            return FileNames.toPath(name);
+            return name.toPath(environment);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException((isSpare ? "--to-tls: " : "--tls: ") + e.getMessage(), e);
         }
@@ -146,29 +149,5 @@ final class ConnectionOptions {
                 ? new CommandRejectedException(
                         "certificate refused" + (isSpare ? " at the spare: " : ": ") + rejection.group(1))
                 : failure;
-    }
-
-    /** A file that the user has named says which cluster is meant, so the environment must not override it. */
-    private String setting(String option, Properties file, String name) {
-        if (option != null) {
-            return option;
-        }
-        String variable = config == null && !isSpare ? System.getenv("WHORL_" + name.toUpperCase(Locale.ROOT)) : null;
-        String value = variable != null && !variable.isBlank() ? variable : file.getProperty(name);
-        return value == null ? null : value.strip();
-    }
-
-    private Properties loadConfig() {
-        Properties properties = new Properties();
-        Path path = config != null ? config : Path.of(System.getProperty("user.home"), CONFIG_FILE);
-        if (config == null && (isSpare || !Files.exists(path))) {
-            return properties;
-        }
-        try {
-            properties.load(new StringReader(Files.readString(path).replaceFirst("^\ufeff", "")));
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot read " + path + ": " + e, e);
-        }
-        return properties;
     }
 }

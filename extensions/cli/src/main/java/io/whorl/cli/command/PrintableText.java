@@ -2,7 +2,9 @@ package io.whorl.cli.command;
 
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
+import java.nio.charset.Charset;
 import java.nio.charset.CharsetDecoder;
+import java.nio.charset.CharsetEncoder;
 import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -50,6 +52,20 @@ public final class PrintableText {
                 out.append("\\x").append(HEX.toHexDigits(input.get()));
             }
         }
+        return out.toString();
+    }
+
+    /** Escapes the characters that the charset lacks, in a form that is also valid in JSON. */
+    static String encodable(String text, Charset charset) {
+        CharsetEncoder encoder = charset.newEncoder();
+        StringBuilder out = new StringBuilder(text.length());
+        text.codePoints().mapToObj(Character::toString).forEach(character -> {
+            if (encoder.canEncode(character)) {
+                out.append(character);
+            } else {
+                character.chars().forEach(unit -> out.append("\\u").append(HEX.toHexDigits((char) unit)));
+            }
+        });
         return out.toString();
     }
 

@@ -39,7 +39,15 @@ public abstract class PrintingCommand implements Callable<Integer> {
     }
 
     public Terminal terminal() {
-        return ((TerminalProvider) spec.root().userObject()).terminal();
+        return context().terminal();
+    }
+
+    public UserEnvironment environment() {
+        return context().environment();
+    }
+
+    private CommandContext context() {
+        return (CommandContext) spec.root().userObject();
     }
 
     /** Prints {@code text}, or {@code object} as JSON if {@code --json} is given. */

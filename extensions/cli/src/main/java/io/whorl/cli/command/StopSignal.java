@@ -4,30 +4,35 @@ import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandleProxies;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Turns SIGTERM and SIGINT into a request that the command's own thread carries out. With a shutdown hook instead, a
+ * Turns SIGTERM, SIGINT and SIGHUP into a request that the command's own thread carries out. With a shutdown hook instead, a
  * process that has ended in order would exit with 143, which supervisors report as a failure.
+ *
+ * <p>A second SIGTERM or SIGINT ends the process at once. SIGHUP never does, because a terminal that closes can send it
+ * twice, and systemd can send it right after SIGTERM. Under {@code nohup}, the JVM leaves SIGHUP ignored.
  *
  * <p>The JDK's only API for signals is {@code sun.misc.Signal}, in the module {@code jdk.unsupported}. It is called by
  * reflection, because javac's warning about it cannot be suppressed.
  */
 public final class StopSignal implements AutoCloseable {
-    private static final List<String> SIGNALS = List.of("TERM", "INT");
+    private static final List<String> TERMINATING = List.of("TERM", "INT");
+    private static final String HANGUP = "HUP";
 
     private final CompletableFuture<Void> received = new CompletableFuture<>();
-    private final List<Object> previousHandlers = new ArrayList<>();
+    private final Map<String, Object> previousHandlers = new HashMap<>();
     private Thread starting;
 
     private StopSignal() {}
 
-    /** Handles the signals until the first one arrives. A second signal ends the process at once. */
+    /** Handles the signals until it is closed. */
     public static StopSignal install() {
         StopSignal signal = new StopSignal();
         signal.replaceHandlers();
@@ -36,11 +41,12 @@ public final class StopSignal implements AutoCloseable {
 
     private synchronized void replaceHandlers() {
         try {
-            MethodHandle callback = MethodHandles.lookup().bind(this, "onSignal", MethodType.methodType(void.class));
-            Object handler = MethodHandleProxies.asInterfaceInstance(
-                    Class.forName("sun.misc.SignalHandler"), MethodHandles.dropArguments(callback, 0, Object.class));
-            for (String name : SIGNALS) {
-                previousHandlers.add(handle(name, handler));
+            for (String name : TERMINATING) {
+                previousHandlers.put(name, handle(name, handler("onTerminating")));
+            }
+            // Windows has no SIGHUP.
+            if (!System.getProperty("os.name").startsWith("Windows")) {
+                previousHandlers.put(HANGUP, handle(HANGUP, handler("requestStop")));
             }
         } catch (ReflectiveOperationException e) {
             throw new IllegalArgumentException(
@@ -50,6 +56,13 @@ public final class StopSignal implements AutoCloseable {
         }
     }
 
+    /** Returns a signal handler that calls the method of this object with the given name. */
+    private Object handler(String method) throws ReflectiveOperationException {
+        MethodHandle callback = MethodHandles.lookup().bind(this, method, MethodType.methodType(void.class));
+        return MethodHandleProxies.asInterfaceInstance(
+                Class.forName("sun.misc.SignalHandler"), MethodHandles.dropArguments(callback, 0, Object.class));
+    }
+
     /** Installs a handler, and returns the previous one. */
     private static Object handle(String name, Object handler) throws ReflectiveOperationException {
         Class<?> signal = Class.forName("sun.misc.Signal");
@@ -57,10 +70,13 @@ public final class StopSignal implements AutoCloseable {
                 .invoke(null, signal.getConstructor(String.class).newInstance(name), handler);
     }
 
-    private synchronized void onSignal() {
-        close();
-        received.complete(null);
-        if (starting != null) {
+    private synchronized void onTerminating() {
+        TERMINATING.forEach(this::restoreHandler);
+        requestStop();
+    }
+
+    private synchronized void requestStop() {
+        if (received.complete(null) && starting != null) {
             starting.interrupt();
         }
     }
@@ -110,11 +126,14 @@ public final class StopSignal implements AutoCloseable {
     /** Restores the previous handlers. */
     @Override
     public synchronized void close() {
+        List.copyOf(previousHandlers.keySet()).forEach(this::restoreHandler);
+    }
+
+    private void restoreHandler(String name) {
         try {
-            for (int i = 0; i < previousHandlers.size(); i++) {
-                handle(SIGNALS.get(i), previousHandlers.get(i));
+            if (previousHandlers.containsKey(name)) {
+                handle(name, previousHandlers.remove(name));
             }
-            previousHandlers.clear();
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("cannot restore the signal handlers", e);
         }

@@ -2,7 +2,11 @@ package io.whorl.cli.command;
 
 import java.io.Console;
 import java.io.IOException;
+import java.io.PrintStream;
+import java.io.PrintWriter;
 import java.lang.reflect.Method;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -26,7 +30,8 @@ public record Terminal(Optional<UnaryOperator<String>> prompt, boolean showsOutp
     public static Terminal ofProcess() {
         Console console = System.console();
         return console != null && isTerminal(console)
-                ? new Terminal(Optional.of(text -> console.readLine("%s", text)))
+                ? new Terminal(
+                        Optional.of(text -> console.readLine("%s", PrintableText.encodable(text, console.charset()))))
                 : new Terminal(Optional.empty(), isOutputDevice());
     }
 
@@ -50,6 +55,28 @@ public record Terminal(Optional<UnaryOperator<String>> prompt, boolean showsOutp
         } catch (ReflectiveOperationException e) {
             return false;
         }
+    }
+
+    /** Returns a writer for one of the standard streams of the current process. Only a terminal follows the locale. */
+    public PrintWriter writerTo(PrintStream stream) {
+        return writerTo(stream, isAttached() ? System.console().charset() : StandardCharsets.UTF_8);
+    }
+
+    /**
+     * Returns a writer that never replaces a character with a question mark. Java reports ASCII if there is no locale, as
+     * in most containers, whose terminals nevertheless show UTF-8. Any other charset gets escapes for what it lacks.
+     */
+    static PrintWriter writerTo(PrintStream stream, Charset charset) {
+        if (charset.equals(StandardCharsets.UTF_8) || charset.equals(StandardCharsets.US_ASCII)) {
+            return new PrintWriter(stream, true, StandardCharsets.UTF_8);
+        }
+        return new PrintWriter(stream, true, charset) {
+            @Override
+            public void write(String text, int offset, int length) {
+                String escaped = PrintableText.encodable(text.substring(offset, offset + length), charset);
+                super.write(escaped, 0, escaped.length());
+            }
+        };
     }
 
     /** Returns true if a terminal is attached. */

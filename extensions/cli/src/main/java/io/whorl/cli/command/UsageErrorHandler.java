@@ -4,12 +4,16 @@ import java.io.PrintWriter;
 import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.IParameterExceptionHandler;
+import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Reports arguments that cannot be parsed: the problem, any similar names, and where to find help. */
 public final class UsageErrorHandler implements IParameterExceptionHandler {
+    public static final String NOT_AN_OPTION =
+            "If an argument begins with a dash, put the options first, then --, then the arguments.";
+
     @Override
     public int handleParseException(ParameterException failure, String[] arguments) {
         CommandLine command = failure.getCommandLine();
@@ -30,6 +34,10 @@ public final class UsageErrorHandler implements IParameterExceptionHandler {
 
     /** Explains an unknown option that is probably no typo: one before its command, or a key or value with a dash. */
     private static Optional<String> adviceOnDashes(ParameterException failure) {
+        if (failure instanceof MissingParameterException
+                && failure.getCommandLine().getUnmatchedArguments().stream().anyMatch(word -> word.startsWith("-"))) {
+            return Optional.of(NOT_AN_OPTION);
+        }
         if (!(failure instanceof UnmatchedArgumentException unmatched) || !unmatched.isUnknownOption()) {
             return Optional.empty();
         }
@@ -41,6 +49,6 @@ public final class UsageErrorHandler implements IParameterExceptionHandler {
                 && !unmatched.getSuggestions().isEmpty();
         return resemblesOption || command.positionalParameters().isEmpty()
                 ? Optional.empty()
-                : Optional.of("If this is not meant as an option, put the options first, then --, then the arguments.");
+                : Optional.of(NOT_AN_OPTION);
     }
 }

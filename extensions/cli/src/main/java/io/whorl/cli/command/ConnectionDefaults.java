@@ -1,0 +1,59 @@
+package io.whorl.cli.command;
+
+import java.io.IOException;
+import java.io.StringReader;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.regex.Pattern;
+
+/**
+ * Supplies the connection options that have no flag: from an environment variable, or else from the configuration file.
+ *
+ * <p>The file may have the escapes of a Java properties file, such as {@code host\:7701}. In a path they are
+ * resolved only if the result exists. In other values they are resolved unless a backslash precedes a letter or a digit.
+ */
+record ConnectionDefaults(Map<String, String> variables, Map<String, String> file) {
+    private static final Pattern OWN_BACKSLASH =
+            Pattern.compile("(?<!\\\\)(?:\\\\\\\\)*\\\\(?!u\\p{XDigit}{4})\\p{Alnum}");
+
+    /** @param flag the value on the command line; null if there is none */
+    Optional<String> text(String name, String flag) {
+        return given(name, flag)
+                .or(() -> line(name)
+                        .map(value -> OWN_BACKSLASH.matcher(value).find() ? value : unescape(value))
+                        .map(OptionText::ofLine))
+                .map(OptionText::text);
+    }
+
+    /** @param flag the value on the command line; null if there is none */
+    Optional<OptionText> fileName(String name, String flag) {
+        return given(name, flag)
+                .or(() -> line(name)
+                        .map(value -> new OptionText(
+                                unescape(value), OptionText.ofLine(value).text())));
+    }
+
+    private Optional<OptionText> given(String name, String flag) {
+        return Optional.ofNullable(flag)
+                .map(OptionText::ofArgument)
+                .or(() -> Optional.ofNullable(variables.get("WHORL_" + name.toUpperCase(Locale.ROOT)))
+                        .filter(value -> !value.isBlank())
+                        .map(OptionText::ofLine));
+    }
+
+    private Optional<String> line(String name) {
+        return Optional.ofNullable(file.get(name));
+    }
+
+    private static String unescape(String value) {
+        Properties properties = new Properties();
+        try {
+            properties.load(new StringReader("value=" + value));
+            return properties.getProperty("value");
+        } catch (IOException | IllegalArgumentException notAnEscape) {
+            return value;
+        }
+    }
+}
