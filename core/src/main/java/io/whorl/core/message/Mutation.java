@@ -6,6 +6,7 @@ import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.DotSet.DotSetBuilder;
 import io.whorl.core.version.Sibling;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
@@ -35,6 +36,9 @@ public record Mutation(
         Dot touched,
         boolean keepsExpiry,
         boolean returnsTotal) {
+
+    /** A day less than the 36,500 days that callers send, because the clocks of a caller and a node differ. */
+    private static final long MIN_PERMANENT_MILLIS = Duration.ofDays(36_499).toMillis();
 
     /** Creates a write that sets the expiry and returns no total. */
     public Mutation(
@@ -122,6 +126,14 @@ public record Mutation(
      */
     public boolean hasStoredExpiry() {
         return keepsExpiry && !adds;
+    }
+
+    /**
+     * Returns true if the caller has asked for no expiry, where an expiry of 0 would mean that of the bucket or of the
+     * counter. The request is a time to live of 100 years, which a node of an older version takes literally.
+     */
+    public boolean isPermanent(long nowMillis) {
+        return expiry - nowMillis > MIN_PERMANENT_MILLIS && !isTouch() && !hasStoredExpiry();
     }
 
     /** Returns a copy of this add or update that leaves the key's expiry as it is. */

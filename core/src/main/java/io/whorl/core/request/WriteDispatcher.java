@@ -82,12 +82,18 @@ final class WriteDispatcher {
         WriteForwarder.begin(shard, parameters, writes, callback, () -> write(parameters, writes, callback));
     }
 
-    /** Applies the bucket's default expiry to a put that has none of its own. */
+    /** Applies the bucket's default expiry to a put that has none of its own, and has not asked for none. */
     private Mutation withDefaultExpiry(RequestParameters parameters, Mutation write) {
         Optional<Duration> timeToLive = parameters.bucket().options().expireAfter();
-        return timeToLive.isEmpty() || write.isDelete() || write.expiry() != 0 || write.hasStoredExpiry()
-                ? write
-                : write.withExpiry(shard.clock().upper() + timeToLive.get().toMillis());
+        if (timeToLive.isEmpty() || write.isDelete() || write.hasStoredExpiry()) {
+            return write;
+        }
+        long now = shard.clock().upper();
+        if (write.expiry() == 0) {
+            return write.withExpiry(now + timeToLive.get().toMillis());
+        }
+        // The counter's coordinator decides for an add, because an add without an expiry keeps the counter's.
+        return !write.adds() && write.isPermanent(now) ? write.withExpiry(0) : write;
     }
 
     /** Starts or retries a write that has not been applied. */
