@@ -38,16 +38,34 @@ final class ConfiguredNode {
 
     Whorl start(List<WhorlBuilderCustomizer> customizers, ConfiguredBuckets buckets) {
         WhorlBuilder builder = builder();
+        if (BuildTimeRun.neverServes()) {
+            // The customizers are skipped too, because they may set contact points or a data directory.
+            LOG.info("This is a training run or AOT processing: the node runs alone, and keeps its data in memory");
+            return startAndDefineBuckets(builder, List.of(), buckets);
+        }
         boolean standalone = isStandalone(context.getEnvironment());
         if (standalone) {
             LOG.info("{} is set: the node runs alone, and keeps its data in memory", STANDALONE);
         } else {
+            rejectCheckpoint();
             configureAddressesAndStorage(builder);
         }
         customizers.forEach(customizer -> customizer.customize(builder));
         ShutdownInterrupter interrupter = new ShutdownInterrupter();
         try (interrupter) {
             return startAndDefineBuckets(builder, standalone ? List.of() : properties.contactPoints(), buckets);
+        }
+    }
+
+    /** A standalone node is no substitute here, because the restored processes would serve requests with it. */
+    private void rejectCheckpoint() {
+        boolean isolated = !StringUtils.hasText(properties.listen())
+                && properties.contactPoints().isEmpty()
+                && properties.dataDirectory() == null;
+        if (BuildTimeRun.takesCheckpoint() && !isolated) {
+            throw new IllegalStateException("spring.context.checkpoint is set, but a node with an address or a data"
+                    + " directory cannot be part of a checkpoint: every restored process would be the same member."
+                    + " Start without a checkpoint, or use a training run with spring.context.exit=onRefresh");
         }
     }
 
@@ -81,7 +99,7 @@ final class ConfiguredNode {
             builder.contactPoints(properties.contactPoints().toArray(String[]::new));
         }
         applyIfSet(properties.foundingNodes(), builder::foundingNodes);
-        applyIfSet(properties.dataDirectory(), builder::dataDirectory);
+        applyIfSet(properties.dataDirectory(), path -> builder.dataDirectory(DataDirectoryProperty.checked(path)));
         applyIfSet(properties.copyOf(), builder::copyOf);
         applyIfSet(properties.replaces(), builder::replaces);
         applyIfSet(properties.access(), builder::access);

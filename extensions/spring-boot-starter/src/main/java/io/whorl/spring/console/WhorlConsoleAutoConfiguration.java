@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
@@ -20,6 +21,8 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.context.support.DefaultLifecycleProcessor;
+import org.springframework.core.SpringProperties;
 
 /**
  * Serves the console if {@code whorl.console.enabled} is true. The console starts after the node, and is closed before
@@ -40,7 +43,8 @@ public class WhorlConsoleAutoConfiguration {
                     "whorl.console.enabled",
                     true,
                     "The console is not on the class path. Add the dependency io.whorl:whorl-console, in the version of"
-                            + " the starter, or set whorl.console.enabled=false.");
+                            + " the starter, or set whorl.console.enabled=false. An application that is a Java module"
+                            + " also needs \"requires io.whorl.console;\".");
         };
     }
 
@@ -53,6 +57,9 @@ public class WhorlConsoleAutoConfiguration {
         @Lazy(false)
         @ConditionalOnMissingBean
         Console whorlConsole(Whorl node, ConsoleProperties properties) {
+            if (isTrainingRun()) {
+                return Console.start(node, "127.0.0.1", 0);
+            }
             try {
                 return Console.builder(node)
                         .listen(properties.host(), properties.port())
@@ -67,7 +74,11 @@ public class WhorlConsoleAutoConfiguration {
 
         @Bean(destroyMethod = "close")
         @Lazy(false)
+        @Nullable
         ConsoleAddressFile whorlConsoleAddressFile(Console console, ConsoleProperties properties) {
+            if (isTrainingRun()) {
+                return null;
+            }
             Optional<Path> target = Optional.ofNullable(properties.addressFile())
                     .filter(name -> !name.isBlank())
                     .map(Path::of);
@@ -85,6 +96,12 @@ public class WhorlConsoleAutoConfiguration {
                     console.uri().getAuthority(),
                     file.path());
             return file;
+        }
+
+        /** A training run must not take the port or the address file of an instance that runs on the same machine. */
+        private static boolean isTrainingRun() {
+            return DefaultLifecycleProcessor.ON_REFRESH_VALUE.equalsIgnoreCase(
+                    SpringProperties.getProperty(DefaultLifecycleProcessor.EXIT_PROPERTY_NAME));
         }
     }
 }
