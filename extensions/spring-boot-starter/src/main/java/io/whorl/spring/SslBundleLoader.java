@@ -1,7 +1,14 @@
 package io.whorl.spring;
 
 import io.whorl.Tls;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.Key;
+import java.security.KeyStore;
+import java.security.KeyStoreException;
 import java.util.concurrent.Callable;
+import javax.net.ssl.KeyManagerFactory;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.ssl.JksSslBundleProperties;
 import org.springframework.boot.autoconfigure.ssl.PemSslBundleProperties;
 import org.springframework.boot.autoconfigure.ssl.PropertiesSslBundle;
@@ -10,9 +17,9 @@ import org.springframework.boot.autoconfigure.ssl.SslProperties;
 import org.springframework.boot.io.ApplicationResourceLoader;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
-import org.springframework.boot.ssl.SslManagerBundle;
 import org.springframework.context.ApplicationContext;
 import org.springframework.core.io.ResourceLoader;
+import org.springframework.util.StringUtils;
 
 /**
  * Loads the current content of an SSL bundle each time the node requests it.
@@ -50,9 +57,42 @@ final class SslBundleLoader implements Callable<Tls.Managers> {
     }
 
     @Override
-    public Tls.Managers call() {
-        SslManagerBundle managers = current().getManagers();
-        return new Tls.Managers(managers.getKeyManagerFactory(), managers.getTrustManagerFactory());
+    public Tls.Managers call() throws GeneralSecurityException, IOException {
+        SslBundle bundle = current();
+        return new Tls.Managers(keyManagers(bundle), bundle.getManagers().getTrustManagerFactory());
+    }
+
+    /**
+     * Spring applies {@code key.alias} only to the server's side of a connection, and a node also opens connections. So
+     * the managers get a key store that has no other key.
+     */
+    private static KeyManagerFactory keyManagers(SslBundle bundle) throws GeneralSecurityException, IOException {
+        String alias = bundle.getKey().getAlias();
+        KeyStore store = bundle.getStores().getKeyStore();
+        if (!StringUtils.hasText(alias) || store == null) {
+            return bundle.getManagers().getKeyManagerFactory();
+        }
+        if (!store.isKeyEntry(alias)) {
+            throw new KeyStoreException("its key store has no private key with the alias '" + alias + "' (key.alias)");
+        }
+        char[] password = keyPassword(bundle);
+        Key key = store.getKey(alias, password);
+        if (key.getEncoded() == null) {
+            // A hardware module does not reveal its keys.
+            return bundle.getManagers().getKeyManagerFactory();
+        }
+        KeyStore selected = KeyStore.getInstance("PKCS12");
+        selected.load(null, null);
+        selected.setKeyEntry(alias, key, password, store.getCertificateChain(alias));
+        KeyManagerFactory managers = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        managers.init(selected, password);
+        return managers;
+    }
+
+    private static char @Nullable [] keyPassword(SslBundle bundle) {
+        String own = bundle.getKey().getPassword();
+        String password = own != null ? own : bundle.getStores().getKeyStorePassword();
+        return password == null ? null : password.toCharArray();
     }
 
     private SslBundle current() {

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.Whorl;
 import io.whorl.api.Metrics;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -87,8 +89,16 @@ class SslBundleLoaderTest {
                 .withPropertyValues("whorl.listen=127.0.0.1:0", "whorl.partitions=16", "whorl.tls.bundle=shop");
     }
 
+    private static X509KeyManager keysOf(SslBundleLoader loader) {
+        try {
+            return (X509KeyManager) loader.call().keys().getKeyManagers()[0];
+        } catch (GeneralSecurityException | IOException e) {
+            throw new AssertionError(e);
+        }
+    }
+
     private static String subject(SslBundleLoader loader) {
-        X509KeyManager keys = (X509KeyManager) loader.call().keys().getKeyManagers()[0];
+        X509KeyManager keys = keysOf(loader);
         X509Certificate own = keys.getCertificateChain(keys.chooseServerAlias("EC", null, null))[0];
         return own.getSubjectX500Principal().getName();
     }
@@ -114,6 +124,48 @@ class SslBundleLoaderTest {
                     registry.updateBundle("shop", registry.getBundle("store"));
                     assertThat(subject(loader)).isEqualTo("CN=second");
                 });
+    }
+
+    @Test
+    void the_alias_selects_the_key_for_both_sides_of_a_connection() throws Exception {
+        KeyStore.PasswordProtection password = new KeyStore.PasswordProtection(PASSWORD.toCharArray());
+        KeyStore both = KeyStore.getInstance("PKCS12");
+        both.load(null, null);
+        for (String name : List.of("first", "second")) {
+            KeyStore single =
+                    KeyStore.getInstance(directory.resolve(name + ".p12").toFile(), password.getPassword());
+            both.setEntry(name, single.getEntry("shop", password), password);
+        }
+        try (OutputStream out = Files.newOutputStream(directory.resolve("both.p12"))) {
+            both.store(out, password.getPassword());
+        }
+
+        for (String alias : List.of("first", "second")) {
+            withBundles()
+                    .withPropertyValues(
+                            "spring.ssl.bundle.jks.store.keystore.location=" + directory.resolve("both.p12"),
+                            "spring.ssl.bundle.jks.store.key.alias=" + alias)
+                    .run(context -> {
+                        X509KeyManager keys = keysOf(new SslBundleLoader("store", context));
+                        assertThat(keys.getClientAliases("EC", null)).containsExactly(alias);
+                        assertThat(keys.getServerAliases("EC", null)).containsExactly(alias);
+                    });
+        }
+    }
+
+    @Test
+    void a_pem_bundle_may_have_an_alias() throws IOException {
+        withNode()
+                .withPropertyValues("spring.ssl.bundle.pem.shop.key.alias=Node")
+                .run(context -> assertThat(subject(new SslBundleLoader("shop", context)))
+                        .isEqualTo("CN=first"));
+    }
+
+    @Test
+    void the_error_names_an_unknown_alias() throws IOException {
+        withNode()
+                .withPropertyValues("whorl.tls.bundle=store", "spring.ssl.bundle.jks.store.key.alias=typo")
+                .run(context -> assertThat(context.getStartupFailure()).hasStackTraceContaining("alias 'typo'"));
     }
 
     @Test
