@@ -102,6 +102,6 @@ final class CacheBound {
     }
 
     private static boolean belongsToCache(String key) {
-        return CacheBucket.isEntry(key) || new StoredCacheKey(key).equals(WhorlCaches.NAME_KEY);
+        return CacheBucket.isEntry(key) || new StoredCacheKey(key).equals(CacheNameStore.KEY_IN_CACHE);
     }
 }

@@ -6,8 +6,6 @@ import io.whorl.api.Codec;
 import io.whorl.api.WhorlException;
 import io.whorl.api.WriteOptions;
 import io.whorl.spring.ConfiguredBuckets;
-import io.whorl.spring.cache.CacheKeyCodec.StoredCacheKey;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -44,11 +42,9 @@ public final class WhorlCaches implements CacheManager, DisposableBean {
     private static final int BACKGROUND_THREADS = 4;
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(10);
 
-    /** The key under which a bucket stores its cache's name, if the bucket's name contains a hash. */
-    static final StoredCacheKey NAME_KEY = new StoredCacheKey("name");
-
     private final Whorl node;
     private final ConfiguredBuckets buckets;
+    private final CacheNameStore storedNames;
     private final Codec<Object> valueCodec;
     private final Set<String> fixedNames;
     private final boolean evictOnly;
@@ -69,6 +65,7 @@ public final class WhorlCaches implements CacheManager, DisposableBean {
             boolean evictOnly) {
         this.node = node;
         this.buckets = buckets;
+        this.storedNames = new CacheNameStore(node);
         this.valueCodec = valueCodec;
         this.fixedNames = Set.copyOf(fixedNames);
         this.evictOnly = evictOnly;
@@ -139,12 +136,7 @@ public final class WhorlCaches implements CacheManager, DisposableBean {
         Bucket<Object, byte[]> bucket = node.bucket(bucketName, new CacheKeyCodec(), Codec.bytes());
         bound.apply();
         if (!bucketName.equals(buckets.cachePrefix() + name)) {
-            // Only the listing of names reads this key, and it has a fallback, so a failure is harmless.
-            bucket.with(WriteOptions.defaults().expireAfter(ConfiguredBuckets.MAX_EXPIRY))
-                    .async()
-                    .put(NAME_KEY, name.getBytes(StandardCharsets.UTF_8))
-                    .exceptionally(failure -> null)
-                    .join();
+            storedNames.store(bucketName, name);
         }
         Bucket<Object, byte[]> expiring = buckets.cacheExpiry(bucketName)
                 .map(expiry -> bucket.with(WriteOptions.defaults().expireAfter(expiry)))
@@ -180,7 +172,7 @@ public final class WhorlCaches implements CacheManager, DisposableBean {
     private void listClusterCaches() {
         Map<String, String> namesByBucket = new HashMap<>();
         node.buckets().forEach((bucket, options) -> {
-            if (buckets.isCache(bucket, options)) {
+            if (buckets.isCache(bucket, options) && !bucket.equals(CacheNameStore.BUCKET)) {
                 namesByBucket.put(bucket, cacheName(bucket));
             }
         });
@@ -196,21 +188,11 @@ public final class WhorlCaches implements CacheManager, DisposableBean {
         if (!ConfiguredBuckets.endsWithHash(alias)) {
             return alias;
         }
-        Optional<String> known = buckets.cacheOfBucket(bucket)
+        return buckets.cacheOfBucket(bucket)
                 .or(() -> Optional.ofNullable(clusterNames.get(bucket)))
-                .filter(name -> !name.equals(alias));
-        if (known.isPresent()) {
-            return known.get();
-        }
-        try {
-            return node.bucket(bucket, new CacheKeyCodec(), Codec.bytes())
-                    .get(NAME_KEY)
-                    .map(bytes -> new String(bytes, StandardCharsets.UTF_8))
-                    .orElse(alias);
-        } catch (WhorlException e) {
-            LOG.debug("The name of the cache in the bucket '{}' cannot be read", bucket, e);
-            return alias;
-        }
+                .filter(name -> !name.equals(alias))
+                .or(() -> storedNames.find(bucket))
+                .orElse(alias);
     }
 
     /** Waits up to ten seconds for the writes that event loops have deferred, so that a shutdown loses no eviction. */
