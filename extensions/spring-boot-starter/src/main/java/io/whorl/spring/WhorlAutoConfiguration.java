@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
@@ -95,6 +96,13 @@ public class WhorlAutoConfiguration {
             packages.addAll(AutoConfigurationPackages.get(beans));
         }
         return new JavaSerializationCodec(packages, beans.getBeanClassLoader(), beans);
+    }
+
+    /** Returns the codec that sessions and caches use. The starter's own codec verifies what it writes. */
+    @Bean(defaultCandidate = false)
+    @Lazy
+    Codec<Object> whorlVerifiedObjectCodec(@Qualifier("whorlObjectCodec") Codec<Object> codec) {
+        return codec instanceof JavaSerializationCodec ? codec : new VerifyingObjectCodec(codec);
     }
 
     /** Registers the node's metrics if Micrometer is present, as it is with the actuator. */

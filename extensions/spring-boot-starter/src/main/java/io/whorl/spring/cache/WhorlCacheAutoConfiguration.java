@@ -43,7 +43,7 @@ public class WhorlCacheAutoConfiguration {
     WhorlCaches cacheManager(
             Whorl node,
             ConfiguredBuckets buckets,
-            @Qualifier("whorlObjectCodec") Codec<Object> objects,
+            @Qualifier("whorlVerifiedObjectCodec") Codec<Object> objects,
             Environment environment) {
         Binder binder = Binder.get(environment);
         return new WhorlCaches(

@@ -42,7 +42,7 @@ final class SessionRepositoryFactory {
     SessionRepositoryFactory(
             Whorl node,
             WhorlProperties properties,
-            @Qualifier("whorlObjectCodec") Codec<Object> attributeCodec,
+            @Qualifier("whorlVerifiedObjectCodec") Codec<Object> attributeCodec,
             ObjectProvider<SessionIdGenerator> ids,
             Environment environment,
             ApplicationEventPublisher events) {
