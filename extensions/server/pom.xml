@@ -62,6 +62,33 @@
   <build>
     <plugins>
       <plugin>
+        <!-- Vulnerability scanners recognize a bundled library by its pom.properties, which some libraries lack. -->
+        <artifactId>maven-resources-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>bundled</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>copy-resources</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/bundled</outputDirectory>
+              <propertiesEncoding>UTF-8</propertiesEncoding>
+              <resources>
+                <resource>
+                  <directory>src/main/bundled</directory>
+                  <filtering>true</filtering>
+                </resource>
+                <resource>
+                  <directory>../cli/src/main/bundled</directory>
+                  <filtering>true</filtering>
+                </resource>
+              </resources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-shade-plugin</artifactId>
         <executions>
           <execution>
@@ -87,6 +114,12 @@
                     <exclude>module-info.class</exclude>
                     <exclude>META-INF/versions/*/module-info.class</exclude>
                     <exclude>META-INF/MANIFEST.MF</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <!-- The jar for x86_64 has the same files. -->
+                  <artifact>io.netty:netty-transport-native-epoll:*:linux-aarch_64</artifact>
+                  <excludes>
                     <exclude>META-INF/maven/**</exclude>
                   </excludes>
                 </filter>
@@ -102,6 +135,19 @@
                 <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
                   <resource>META-INF/LICENSE</resource>
                   <file>${maven.multiModuleProjectDirectory}/LICENSE</file>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/maven/info.picocli/picocli/pom.properties</resource>
+                  <file>${project.build.directory}/bundled/picocli.properties</file>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/maven/org.rocksdb/rocksdbjni/pom.properties</resource>
+                  <file>${project.build.directory}/bundled/rocksdbjni.properties</file>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <!-- Only the profile "release" writes this file. The transformer skips it if it is missing. -->
+                  <resource>META-INF/sbom/whorl-server.cdx.json</resource>
+                  <file>${project.build.directory}/bom.json</file>
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <mainClass>io.whorl.server.ServerMain</mainClass>
