@@ -89,6 +89,9 @@
     <whorl.doclint.packages>io.whorl,io.whorl.*</whorl.doclint.packages>
     <!-- Overridden by each published module. -->
     <whorl.module.name>io.whorl.unnamed</whorl.module.name>
+    <!-- A module with a descriptor sets this to "verify", and declares exec-maven-plugin. It also sets
+         maven.jar.forceCreation, which drops the descriptor that the previous build added. -->
+    <whorl.phase.module-info>none</whorl.phase.module-info>
 
     <!-- JaCoCo adds its agent to this property when it is enabled. -->
     <argLine/>
@@ -458,6 +461,51 @@
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
           <version>3.6.2</version>
+          <!-- Adds src/main/module/module-info.java to the finished jar. This runs after Javadoc, which would otherwise
+               expect modular sources. -->
+          <executions>
+            <execution>
+              <id>compile-module-info</id>
+              <phase>${whorl.phase.module-info}</phase>
+              <goals>
+                <goal>exec</goal>
+              </goals>
+              <configuration>
+                <executable>${java.home}/bin/javac</executable>
+                <classpathScope>compile</classpathScope>
+                <arguments>
+                  <argument>-Xlint:-requires-transitive-automatic</argument>
+                  <argument>--release</argument>
+                  <argument>${maven.compiler.release}</argument>
+                  <argument>--module-path</argument>
+                  <classpath/>
+                  <argument>--patch-module</argument>
+                  <argument>${whorl.module.name}=${project.build.outputDirectory}</argument>
+                  <argument>-d</argument>
+                  <argument>${project.build.directory}/module</argument>
+                  <argument>${project.basedir}/src/main/module/module-info.java</argument>
+                </arguments>
+              </configuration>
+            </execution>
+            <execution>
+              <id>add-module-info</id>
+              <phase>${whorl.phase.module-info}</phase>
+              <goals>
+                <goal>exec</goal>
+              </goals>
+              <configuration>
+                <executable>${java.home}/bin/jar</executable>
+                <arguments>
+                  <argument>--update</argument>
+                  <argument>--date=${project.build.outputTimestamp}</argument>
+                  <argument>--file=${project.build.directory}/${project.build.finalName}.jar</argument>
+                  <argument>-C</argument>
+                  <argument>${project.build.directory}/module</argument>
+                  <argument>module-info.class</argument>
+                </arguments>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
       </plugins>
     </pluginManagement>
@@ -756,8 +804,9 @@
             <artifactId>cyclonedx-maven-plugin</artifactId>
             <executions>
               <execution>
+                <!-- Before packaging, because the runnable jars contain their SBOMs. -->
                 <id>sbom</id>
-                <phase>package</phase>
+                <phase>prepare-package</phase>
                 <goals>
                   <goal>makeBom</goal>
                 </goals>

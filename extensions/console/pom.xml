@@ -18,6 +18,8 @@
 
   <properties>
     <whorl.module.name>io.whorl.console</whorl.module.name>
+    <whorl.phase.module-info>verify</whorl.phase.module-info>
+    <maven.jar.forceCreation>true</maven.jar.forceCreation>
     <!-- The folder of src/ that has the tests to run. -->
     <console.tests>test</console.tests>
     <selenium.version>4.51.0</selenium.version>
@@ -71,6 +73,12 @@
   <build>
     <testSourceDirectory>src/${console.tests}/java</testSourceDirectory>
     <testOutputDirectory>target/${console.tests}-classes</testOutputDirectory>
+    <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+      </plugin>
+    </plugins>
   </build>
 
   <profiles>

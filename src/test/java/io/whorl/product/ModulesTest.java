@@ -12,13 +12,18 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests an application that is a Java module, and one on a minimal Java runtime, as described in docs/operating/configuration.md.
@@ -26,6 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 @Tag("slow")
 class ModulesTest {
+    private static final Pattern INTERNAL_IMPORT =
+            Pattern.compile("import (?:static )?(io\\.whorl\\.internal[a-z.]*)\\.[A-Z]");
     private static final String DESCRIPTOR = "module shop { requires io.whorl; }";
     private static final String APPLICATION = """
             package shop;
@@ -46,6 +53,29 @@ class ModulesTest {
             }
             """;
 
+    /** Is formatted with the statement that uses an optional module. */
+    private static final String APPLICATION_WITH_EXTENSION = """
+            package shop;
+
+            import io.whorl.Whorl;
+            import io.whorl.api.Codec;
+            import java.nio.file.Path;
+            import java.time.Instant;
+            import java.util.Optional;
+
+            public class Shop {
+                record Order(Optional<Instant> at) {}
+
+                public static void main(String[] arguments) throws Exception {
+                    try (Whorl node = Whorl.builder().partitions(16).start()) {
+                        node.bucket("carts", Codec.utf8(), Codec.utf8()).put("alice", "book");
+                        %s;
+                        System.out.println("done in " + Shop.class.getModule());
+                    }
+                }
+            }
+            """;
+
     @TempDir
     Path directory;
 
@@ -57,7 +87,7 @@ class ModulesTest {
                 .filter(entry -> Path.of(entry)
                         .getFileName()
                         .toString()
-                        .matches("(whorl-(core|storage|transport|[0-9])|netty|rocksdbjni|slf4j).*(?<!tests)\\.jar"))
+                        .matches("(whorl-|jackson|netty|rocksdbjni|slf4j).*(?<!tests)\\.jar"))
                 .toList();
         boolean described = ModuleFinder.of(jars.stream().map(Path::of).toArray(Path[]::new))
                 .find("io.whorl")
@@ -68,22 +98,60 @@ class ModulesTest {
 
     @Test
     void an_application_module_needs_to_require_only_whorl() throws Exception {
-        compile("--module-path", DESCRIPTOR);
+        compile("--module-path", DESCRIPTOR, APPLICATION);
         String path = String.join(File.pathSeparator, jars) + File.pathSeparator + directory.resolve("classes");
         assertThat(run("--module-path", path, "--module", "shop/shop.Shop")).contains("book in module shop");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            backup  | io.whorl.backup.Export.of(node).bucket("carts", Path.of(arguments[0]))
+            console | io.whorl.console.Console.start(node, "127.0.0.1", 0).close()
+            json    | io.whorl.json.JsonCodec.of(Order.class).encode(new Order(Optional.of(Instant.EPOCH)))
+            testkit | io.whorl.testkit.TestCluster.start(1).close()
+            """)
+    void an_optional_module_brings_the_modules_that_it_needs(String module, String statement) throws Exception {
+        String descriptor = "open module shop { requires io.whorl; requires io.whorl." + module + "; }";
+        compile("--module-path", descriptor, APPLICATION_WITH_EXTENSION.formatted(statement));
+        String path = String.join(File.pathSeparator, jars) + File.pathSeparator + directory.resolve("classes");
+        assertThat(run("--module-path", path, "--module", "shop/shop.Shop")).contains("done in module shop");
+    }
+
+    /** The compiler does not check this, because it compiles the descriptors apart from the other sources. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "testkit",
+                "extensions/backup",
+                "extensions/console",
+                "extensions/json",
+                "extensions/micrometer",
+                "extensions/spring-boot-starter"
+            })
+    void whorl_exports_the_internal_packages_that_an_optional_module_imports(String module) throws Exception {
+        String descriptor = Files.readString(Path.of("../../whorl/src/main/module/module-info.java"));
+        try (Stream<Path> files = Files.walk(Path.of("../..", module, "src/main/java"))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                INTERNAL_IMPORT
+                        .matcher(Files.readString(file))
+                        .results()
+                        .forEach(match ->
+                                assertThat(descriptor).as("for %s", file).contains("exports " + match.group(1) + ";"));
+            }
+        }
+    }
+
     @Test
     void three_jdk_modules_are_enough() throws Exception {
-        compile("--class-path", null);
+        compile("--class-path", null, APPLICATION);
         String path = String.join(File.pathSeparator, jars) + File.pathSeparator + directory.resolve("classes");
         String modules = "java.base,java.logging,jdk.unsupported";
         assertThat(run("--limit-modules", modules, "--class-path", path, "shop.Shop"))
                 .contains("book in unnamed module");
     }
 
-    private void compile(String pathOption, String descriptor) throws Exception {
-        Path source = Files.writeString(directory.resolve("Shop.java"), APPLICATION);
+    private void compile(String pathOption, String descriptor, String application) throws Exception {
+        Path source = Files.writeString(directory.resolve("Shop.java"), application);
         List<String> arguments = List.of(
                 pathOption,
                 String.join(File.pathSeparator, jars),

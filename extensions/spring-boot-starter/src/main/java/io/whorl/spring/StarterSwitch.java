@@ -6,8 +6,9 @@ import org.springframework.boot.autoconfigure.AutoConfigurationMetadata;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.EnvironmentAware;
 import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
 
-/** Excludes all auto-configurations of the starter if {@code whorl.enabled} is false. */
+/** Excludes all auto-configurations of the starter if {@code whorl.enabled} is false, and fails early if they cannot work. */
 final class StarterSwitch implements AutoConfigurationImportFilter, EnvironmentAware {
     private static final String STARTER = StarterSwitch.class.getPackageName() + ".";
 
@@ -16,6 +17,17 @@ final class StarterSwitch implements AutoConfigurationImportFilter, EnvironmentA
     @Override
     public void setEnvironment(Environment environment) {
         enabled = Binder.get(environment).bind("whorl.enabled", Boolean.class).orElse(true);
+        if (enabled) {
+            requireWhorl(StarterSwitch.class.getClassLoader());
+        }
+    }
+
+    /** The starter is an automatic module, because Spring Boot's modules differ by version. So it cannot require Whorl. */
+    static void requireWhorl(ClassLoader classLoader) {
+        if (!ClassUtils.isPresent("io.whorl.Whorl", classLoader)) {
+            throw new IllegalStateException("the starter cannot find the module io.whorl. If the application is a Java"
+                    + " module, add \"requires io.whorl;\" to its module-info.java; otherwise add io.whorl:whorl");
+        }
     }
 
     @Override
