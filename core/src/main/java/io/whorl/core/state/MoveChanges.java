@@ -132,6 +132,9 @@ final class MoveChanges {
 
     private Optional<Move> move(int partition, List<NodeId> list, ListStep step) {
         if (step instanceof PreferenceListSteps.ReplaceStep replace) {
+            if (addsFirst(partition, list, replace.incoming())) {
+                return move(partition, list, new PreferenceListSteps.AddStep(replace.incoming()));
+            }
             NodeId outgoing = list.get(replace.rank());
             boolean lost = draft.has(outgoing, Member.MembershipStatus.REMOVED);
             MovePhase phase = lost ? MovePhase.EXCLUDED : MovePhase.COPYING;
@@ -149,6 +152,19 @@ final class MoveChanges {
                     null));
         }
         return Optional.empty();
+    }
+
+    /**
+     * Returns true if a new replica node gets a slot of its own instead of taking one over, because the partition still
+     * has fewer than N slots. If the node took over one of two slots and was then lost, the partition's registers would
+     * lose their majority. The slot of a lost member is rebuilt first, because an added slot needs R sources.
+     */
+    private boolean addsFirst(int partition, List<NodeId> list, NodeId incoming) {
+        int[] slotCounts = draft.distinctSlotCounts(partition);
+        int targetSize = draft.target.orElseThrow().preferenceList(partition).size();
+        return list.size() < Math.min(slotCounts[slotCounts.length - 1], targetSize)
+                && !list.contains(incoming)
+                && list.stream().noneMatch(node -> draft.has(node, Member.MembershipStatus.REMOVED));
     }
 
     private MovePhase removalPhase(NodeId outgoing) {
