@@ -78,8 +78,7 @@ public final class ChangeSubmitter {
                 level,
                 options.timeoutNanos(),
                 callback,
-                remainingNanos -> next.accept(
-                        new CoordinatorOptions(options.quorum(), options.quorums(), remainingNanos, options.zones())));
+                remainingNanos -> next.accept(options.withTimeout(remainingNanos)));
     }
 
     /** Asks the voters for a change. The callback receives the state that contains the change, on the cluster lane. */

@@ -30,6 +30,11 @@ public record CoordinatorOptions(int quorum, Optional<Quorums> quorums, long tim
         return new CoordinatorOptions(quorum, Optional.empty(), timeoutNanos);
     }
 
+    /** Returns these options with another timeout. */
+    public CoordinatorOptions withTimeout(long nanos) {
+        return new CoordinatorOptions(quorum, quorums, nanos, zones);
+    }
+
     /** Returns true if only replica nodes count toward the quorum. The request's setting overrides the bucket's. */
     public boolean isStrict(BucketDefinition bucket) {
         return quorums.orElse(bucket.options().quorums()) == Quorums.STRICT;

@@ -1,6 +1,6 @@
 package io.whorl.core.coordinate;
 
-/** The exponential backoff that a request applies before it retries nodes that were overloaded. */
+/** The exponential backoff that a request applies before it retries nodes that were overloaded or catching up. */
 public final class OverloadBackoff {
     private static final long MIN_DELAY_NANOS = 20_000_000L;
     private static final long MAX_DELAY_NANOS = 500_000_000L;

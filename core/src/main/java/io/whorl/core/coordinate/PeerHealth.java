@@ -77,6 +77,11 @@ public final class PeerHealth {
         return isUnresponsive(peer) && network.isQuiet(peer, QUIET_NANOS);
     }
 
+    /** See {@link PeerNetwork#isExpected}. */
+    public boolean isExpected(NodeId peer) {
+        return network.isExpected(peer);
+    }
+
     /** Returns the round-trip time of the last probe that the peer answered, or 0 if it has answered none. */
     long roundTripNanos(NodeId peer) {
         return network.roundTripNanos(peer);

@@ -10,6 +10,12 @@ public interface PeerNetwork {
     /** Returns true if the node is connected, not shutting down, and not marked dead. Always true for this node. */
     boolean isReachable(NodeId node);
 
+    /**
+     * Returns true if the node is reachable, or may be starting together with this node: this node has just started,
+     * has not been connected to it yet, and has not marked it dead.
+     */
+    boolean isExpected(NodeId node);
+
     /** Returns true if the node is suspected, or does not respond to this node's probes. */
     boolean isSuspected(NodeId node);
 

@@ -268,22 +268,8 @@ public final class ReplicaRecovery {
                 .toList();
     }
 
-    /**
-     * Returns the number of peers to catch up with. A slot whose owner is lost has no data, and may itself be waiting
-     * to be rebuilt from this replica.
-     */
     private int requiredPeers(Replica replica) {
-        ReplicaSlots slots = slots(replica);
-        // A slot that is being removed still has the writes that it acknowledged. An excluded slot cannot be pulled
-        // from, and is rebuilt from this replica among others, so the two must not wait for each other.
-        int others = Math.min(
-                slots.readSlotCount() - 1,
-                hasExcludedSlot(slots) ? peers(replica).size() : Integer.MAX_VALUE);
-        return Math.min(slots.readSlotCount() - slots.writeQuorum() + 1, others);
-    }
-
-    private static boolean hasExcludedSlot(ReplicaSlots slots) {
-        return slots.readers().size() < slots.readSlotCount();
+        return slots(replica).sourcesForCatchUp(shard.self());
     }
 
     /** Returns the current slots. The bucket's N, R and W may have changed since the replica was opened. */

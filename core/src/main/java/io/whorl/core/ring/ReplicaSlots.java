@@ -136,6 +136,20 @@ public final class ReplicaSlots {
     }
 
     /**
+     * Returns the number of peers with which a replica that may have lost acknowledged writes must catch up. With m
+     * slots it is m−W+1, because fewer peers might all lack such a write, but at most the number of other readers.
+     *
+     * <p>A slot that is being removed still has the writes that it acknowledged. An excluded slot cannot be pulled
+     * from, and is rebuilt from the replica among others, so the two must not wait for each other.
+     *
+     * @param node the node that has the replica
+     */
+    public int sourcesForCatchUp(NodeId node) {
+        int otherReaders = readers.size() - (isReader(node) ? 1 : 0);
+        return Math.min(readSlotCount - writeQuorum + 1, Math.min(readSlotCount - 1, otherReaders));
+    }
+
+    /**
      * Returns the number of complete slots from which the owner of an added slot must copy the replica: R, but at most
      * the number of readers. Each source must first have reached the epoch in which the move began.
      *

@@ -22,6 +22,11 @@ public final class ConnectionTable {
     /** When the last message of each node arrived. */
     private final Map<NodeId, AtomicLong> lastMessageAt = new ConcurrentSkipListMap<>();
 
+    /** When each node last connected. */
+    private final Map<NodeId, Long> connectedAt = new ConcurrentSkipListMap<>();
+
+    private volatile Long latestConnectionAt;
+
     /** A draining incarnation, and whether new requests must avoid it. */
     private record DrainingPeer(long incarnation, boolean avoided) {}
 
@@ -32,7 +37,25 @@ public final class ConnectionTable {
 
     public void onConnected(NodeId node, long incarnation, long now) {
         lastMessageAt.put(node, new AtomicLong(now));
+        connectedAt.put(node, now);
+        latestConnectionAt = now;
         incarnations.put(node, incarnation);
+    }
+
+    /** Returns true if the node has been connected at any time since this node started. */
+    public boolean hasEverConnected(NodeId node) {
+        return connectedAt.containsKey(node);
+    }
+
+    /** Returns true if any node has connected since the given instant. */
+    public boolean hasConnectionSince(long instant) {
+        Long latest = latestConnectionAt;
+        return latest != null && latest - instant >= 0;
+    }
+
+    /** Returns true if the node has connected since the given instant, is still connected, and is not avoided. */
+    public boolean hasConnectionSince(NodeId node, long instant) {
+        return availableIncarnation(node) != null && connectedAt.get(node) - instant >= 0;
     }
 
     public void onDisconnected(NodeId node, long incarnation) {

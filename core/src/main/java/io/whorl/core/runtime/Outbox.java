@@ -18,7 +18,11 @@ public final class Outbox implements PeerNetwork {
     /** The bit that is set in the request ids of forwarded requests. */
     private static final long FORWARD_BIT = 1L << 62;
 
+    /** For how long after its start a node expects members that it has not been connected to yet. */
+    private static final long START_NANOS = 10_000_000_000L;
+
     private final NodeContext context;
+    private final long startedAt;
     private final LivenessTable liveness;
     private final ConnectionTable connections;
     private final AtomicLong requests = new AtomicLong();
@@ -27,6 +31,7 @@ public final class Outbox implements PeerNetwork {
 
     public Outbox(NodeContext context, LivenessTable liveness, ConnectionTable connections) {
         this.context = context;
+        this.startedAt = context.ports().cluster().nanoTime();
         this.liveness = liveness;
         this.connections = connections;
     }
@@ -44,6 +49,16 @@ public final class Outbox implements PeerNetwork {
     @Override
     public boolean isReachable(NodeId peer) {
         return peer.equals(context.id()) || (connections.availableIncarnation(peer) != null && !liveness.isDead(peer));
+    }
+
+    @Override
+    public boolean isExpected(NodeId peer) {
+        return isReachable(peer) || (isStarting() && !connections.hasEverConnected(peer) && !liveness.isDead(peer));
+    }
+
+    /** Returns true during the first seconds of this incarnation. */
+    public boolean isStarting() {
+        return context.ports().cluster().nanoTime() - startedAt < START_NANOS;
     }
 
     @Override

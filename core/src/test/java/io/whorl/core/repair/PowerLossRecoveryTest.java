@@ -8,9 +8,14 @@ import io.whorl.api.NodeEvent;
 import io.whorl.api.Quorums;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.config.NodeOptions;
+import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.ReadResult;
+import io.whorl.core.coordinate.read.QuorumScan.ScanRange;
+import io.whorl.core.coordinate.read.QuorumScan.ScanResult;
 import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.request.KeyRequest.ReadRequest;
+import io.whorl.core.request.KeyRequest.ScanRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine.PreviousShutdown;
@@ -53,6 +58,68 @@ class PowerLossRecoveryTest {
         assertThat(nodes.get(2).events).hasAtLeastOneElementOfType(NodeEvent.ReplicaCaughtUp.class);
         assertThat(nodes.get(2).values(bucket, "k", 3)).containsExactly("v");
         assertThat(nodes.get(2).storage.entries(Space.META).keySet()).noneMatch(key -> key.bytes()[0] == 'd');
+    }
+
+    @Test
+    void the_first_reads_and_scans_after_a_power_loss_of_all_nodes_wait_for_the_replicas() {
+        start(STRICT);
+        restartAfterPowerLoss(nodes);
+        world.loses = PowerLossRecoveryTest::isRepair;
+        List<RecordingCallback<ReadResult>> reads =
+                nodes.stream().map(node -> node.read(bucket, "k", 0)).toList();
+        RecordingCallback<ScanResult> scan = scan(nodes.get(0));
+        world.run(1_000);
+        assertThat(reads).noneMatch(RecordingCallback::isDone);
+        assertThat(scan.isDone()).isFalse();
+
+        world.loses = message -> false;
+        world.until(() -> scan.isDone() && reads.stream().allMatch(RecordingCallback::isDone));
+        assertThat(reads).allSatisfy(read -> assertThat(read.result.siblings()).hasSize(1));
+        assertThat(scan.result.entries()).hasSize(1);
+    }
+
+    @Test
+    void a_read_waits_for_a_node_that_starts_a_moment_later() {
+        start(STRICT);
+        restartAfterPowerLoss(nodes.subList(0, 2));
+        RecordingCallback<ReadResult> read = nodes.get(0).read(bucket, "k", 0);
+        world.run(1_000);
+        nodes.get(2).start();
+        world.until(read::isDone);
+        assertThat(read.failure).isNull();
+    }
+
+    @Test
+    void reads_and_scans_fail_at_once_if_the_replicas_lack_the_peers_to_catch_up_with() {
+        start(STRICT);
+        restartAfterPowerLoss(nodes.subList(0, 2));
+        world.run(10_000);
+        RecordingCallback<ReadResult> read = nodes.get(0).read(bucket, "k", 0);
+        RecordingCallback<ScanResult> scan = scan(nodes.get(0));
+        world.run(100);
+        assertThat(read.failure.detail()).contains("has not caught up");
+        assertThat(scan.failure.detail()).contains("has not caught up");
+    }
+
+    /** Cuts the power of all nodes, and starts the given ones. They exchange no repair until they are ready. */
+    private void restartAfterPowerLoss(List<WorldNode> restarted) {
+        nodes.forEach(WorldNode::crash);
+        world.loses = PowerLossRecoveryTest::isRepair;
+        restarted.forEach(WorldNode::start);
+        world.until(() -> restarted.stream().allMatch(node -> node.ready));
+        world.loses = message -> false;
+    }
+
+    private RecordingCallback<ScanResult> scan(WorldNode node) {
+        int partition = new ReadRequest(WorldNode.bytes("k"))
+                .partition(bucket, node.node.state().orElseThrow().ring());
+        RecordingCallback<ScanResult> callback = new RecordingCallback<>();
+        node.node.submit(
+                bucket,
+                new ScanRequest(partition, new ScanRange(new byte[0], null, 10, true)),
+                CoordinatorOptions.of(0, 6 * WorldNode.TIMEOUT),
+                callback);
+        return callback;
     }
 
     @Test

@@ -48,9 +48,9 @@ import java.util.Set;
  *     R have responded, a value is missing     → ASKING a node that reported its dot for the value
  *     R have responded, all values are here    → FINISHED: the caller is notified, and stale replicas are repaired
  *     a slot is about to move, or has moved    → AWAITING_EPOCH
- *     too few nodes can respond                → BACKING_OFF if a node was overloaded, else FINISHED with a failure
+ *     too few nodes can respond                → BACKING_OFF if a node is overloaded or catching up, else FINISHED
  * AWAITING_EPOCH   as ASKING, but too few responses do not fail the read: the epoch with the new slots is on its way
- * BACKING_OFF      the read waits for overloaded nodes to recover
+ * BACKING_OFF      the read waits for overloaded nodes to recover, or for replicas to catch up ({@link CatchUpForecast})
  *     the backoff is over                      → ASKING, from the beginning
  * in any phase but FINISHED
  *     the shard learns of newer slots          → ASKING, from the beginning
@@ -129,6 +129,8 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
     private String bucketMismatch;
     /** Whether a node, or the connection to it, was overloaded. */
     private boolean overloaded;
+    /** A node whose replica is catching up after a power loss; null if there is none. */
+    private NodeId catchingUp;
 
     private long backoffNanos;
 
@@ -211,6 +213,7 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
         timerCount = 0;
         phase = GetPhase.ASKING;
         overloaded = false;
+        catchingUp = null;
         tally = ReadTally.of(params.readQuorum(shard));
         replicaNodes = slots.readers();
         PlantedBugs bugs = shard.bugs();
@@ -376,6 +379,7 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
             replace(self);
         } else if (params.strict() && !localReplica.get().servesStrictReads()) {
             lastRejection = localReplica.get().unhealthyReason();
+            catchingUp = self;
             replace(self);
         } else if (isPresenceOnly()) {
             addResponse(self, localReplica.get().presence(params.key()).filled());
@@ -456,6 +460,7 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
         } else {
             lastRejection = reason;
             overloaded |= rejection.reason() == RejectionReason.OVERLOADED;
+            catchingUp = rejection.reason() == RejectionReason.NOT_CAUGHT_UP ? from : catchingUp;
             bucketMismatch = rejection.reason() == RejectionReason.BUCKET_MISMATCH
                     ? "node " + from + ": " + rejection.detail()
                     : bucketMismatch;
@@ -487,7 +492,7 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
                 || (verdict == QuorumVerdict.IMPOSSIBLE && phase == GetPhase.AWAITING_EPOCH)) {
             return;
         }
-        if (verdict == QuorumVerdict.IMPOSSIBLE && overloaded && bucketMismatch == null) {
+        if (verdict == QuorumVerdict.IMPOSSIBLE && bucketMismatch == null && isShortageTemporary()) {
             backOff();
             return;
         }
@@ -503,7 +508,14 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
         }
     }
 
-    /** Restarts the read after a backoff, because overload is temporary. */
+    private boolean isShortageTemporary() {
+        return overloaded
+                || (catchingUp != null
+                        && CatchUpForecast.isWorthWaiting(
+                                shard, params, catchingUp, OverloadBackoff.nextDelay(backoffNanos)));
+    }
+
+    /** Restarts the read after a backoff. */
     private void backOff() {
         if (phase == GetPhase.BACKING_OFF) {
             return;

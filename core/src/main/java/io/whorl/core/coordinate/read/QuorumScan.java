@@ -4,6 +4,7 @@ import io.whorl.api.Outcome;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.coordinate.InFlightRequest;
+import io.whorl.core.coordinate.OverloadBackoff;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.RequestCompletion;
 import io.whorl.core.coordinate.RequestFailures;
@@ -59,7 +60,8 @@ import java.util.Set;
  * has replaced.
  *
  * <p>A replica node that rejects the scan, disconnects or is late is replaced by the next one. The scan restarts when
- * the shard learns of an epoch in which the slots have changed. A scan does not read hints: writes that a network
+ * the shard learns of an epoch in which the slots have changed, and after a backoff if it lacks a replica that is
+ * overloaded or catching up ({@link CatchUpForecast}). A scan does not read hints: writes that a network
  * partition has left on fallback nodes appear once they have been handed off.
  */
 public final class QuorumScan implements InFlightRequest {
@@ -88,6 +90,13 @@ public final class QuorumScan implements InFlightRequest {
     private long hedgeDelayNanos;
     private NodeId valueSource;
     private boolean awaitsEpoch;
+    /** Whether a node, or the connection to it, was overloaded. */
+    private boolean overloaded;
+    /** A node whose replica is catching up after a power loss; null if there is none. */
+    private NodeId catchingUp;
+
+    private boolean backingOff;
+    private long backoffNanos;
     private Lane.Timer timer;
     private String lastRejection = "";
 
@@ -202,6 +211,9 @@ public final class QuorumScan implements InFlightRequest {
         candidates.clear();
         valueSource = null;
         awaitsEpoch = false;
+        overloaded = false;
+        catchingUp = null;
+        backingOff = false;
         List<NodeId> silent = new ArrayList<>();
         for (NodeId replicaNode : slots.readers()) {
             if (replicaNode.equals(shard.self())) {
@@ -221,8 +233,8 @@ public final class QuorumScan implements InFlightRequest {
         for (int i = 0; i < required; i++) {
             askNext();
         }
-        decide();
         scheduleHedge();
+        decide();
     }
 
     private boolean askNext() {
@@ -243,7 +255,7 @@ public final class QuorumScan implements InFlightRequest {
                 range.keys(),
                 !range.values(),
                 range.descending());
-        if (!(next.equals(shard.self()) ? scanLocally(scan) : shard.send(next, scan) == SendResult.SENT)) {
+        if (!(next.equals(shard.self()) ? scanLocally(scan) : send(next, scan))) {
             return askNext();
         }
         asked.add(next);
@@ -251,12 +263,26 @@ public final class QuorumScan implements InFlightRequest {
         return true;
     }
 
+    private boolean send(NodeId node, ReplicaMessage.ScanKeys scan) {
+        SendResult result = shard.send(node, scan);
+        overloaded |= result == SendResult.FULL;
+        return result == SendResult.SENT;
+    }
+
     private boolean scanLocally(ReplicaMessage.ScanKeys scan) {
         Optional<Replica> localReplica = shard.replica(params.replicaId());
-        if (localReplica.isEmpty()
-                || !localReplica.get().servesStrictReads()
-                || shard.hasStopped(params.replicaId().partition())) {
-            lastRejection = "this node's replica is incomplete or about to move";
+        if (shard.hasStopped(params.replicaId().partition())) {
+            lastRejection = "this node's slot is about to move";
+            awaitsEpoch = true;
+            return false;
+        }
+        if (localReplica.isEmpty()) {
+            lastRejection = "this node's replica is not complete";
+            return false;
+        }
+        if (!localReplica.get().servesStrictReads()) {
+            lastRejection = localReplica.get().unhealthyReason();
+            catchingUp = shard.self();
             return false;
         }
         return StorageFailure.runUnlessQuarantined(
@@ -269,8 +295,8 @@ public final class QuorumScan implements InFlightRequest {
         timer = shard.schedule(hedgeDelayNanos, () -> {
             if (!completion.isDeregistered()) {
                 askNext();
-                decide();
                 scheduleHedge();
+                decide();
             }
         });
     }
@@ -286,6 +312,8 @@ public final class QuorumScan implements InFlightRequest {
             lastRejection = "node " + from + " responded with " + rejection.reason() + " (" + rejection.detail() + ")";
             awaitsEpoch |=
                     rejection.reason() == RejectionReason.STALE_EPOCH || rejection.reason() == RejectionReason.MOVING;
+            overloaded |= rejection.reason() == RejectionReason.OVERLOADED;
+            catchingUp = rejection.reason() == RejectionReason.NOT_CAUGHT_UP ? from : catchingUp;
             replace(from);
         }
         decide();
@@ -343,7 +371,19 @@ public final class QuorumScan implements InFlightRequest {
                 // Responses from before and after an actor retirement cannot be merged.
                 begin(shard, params, range, callback);
             }
-        } else if (asked.size() < required && candidates.isEmpty() && !awaitsEpoch) {
+        } else if (asked.size() < required && candidates.isEmpty() && !awaitsEpoch && !backingOff) {
+            backOffOrFail();
+        }
+    }
+
+    private void backOffOrFail() {
+        backoffNanos = OverloadBackoff.nextDelay(backoffNanos);
+        if (overloaded
+                || (catchingUp != null && CatchUpForecast.isWorthWaiting(shard, params, catchingUp, backoffNanos))) {
+            backingOff = true;
+            timer.cancel();
+            timer = shard.schedule(backoffNanos, this::restart);
+        } else {
             fail(RequestFailures.rejected(required, "the scan", required - asked.size(), lastRejection));
         }
     }

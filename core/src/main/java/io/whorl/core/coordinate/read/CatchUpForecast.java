@@ -1,0 +1,29 @@
+package io.whorl.core.coordinate.read;
+
+import io.whorl.core.coordinate.RequestParameters;
+import io.whorl.core.coordinate.ShardContext;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.ReplicaSlots;
+
+/**
+ * Decides whether a strict read or a scan waits for replicas that are catching up after a power loss. Catching up takes
+ * a moment if the replica's peers are running, and does not end while they are not.
+ */
+final class CatchUpForecast {
+    private CatchUpForecast() {}
+
+    /**
+     * Returns true if enough of the replica's peers are expected, and the request has time for another attempt. Without
+     * that time the request fails with the replica's rejection, which says more than a timeout.
+     *
+     * @param behind a node whose replica has rejected the request because it has not caught up
+     * @param delayNanos the delay before the next attempt
+     */
+    static boolean isWorthWaiting(ShardContext shard, RequestParameters params, NodeId behind, long delayNanos) {
+        ReplicaSlots slots = params.slots(shard);
+        long expectedPeers = slots.readers().stream()
+                .filter(node -> !node.equals(behind) && shard.peers().isExpected(node))
+                .count();
+        return expectedPeers >= slots.sourcesForCatchUp(behind) && 2 * delayNanos < params.remainingNanos(shard);
+    }
+}
