@@ -1,6 +1,7 @@
 package io.whorl.core.membership;
 
 import io.whorl.core.agreement.AgreementStore;
+import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.state.ClonedClusterState;
@@ -18,7 +19,7 @@ public final class CopiedCluster {
 
     /**
      * Reassigns storage from the original cluster to the new one, in one batch. Does nothing if the storage is empty or
-     * already belongs to the new cluster.
+     * already belongs to the new cluster. A node that knows of its own removal becomes the only member.
      *
      * @param original the name of the cluster that was copied
      * @param name the name of the new cluster
@@ -37,15 +38,20 @@ public final class CopiedCluster {
                             + identity.get().clusterName() + "', but copyOf names '" + original
                             + "': name the cluster that was copied, or correct the data directory");
         }
-        UnaryOperator<ClusterState> copied = state -> ClonedClusterState.of(state, name);
+        NodeId node = identity.get().node();
+        boolean isFormerMember =
+                store.state().filter(known -> known.removed().contains(node)).isPresent();
+        UnaryOperator<ClusterState> copied = known -> isFormerMember
+                ? ClonedClusterState.ofFormerMember(known, name, node)
+                : ClonedClusterState.of(known, name);
         Optional<ClusterState> state = store.state().map(copied);
         WriteBatch batch = new WriteBatch();
-        store.replace(batch, new NodeIdentity(identity.get().node(), name), state);
+        store.replace(batch, new NodeIdentity(node, name), state);
         new AgreementStore(storage).replace(batch, copied);
         storage.apply(batch);
         LOG.info(
                 "The data of node {} is a copy from the cluster '{}'; it belongs to the cluster '{}' ({}) from now on",
-                identity.get().node(),
+                node,
                 original,
                 name,
                 state.map(ClusterState::id));

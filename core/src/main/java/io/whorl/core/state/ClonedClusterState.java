@@ -1,10 +1,16 @@
 package io.whorl.core.state;
 
+import io.whorl.core.placement.Placement;
+import io.whorl.core.ring.Address;
 import io.whorl.core.ring.ClusterId;
 import io.whorl.core.ring.KeyHash;
+import io.whorl.core.ring.Layout;
 import io.whorl.core.ring.Member;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.Ring;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Derives the state of a separate cluster that is created from copied data directories.
@@ -36,6 +42,30 @@ public final class ClonedClusterState {
                 original.buckets(),
                 original.layout(),
                 original.voters(),
+                original.retirement(),
+                original.level());
+    }
+
+    /**
+     * Returns the state of a cluster whose only member is a former member of the original. That node owns every
+     * partition, and so serves whatever its directory still contains.
+     *
+     * @param original a state in which the node is removed
+     */
+    public static ClusterState ofFormerMember(ClusterState original, String name, NodeId node) {
+        List<Member> members =
+                List.of(Member.of(node, new Address("unknown", 0)).withoutAddress());
+        Ring ring = Placement.plan(members, original.ring().partitions(), Optional.empty());
+        return new ClusterState(
+                id(original.id(), name + " " + node),
+                original.lineage(),
+                name,
+                original.epoch(),
+                members,
+                List.of(),
+                original.buckets(),
+                Layout.stable(ring, original.epoch()),
+                List.of(node),
                 original.retirement(),
                 original.level());
     }
