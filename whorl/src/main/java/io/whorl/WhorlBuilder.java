@@ -265,6 +265,10 @@ public final class WhorlBuilder {
      * from every member, which moves as little data as possible. The lost member must be marked dead, and is removed as
      * by {@link Whorl#remove}. This option takes effect when the node joins, and is ignored on later starts.
      *
+     * <p>A node without data that starts at the address of a disconnected member replaces that member even without this
+     * option, unless that would give up the last replica of some data on the member's disk, or a majority of a
+     * register's replicas. In that case the node does not start.
+     *
      * @param nodeId the {@linkplain Whorl#nodeId id} of the lost member: sixteen hexadecimal digits
      */
     public WhorlBuilder replaces(String nodeId) {
@@ -296,7 +300,8 @@ public final class WhorlBuilder {
      * all members responds to it. From a minute to a year. By default no member is removed automatically.
      *
      * <p>Use the same value on all nodes. Choose a time longer than any outage from which members should recover,
-     * because a removed member can rejoin only as a new node with an empty disk.
+     * because a removed member can rejoin only as a new node with an empty disk. A member that has the last replica of
+     * some data on its disk, or without which registers would lose their majority, is never removed automatically.
      */
     public WhorlBuilder removeAfter(Duration downtime) {
         return set(NodeOptions.REMOVE_AFTER, downtime);

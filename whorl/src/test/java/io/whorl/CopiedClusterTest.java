@@ -115,7 +115,8 @@ class CopiedClusterTest {
         assertThatThrownBy(() -> node("shop", "copy", addresses, 0).start())
                 .isInstanceOf(StartFailedException.class)
                 .hasMessageContaining("the data directory of node " + id + " at " + addresses[0] + " is older than")
-                .hasMessageContaining("Start it with an empty directory and replaces(\"" + id + "\")");
+                .hasMessageContaining("keep this one")
+                .hasMessageContaining("an empty directory and replaces(\"" + id + "\")");
         assertThat(bucket(originals.get(1)).get("alice")).contains("book");
     }
 

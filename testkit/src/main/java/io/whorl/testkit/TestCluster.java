@@ -6,12 +6,16 @@ import io.whorl.api.StartFailedException;
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.ring.Address;
+import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.state.ClusterState;
 import io.whorl.internal.client.ConnectedClient;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -269,14 +273,26 @@ public class TestCluster implements AutoCloseable {
 
     /**
      * Simulates the loss of a node's disk: crashes the node if it is running, and erases its data. After a
-     * {@link #restart}, it joins as a new node at the same address.
+     * {@link #restart}, it joins as a new node at the same address, and {@linkplain io.whorl.WhorlBuilder#replaces replaces}
+     * the lost member even if that had the last replica of some data.
      */
     public void lose(int index) {
         TestClusterNode node = nodeAt(index);
         if (node.isRunning()) {
             crash(index);
         }
-        node.eraseDisk(environment, addressesExcept(index));
+        node.eraseDisk(environment, addressesExcept(index), memberAt(node.address()));
+    }
+
+    private Optional<NodeId> memberAt(Address address) {
+        return nodes.stream()
+                .flatMap(node -> node.knownState().stream())
+                .max(Comparator.comparingLong(ClusterState::epoch))
+                .flatMap(state -> state.members().stream()
+                        .filter(member -> member.status() != Member.MembershipStatus.REMOVED)
+                        .filter(member -> member.address().equals(address))
+                        .map(Member::id)
+                        .findFirst());
     }
 
     /** Calls {@link #awaitSettled} with a timeout of 30 s. */

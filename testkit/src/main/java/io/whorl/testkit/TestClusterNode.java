@@ -5,8 +5,10 @@ import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.node.Node;
 import io.whorl.core.ring.Address;
+import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.Transport;
+import io.whorl.core.state.ClusterState;
 import io.whorl.internal.HostOptions;
 import io.whorl.internal.host.NodeEnvironment;
 import io.whorl.internal.host.NodeResources;
@@ -29,7 +31,7 @@ final class TestClusterNode {
 
     private final int index;
     private final TestClusterConfig clusterConfig;
-    private final Config memberConfig;
+    private Config memberConfig;
     private HeapStorageEngine memory = new HeapStorageEngine();
     private List<Address> contactPoints;
     private Address address;
@@ -125,8 +127,18 @@ final class TestClusterNode {
         node.crash(environment::cut);
     }
 
-    /** Erases the disk of a node that is down. On its next start it is a new node, with the given contact points. */
-    void eraseDisk(TestClusterEnvironment clusterEnvironment, List<Address> others) {
+    /** Returns the newest cluster state that the node knows, or knew when it stopped. */
+    Optional<ClusterState> knownState() {
+        return node == null ? Optional.empty() : protocol().state();
+    }
+
+    /**
+     * Erases the disk of a node that is down. On its next start it is a new node, with the given contact points.
+     *
+     * @param lostMember the member whose disk this was, and that the new node replaces
+     */
+    void eraseDisk(TestClusterEnvironment clusterEnvironment, List<Address> others, Optional<NodeId> lostMember) {
+        memberConfig = memberConfig.withIfPresent(NodeOptions.REPLACES, lostMember);
         memory.close();
         memory = new HeapStorageEngine();
         clusterEnvironment.directory(index).ifPresent(TemporaryDirectories::remove);

@@ -1,6 +1,7 @@
 package io.whorl.core.cluster;
 
 import io.whorl.core.config.NodeOptions;
+import io.whorl.core.membership.LastCopyCheck;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.ring.NodeId;
@@ -10,13 +11,16 @@ import io.whorl.core.spi.Lane;
 import io.whorl.core.state.ClusterChange;
 import io.whorl.core.state.ClusterState;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Proposes the removal of members that have been dead for longer than {@code removeAfter}, if that option is set. Runs
- * on the cluster lane.
+ * Proposes the removal of members that have been dead for longer than {@code removeAfter}, if that option is set, one at a
+ * time. A member that fails the {@link LastCopyCheck} is left to an operator. Runs on the cluster lane.
  */
 final class AutomaticRemoval {
     private static final Logger LOG = LoggerFactory.getLogger(AutomaticRemoval.class);
@@ -32,6 +36,8 @@ final class AutomaticRemoval {
     private final Lane lane;
     private final DowntimeTracker downtimes;
     private final long maxDowntimeNanos;
+    /** The overdue members about which the log has said why they stay. */
+    private final Set<NodeId> kept = new TreeSet<>();
 
     AutomaticRemoval(
             NodeContext context,
@@ -60,10 +66,29 @@ final class AutomaticRemoval {
     }
 
     private void check() {
-        Optional<ClusterState> state = context.state();
-        state.flatMap(known -> downtimes.findOverdue(lane.nanoTime(), known, liveness.all(), context.id()))
-                .ifPresent(this::remove);
+        context.state().ifPresent(this::removeFirstOverdue);
         start();
+    }
+
+    private void removeFirstOverdue(ClusterState state) {
+        List<NodeId> overdue = downtimes.findOverdue(lane.nanoTime(), state, liveness.all(), context.id());
+        kept.retainAll(overdue);
+        for (NodeId member : overdue) {
+            Optional<LastCopyCheck.Objection> objection =
+                    LastCopyCheck.objection(state, member, membershipHost.isPersistent(), membershipHost);
+            if (objection.isEmpty()) {
+                remove(member);
+                return;
+            }
+            if (kept.add(member)) {
+                LOG.warn(
+                        "Node {}: member {} has been dead for longer than removeAfter, but is not removed, because it"
+                                + " {}. Start it; if its data is permanently lost, remove or replace it",
+                        context.describe(context.id()),
+                        context.describe(member),
+                        objection.get().reason());
+            }
+        }
     }
 
     private void remove(NodeId member) {

@@ -94,13 +94,14 @@ public final class ClusterHost implements ClusterLink {
             context.ports().storage().allowJournal();
         }
         ClusterState previous = context.newestState();
+        // First, so that a caller that finds keys missing also finds their loss in the status.
+        losses.onStateChanged(previous, newer);
         for (Shard shard : shards.all()) {
             shard.afterCommit(() -> shard.adopt(newer));
         }
         // Callers see the state last, so that a request based on it reaches its lane after the state does.
         context.setState(newer);
         moves.onStateChanged();
-        losses.onStateChanged(previous, newer);
         if (previous == null) {
             readiness.start();
         } else {

@@ -6,6 +6,8 @@ import io.whorl.api.NodeEvent;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.cluster.KeyCountEstimator.KeyCount;
+import io.whorl.core.message.DataMessage.KnownLoss;
+import io.whorl.core.message.DataMessage.KnownLosses;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.QuorumOverlap;
@@ -25,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +35,10 @@ import org.slf4j.LoggerFactory;
  * Reports the data that is lost when a removed member had the last copy. The node that receives the request for a
  * change warns before the change is applied, and every node reports the loss afterwards. Runs on the cluster lane,
  * unless a method says otherwise.
+ *
+ * <p>The cluster state shows a loss only until the slots have been rebuilt, which takes a moment if there is nothing to
+ * copy. A node therefore answers every probe with the losses that it knows to be unaccepted. The receiver records those
+ * that it has missed, and responds with those that it knows to be accepted.
  */
 public final class DataLossReporter {
     private static final Logger LOG = LoggerFactory.getLogger(DataLossReporter.class);
@@ -256,12 +263,53 @@ public final class DataLossReporter {
             }
             if (!store.contains(lost)) {
                 toDataLoss(lost, CopiesLeft.NONE).ifPresent(loss -> {
-                    store.add(lost, loss.keys().orElse(0));
+                    store.merge(new KnownLoss(
+                            lost.bucket().number(),
+                            lost.nodes(),
+                            lost.partitions(),
+                            List.of(),
+                            loss.keys().orElse(0)));
                     report(loss);
                 });
             }
         }
         store.onStateChanged(newer);
+    }
+
+    /** Sends the unaccepted losses to a member that has probed this node, as members do at once when they connect. */
+    void onProbe(NodeId member) {
+        send(member, store.unaccepted());
+    }
+
+    /** Records the losses and acceptances that this node has missed, and responds with the acceptances that the sender has missed. */
+    void onKnownLosses(NodeId from, KnownLosses message) {
+        ClusterState state = context.newestState();
+        if (state == null) {
+            return;
+        }
+        List<KnownLoss> corrections = new ArrayList<>();
+        for (KnownLoss received : message.losses()) {
+            state.bucket(received.bucket()).ifPresent(bucket -> {
+                List<Integer> reported =
+                        store.find(received).map(KnownLoss::partitions).orElse(List.of());
+                store.merge(received);
+                KnownLoss merged = store.find(received).orElseThrow();
+                if (!new TreeSet<>(reported).containsAll(merged.unaccepted())) {
+                    report(DataLossStore.toDataLoss(bucket, merged));
+                }
+                if (!merged.accepted().equals(received.accepted())) {
+                    corrections.add(merged);
+                }
+            });
+        }
+        store.onStateChanged(state);
+        send(from, corrections);
+    }
+
+    private void send(NodeId member, List<KnownLoss> losses) {
+        if (!losses.isEmpty()) {
+            outbox.send(member, context.epoch(), new KnownLosses(losses));
+        }
     }
 
     private void report(DataLoss loss) {

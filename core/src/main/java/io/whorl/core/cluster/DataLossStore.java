@@ -2,6 +2,7 @@ package io.whorl.core.cluster;
 
 import io.whorl.api.CopiesLeft;
 import io.whorl.api.DataLoss;
+import io.whorl.core.message.DataMessage.KnownLoss;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
@@ -16,25 +17,34 @@ import io.whorl.core.version.ByteWriter;
 import io.whorl.core.version.ChecksumEnvelope;
 import io.whorl.core.version.MalformedBytesException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records the partitions whose last copy was on a removed member, until an operator accepts the loss. The record is
- * stored on disk, so that a restart does not hide the loss. Modified on the cluster lane; {@link #all} and
+ * Records the partitions whose last copy was on a removed member, and which of these losses an operator has accepted.
+ * The record is stored on disk, so that a restart does not hide a loss. Modified on the cluster lane; {@link #all} and
  * {@link #isLost} can be called on any thread.
  *
  * <pre>
- * entry  = varint buckets | bucket …
- * bucket = varint number | varint estimated keys, 0 if unknown | varint partitions | varint partition …
- *        | varint members that had the last copies | i64 node …
+ * entry      = varint buckets | bucket … | varint losses | loss …
+ * bucket     = varint number | varint estimated keys, 0 if unknown | partitions | nodes
+ * loss       = bucket | partitions that are accepted
+ * partitions = varint count | varint partition …
+ * nodes      = varint members that had the last copies | i64 node …
  * </pre>
+ *
+ * <p>The first list sums up the unaccepted losses of each bucket. Older versions read and write only that list.
  */
 final class DataLossStore {
     private static final Logger LOG = LoggerFactory.getLogger(DataLossStore.class);
@@ -42,12 +52,10 @@ final class DataLossStore {
     private static final byte[] KEY = "lost".getBytes(StandardCharsets.US_ASCII);
 
     private final StorageEngine storage;
-    private final Map<Long, BucketLoss> entries = new ConcurrentSkipListMap<>();
+    private final List<KnownLoss> losses = new ArrayList<>();
     private volatile List<DataLoss> all = List.of();
+    private volatile Set<ReplicaId> lostReplicas = new TreeSet<>();
     private boolean isPersisted = true;
-
-    /** @param keys the estimated number of keys in the partitions, or 0 if unknown */
-    private record BucketLoss(TreeSet<Integer> partitions, TreeSet<NodeId> replicaNodes, long keys) {}
 
     private DataLossStore(StorageEngine storage) {
         this.storage = storage;
@@ -59,29 +67,14 @@ final class DataLossStore {
         byte[] stored = storage.get(Space.META, KEY);
         if (stored != null) {
             try {
-                store.read(new ByteReader(ChecksumEnvelope.open(FORMAT, stored)));
+                ByteReader in = new ByteReader(ChecksumEnvelope.open(FORMAT, stored));
+                List<KnownLoss> sums = readList(in, false);
+                store.losses.addAll(in.remaining() == 0 ? sums : readList(in, true));
             } catch (MalformedBytesException e) {
                 LOG.warn("This node's record of lost data cannot be read, and is discarded", e);
-                store.entries.clear();
             }
         }
         return store;
-    }
-
-    private void read(ByteReader in) {
-        for (long remainingBuckets = in.varint(); remainingBuckets > 0; remainingBuckets--) {
-            long bucket = in.varint();
-            long keys = in.varint();
-            TreeSet<Integer> partitions = new TreeSet<>();
-            for (long remaining = in.varint(); remaining > 0; remaining--) {
-                partitions.add((int) in.varint());
-            }
-            TreeSet<NodeId> replicaNodes = new TreeSet<>();
-            for (long remaining = in.varint(); remaining > 0; remaining--) {
-                replicaNodes.add(new NodeId(in.i64()));
-            }
-            entries.put(bucket, new BucketLoss(partitions, replicaNodes, keys));
-        }
     }
 
     /** Returns the losses that have not been accepted, by bucket. */
@@ -91,51 +84,105 @@ final class DataLossStore {
 
     /** Returns true if the replica's partition has a loss that has not been accepted. */
     boolean isLost(ReplicaId id) {
-        BucketLoss loss = entries.get(id.bucket());
-        return loss != null && loss.partitions.contains(id.partition());
+        return lostReplicas.contains(id);
     }
 
-    /** Applies a newer cluster state, and discards the losses of buckets that have been dropped. */
+    /** Returns the losses of which some partitions have not been accepted. */
+    List<KnownLoss> unaccepted() {
+        return losses.stream().filter(loss -> !loss.unaccepted().isEmpty()).toList();
+    }
+
+    /** Returns what this node knows about the same loss. */
+    Optional<KnownLoss> find(KnownLoss loss) {
+        return losses.stream().filter(loss::isSameLoss).findFirst();
+    }
+
+    /** Applies a newer cluster state, and discards the records that it makes obsolete. */
     void onStateChanged(ClusterState state) {
-        if (entries.keySet().removeIf(bucket -> state.bucket(bucket).isEmpty()) || !isPersisted) {
+        if (losses.removeIf(loss -> isObsolete(loss, state)) || !isPersisted) {
             persist();
         }
-        if (!entries.isEmpty() || !all.isEmpty()) {
-            all = entries.entrySet().stream()
-                    .map(entry -> toDataLoss(state.bucket(entry.getKey()).orElseThrow(), entry.getValue()))
-                    .toList();
-        }
-    }
-
-    private static DataLoss toDataLoss(BucketDefinition bucket, BucketLoss entry) {
-        return new DataLoss(
-                bucket.name(),
-                entry.partitions.size(),
-                entry.keys == 0 ? OptionalLong.empty() : OptionalLong.of(entry.keys),
-                CopiesLeft.NONE,
-                entry.replicaNodes.stream().map(NodeId::toString).toList());
-    }
-
-    /** Returns true if all partitions of this loss are already recorded. */
-    boolean contains(LastCopies.LostPartitions lost) {
-        BucketLoss existing = entries.get(lost.bucket().number());
-        return existing != null && existing.partitions.containsAll(lost.partitions());
+        List<KnownLoss> sums = sumsByBucket();
+        lostReplicas = sums.stream()
+                .flatMap(sum -> sum.partitions().stream().map(partition -> new ReplicaId(sum.bucket(), partition)))
+                .collect(Collectors.toCollection(TreeSet::new));
+        all = sums.stream()
+                .flatMap(sum -> state.bucket(sum.bucket()).map(bucket -> toDataLoss(bucket, sum)).stream())
+                .toList();
     }
 
     /**
-     * Records a further loss. The caller must call {@link #onStateChanged} afterwards.
-     *
-     * @param keys the estimated number of lost keys, or 0 if unknown
+     * Returns true if the bucket was dropped. An accepted loss is kept for members that have missed the acceptance, for
+     * as long as the state remembers the removed nodes.
      */
-    void add(LastCopies.LostPartitions lost, long keys) {
-        BucketLoss existing =
-                entries.getOrDefault(lost.bucket().number(), new BucketLoss(new TreeSet<>(), new TreeSet<>(), 0));
-        TreeSet<Integer> partitions = new TreeSet<>(existing.partitions);
-        partitions.addAll(lost.partitions());
-        TreeSet<NodeId> replicaNodes = new TreeSet<>(existing.replicaNodes);
-        replicaNodes.addAll(lost.nodes());
-        entries.put(lost.bucket().number(), new BucketLoss(partitions, replicaNodes, existing.keys + keys));
+    private static boolean isObsolete(KnownLoss loss, ClusterState state) {
+        return state.bucket(loss.bucket()).isEmpty()
+                || (loss.unaccepted().isEmpty() && loss.nodes().stream().noneMatch(state.removed()::contains));
+    }
+
+    static DataLoss toDataLoss(BucketDefinition bucket, KnownLoss loss) {
+        return new DataLoss(
+                bucket.name(),
+                loss.unaccepted().size(),
+                loss.keys() == 0 ? OptionalLong.empty() : OptionalLong.of(unacceptedKeys(loss)),
+                CopiesLeft.NONE,
+                loss.nodes().stream().map(NodeId::toString).toList());
+    }
+
+    private static long unacceptedKeys(KnownLoss loss) {
+        return loss.keys() == 0
+                ? 0
+                : Math.max(
+                        1,
+                        loss.keys()
+                                * loss.unaccepted().size()
+                                / loss.partitions().size());
+    }
+
+    private List<KnownLoss> sumsByBucket() {
+        TreeMap<Long, KnownLoss> sums = new TreeMap<>();
+        for (KnownLoss loss : unaccepted()) {
+            sums.merge(
+                    loss.bucket(),
+                    new KnownLoss(loss.bucket(), loss.nodes(), loss.unaccepted(), List.of(), unacceptedKeys(loss)),
+                    (a, b) -> new KnownLoss(
+                            a.bucket(),
+                            Stream.concat(a.nodes().stream(), b.nodes().stream())
+                                    .toList(),
+                            Stream.concat(a.partitions().stream(), b.partitions().stream())
+                                    .toList(),
+                            List.of(),
+                            a.keys() + b.keys()));
+        }
+        return List.copyOf(sums.values());
+    }
+
+    /** Returns true if every partition of this loss is recorded as lost with one of its nodes, accepted or not. */
+    boolean contains(LastCopies.LostPartitions lost) {
+        TreeSet<Integer> recorded = new TreeSet<>();
+        for (KnownLoss loss : losses) {
+            if (loss.bucket() == lost.bucket().number() && !Collections.disjoint(loss.nodes(), lost.nodes())) {
+                recorded.addAll(loss.partitions());
+            }
+        }
+        return recorded.containsAll(lost.partitions());
+    }
+
+    /**
+     * Records a loss, or more about a known one. The caller must call {@link #onStateChanged} afterwards.
+     *
+     * @return true if the record has changed
+     */
+    boolean merge(KnownLoss loss) {
+        Optional<KnownLoss> known = find(loss);
+        KnownLoss merged = known.map(loss::join).orElse(loss);
+        if (known.equals(Optional.of(merged))) {
+            return false;
+        }
+        known.ifPresent(losses::remove);
+        losses.add(merged);
         persist();
+        return true;
     }
 
     /**
@@ -144,38 +191,69 @@ final class DataLossStore {
      * @return the number of lost partitions that were accepted
      */
     int accept(BucketDefinition bucket, OptionalInt partition, ClusterState state) {
-        BucketLoss existing = entries.get(bucket.number());
-        if (existing == null) {
-            return 0;
+        TreeSet<Integer> accepted = new TreeSet<>();
+        for (KnownLoss loss : unaccepted()) {
+            if (loss.bucket() == bucket.number()) {
+                List<Integer> selected = loss.unaccepted().stream()
+                        .filter(candidate -> partition.orElse(candidate) == candidate)
+                        .toList();
+                accepted.addAll(selected);
+                merge(new KnownLoss(loss.bucket(), loss.nodes(), selected, selected, 0));
+            }
         }
-        TreeSet<Integer> stillLost = new TreeSet<>(existing.partitions);
-        stillLost.removeIf(lostPartition -> partition.orElse(lostPartition) == lostPartition);
-        int accepted = existing.partitions.size() - stillLost.size();
-        if (stillLost.isEmpty()) {
-            entries.remove(bucket.number());
-        } else {
-            long keys =
-                    existing.keys == 0 ? 0 : Math.max(1, existing.keys * stillLost.size() / existing.partitions.size());
-            entries.put(bucket.number(), new BucketLoss(stillLost, existing.replicaNodes, keys));
-        }
-        persist();
         onStateChanged(state);
-        return accepted;
+        return accepted.size();
     }
 
     /**
      * Writes the entries to disk. If the disk is full, they stay in memory and are written with the next cluster state.
      */
     private void persist() {
-        ByteWriter out = new ByteWriter().varint(entries.size());
-        for (Map.Entry<Long, BucketLoss> bucketEntry : entries.entrySet()) {
-            BucketLoss entry = bucketEntry.getValue();
-            out.varint(bucketEntry.getKey()).varint(entry.keys).varint(entry.partitions.size());
-            entry.partitions.forEach(out::varint);
-            out.varint(entry.replicaNodes.size());
-            entry.replicaNodes.forEach(replicaNode -> out.i64(replicaNode.value()));
-        }
+        ByteWriter out = new ByteWriter();
+        writeList(out, sumsByBucket(), false);
+        writeList(out, losses, true);
         WriteBatch batch = new WriteBatch().put(Space.META, KEY, ChecksumEnvelope.seal(FORMAT, out.toByteArray()));
         isPersisted = StorageFailure.runUnlessFull(() -> storage.apply(batch));
+    }
+
+    private static void writeList(ByteWriter out, List<KnownLoss> list, boolean withAccepted) {
+        out.varint(list.size());
+        for (KnownLoss loss : list) {
+            out.varint(loss.bucket()).varint(loss.keys());
+            writePartitions(out, loss.partitions());
+            out.varint(loss.nodes().size());
+            loss.nodes().forEach(node -> out.i64(node.value()));
+            if (withAccepted) {
+                writePartitions(out, loss.accepted());
+            }
+        }
+    }
+
+    private static void writePartitions(ByteWriter out, List<Integer> partitions) {
+        out.varint(partitions.size());
+        partitions.forEach(out::varint);
+    }
+
+    private static List<KnownLoss> readList(ByteReader in, boolean withAccepted) {
+        List<KnownLoss> list = new ArrayList<>();
+        for (long remainingLosses = in.varint(); remainingLosses > 0; remainingLosses--) {
+            long bucket = in.varint();
+            long keys = in.varint();
+            List<Integer> partitions = readPartitions(in);
+            List<NodeId> nodes = new ArrayList<>();
+            for (long remaining = in.varint(); remaining > 0; remaining--) {
+                nodes.add(new NodeId(in.i64()));
+            }
+            list.add(new KnownLoss(bucket, nodes, partitions, withAccepted ? readPartitions(in) : List.of(), keys));
+        }
+        return list;
+    }
+
+    private static List<Integer> readPartitions(ByteReader in) {
+        List<Integer> partitions = new ArrayList<>();
+        for (long remaining = in.varint(); remaining > 0; remaining--) {
+            partitions.add((int) in.varint());
+        }
+        return partitions;
     }
 }

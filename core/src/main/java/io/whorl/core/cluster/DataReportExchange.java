@@ -2,6 +2,7 @@ package io.whorl.core.cluster;
 
 import io.whorl.api.BucketSize;
 import io.whorl.core.cluster.KeyCountEstimator.KeyCount;
+import io.whorl.core.config.NodeOptions;
 import io.whorl.core.handoff.HintBudget;
 import io.whorl.core.message.DataMessage;
 import io.whorl.core.message.DataMessage.BucketKeyCount;
@@ -57,7 +58,10 @@ public final class DataReportExchange {
     private final HintBudget hintBudget;
     private volatile int countsSoFar;
     private final Map<NodeId, DataReport> responses = new ConcurrentSkipListMap<>();
-    private volatile boolean isPersistent;
+    private final boolean isPersistent;
+    /** Whether each member's data survives a restart, as the member has reported. */
+    private final Map<NodeId, Boolean> persistentMembers = new ConcurrentSkipListMap<>();
+
     private volatile List<BucketKeyCount> localCounts = List.of();
     /** The incarnation of each member to which the current counts were sent. */
     private final Map<NodeId, Long> notifiedIncarnations = new ConcurrentSkipListMap<>();
@@ -78,22 +82,21 @@ public final class DataReportExchange {
         this.shards = shards;
         this.losses = losses;
         this.hintBudget = hintBudget;
+        this.isPersistent = context.options().get(NodeOptions.PERSISTENT);
     }
 
     /**
      * Counts this node's keys if anything was stored since the last count. Sends the counts to the members whose
      * current incarnation has not received them, or to all members if they have changed significantly. This method
      * reads the disk, so it must not be called on a lane; only one thread at a time may call it.
-     *
-     * @param onDisk true if the data survives a restart
      */
-    public void count(boolean onDisk) {
+    public void count() {
         ClusterState state = context.state().orElse(null);
         if (state == null || context.hasEnded()) {
             return;
         }
         long batches = context.meters().get(Counter.STORAGE_BATCHES);
-        if (batches != batchesAtLastCount || state.epoch() != epochAtLastCount || onDisk != isPersistent) {
+        if (batches != batchesAtLastCount || state.epoch() != epochAtLastCount) {
             boolean recountAll = state.epoch() != epochAtLastCount || ++countsSoFar % COUNTS_PER_ESTIMATE == 0;
             List<BucketKeyCount> reused = localCounts.stream()
                     .filter(bucketKeys -> !recountAll && bucketKeys.keys() >= MIN_ESTIMATED_KEYS)
@@ -101,11 +104,10 @@ public final class DataReportExchange {
             batchesAtLastCount = reused.isEmpty() ? batches : -1;
             epochAtLastCount = state.epoch();
             List<BucketKeyCount> current = countKeys(state, reused);
-            if (onDisk != isPersistent || differSignificantly(localCounts, current)) {
+            if (differSignificantly(localCounts, current)) {
                 notifiedIncarnations.clear();
                 localCounts = current;
             }
-            isPersistent = onDisk;
         }
         for (NodeId member : otherMembers(state)) {
             OptionalLong incarnation = connections.incarnation(member);
@@ -212,6 +214,11 @@ public final class DataReportExchange {
         return Optional.ofNullable(responses.get(member)).filter(report -> report.request() >= requestId);
     }
 
+    /** Returns whether a member's data survives a restart; empty if the member has not reported to this incarnation. */
+    Optional<Boolean> isPersistent(NodeId member) {
+        return Optional.ofNullable(persistentMembers.get(member));
+    }
+
     void onMessage(NodeId from, DataMessage message) {
         if (message instanceof DataReportRequest reportRequest) {
             buildReport(reportRequest.request(), report -> outbox.send(from, context.epoch(), report));
@@ -222,7 +229,12 @@ public final class DataReportExchange {
             }
             if (report.request() != 0) {
                 responses.put(from, report);
+            } else {
+                // Not from a response: an older version responds with false until it has first counted its keys.
+                persistentMembers.put(from, report.persistent());
             }
+        } else if (message instanceof DataMessage.KnownLosses known) {
+            losses.onKnownLosses(from, known);
         } else if (message instanceof DataMessage.LossAccepted accepted) {
             context.state()
                     .flatMap(state -> state.bucket(accepted.bucket()))

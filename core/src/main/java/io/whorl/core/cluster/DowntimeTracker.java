@@ -6,17 +6,16 @@ import io.whorl.core.runtime.MemberSnapshot;
 import io.whorl.core.state.ClusterState;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Selects the member to remove because it has been dead for too long, if automatic removal is enabled.
+ * Selects the members to remove because they have been dead for too long, if automatic removal is enabled.
  *
  * <p>A node measures downtime on its own monotonic clock, from the time at which its current incarnation first saw the
  * member dead. A restart therefore resets the measurement, and a wrong wall clock has no effect. No member is selected
  * unless more than half of all members respond: an isolated node, or one on the minority side of a network partition,
- * sees the others as dead and must not act on that. At most one member is selected at a time.
+ * sees the others as dead and must not act on that.
  */
 final class DowntimeTracker {
     private final long maxDowntimeNanos;
@@ -34,9 +33,9 @@ final class DowntimeTracker {
      * @param state the newest cluster state
      * @param liveness the liveness of the other members, as this node sees it
      * @param self this node
-     * @return of the members that have been dead for too long, the one that died first
+     * @return the members that have been dead for too long, in the order in which they died
      */
-    Optional<NodeId> findOverdue(long now, ClusterState state, List<MemberSnapshot> liveness, NodeId self) {
+    List<NodeId> findOverdue(long now, ClusterState state, List<MemberSnapshot> liveness, NodeId self) {
         TreeSet<NodeId> members = new TreeSet<>();
         state.members().stream()
                 .filter(member -> member.status() != Member.MembershipStatus.REMOVED)
@@ -55,11 +54,12 @@ final class DowntimeTracker {
         deadSince.keySet().retainAll(dead);
         dead.forEach(member -> deadSince.putIfAbsent(member, now));
         if (2 * responding <= members.size()) {
-            return Optional.empty();
+            return List.of();
         }
         return deadSince.entrySet().stream()
                 .filter(entry -> now - entry.getValue() >= maxDowntimeNanos)
-                .min(Comparator.comparingLong(entry -> entry.getValue()))
-                .map(entry -> entry.getKey());
+                .sorted(Comparator.comparingLong(entry -> entry.getValue()))
+                .map(entry -> entry.getKey())
+                .toList();
     }
 }

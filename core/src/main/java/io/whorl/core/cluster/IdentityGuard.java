@@ -219,8 +219,9 @@ public final class IdentityGuard {
     private static String identityInUseMessage(NodeId id, Address runningAddress, Address stoppingAddress) {
         return "the identity of node " + id + " is in use elsewhere: a process at " + runningAddress
                 + " is running with it, so the one at " + stoppingAddress
-                + " stops. Its data directory is a copy of the other's: start it as a separate cluster with copyOf(…),"
-                + " or as a new node with an empty directory";
+                + " stops. One data directory is a copy of the other; keep both until you know which. If this is the original,"
+                + " stop the other process. Start the copy as a separate cluster with copyOf(…), or give that process"
+                + " another, empty directory";
     }
 
     private long now() {

@@ -42,6 +42,7 @@ public final class MembershipHost implements MembershipContext {
     private final NodeContext context;
     private final PlantedBugs bugs;
     private final ConnectionTable connections;
+    private final LivenessTable liveness;
     private final ClusterHost cluster;
     private final Lane lane;
     private final Membership membership;
@@ -63,6 +64,7 @@ public final class MembershipHost implements MembershipContext {
         this.context = context;
         this.bugs = context.bugs();
         this.connections = connections;
+        this.liveness = table;
         this.cluster = cluster;
         this.lane = new GuardedLane(context.ports().cluster(), context::runGuarded);
         this.identityGuard = new IdentityGuard(context, this, cluster.readiness());
@@ -101,6 +103,7 @@ public final class MembershipHost implements MembershipContext {
             rollbackGuard.onPosition(from, incarnation, ack.position());
         } else if (message instanceof LivenessMessage.Ping probe) {
             rollbackGuard.onPosition(from, incarnation, probe.position());
+            cluster.losses().onProbe(from);
         }
         if (message instanceof LivenessMessage typed) {
             failureDetector.onMessage(from, incarnation, typed);
@@ -207,6 +210,24 @@ public final class MembershipHost implements MembershipContext {
     @Override
     public boolean isConnected(NodeId other) {
         return connections.incarnation(other).isPresent();
+    }
+
+    @Override
+    public boolean isResponsive(NodeId node) {
+        return node.equals(context.id()) || (isConnected(node) && !liveness.isSuspect(node));
+    }
+
+    @Override
+    public boolean isPersistent() {
+        return context.options().get(NodeOptions.PERSISTENT);
+    }
+
+    @Override
+    public Optional<Boolean> isPersistent(NodeId member) {
+        // A restart of this node forgets the members' reports, but not their storage positions.
+        return cluster.dataReports()
+                .isPersistent(member)
+                .or(() -> rollbackGuard.hasPosition(member) ? Optional.of(true) : Optional.empty());
     }
 
     @Override

@@ -73,8 +73,9 @@ public final class RollbackGuard {
         return "the data directory of node " + peer.node() + " at " + peer.address()
                 + " is older than the state that it reported to node " + context.describe(context.id())
                 + ": it was set back, for example by restoring a snapshot, and lacks the writes and votes since then."
-                + " Start it with an empty directory and replaces(\""
-                + peer.node() + "\"); the other members have its data";
+                + " Start the node with its current directory if that still exists. Otherwise keep this one, which may"
+                + " have the only copy of some data, and see what `whorl plan remove` predicts. Then start the node with"
+                + " an empty directory and replaces(\"" + peer.node() + "\")";
     }
 
     /** Records the storage position that a member has reported. Called on the cluster lane. */
@@ -83,6 +84,11 @@ public final class RollbackGuard {
         if (now() - persistedAt >= WRITE_INTERVAL_NANOS) {
             persist();
         }
+    }
+
+    /** Returns true if the member has reported a position, which only a storage on disk has. */
+    boolean hasPosition(NodeId member) {
+        return positions.containsKey(member);
     }
 
     /** Records a position, unless it is 0: older versions do not report one. */

@@ -62,6 +62,9 @@ public final class NodeOptions {
     /** The lost member whose slots this node takes when it joins. */
     public static final ConfigOption<NodeId> REPLACES = ConfigOption.optional("replaces");
 
+    /** Whether the node's data survives a restart. Set by the host. */
+    public static final ConfigOption<Boolean> PERSISTENT = of("persistent", true);
+
     /** In how many slot moves the node takes part at a time, in either direction. */
     public static final ConfigOption<Integer> MOVES_AT_ONCE =
             positive("movesAtOnce", 16).restrict(moves -> moves >= 1 && moves <= 1_000, "1 to 1000");

@@ -159,7 +159,8 @@ final class Discovery {
         boolean allConnected = election.others().stream()
                 .allMatch(address -> contacts.stream().anyMatch(contact -> contact.isAt(address)));
         if (clusters.isEmpty() || allConnected || hasWaitedLongEnough()) {
-            DiscoverCluster request = new DiscoverCluster(self, election.firstContactPoint(), settings.replaces());
+            DiscoverCluster request = new DiscoverCluster(
+                    self, election.firstContactPoint(), settings.replaces(), context.isPersistent());
             contacts.forEach(contact -> context.send(contact.node(), request));
         }
     }
@@ -265,8 +266,8 @@ final class Discovery {
             }
         } else if (previousVote.isPresent() && !previousVote.get().equals(collector)) {
             fail("this node gave its bootstrap vote to node " + previousVote.get() + ", but now node " + collector
-                    + " is bootstrapping a cluster; if the first node is permanently lost and no cluster was"
-                    + " created, empty this node's data directory");
+                    + " is bootstrapping a cluster; start the first node, and list it as the first contact point."
+                    + " If it is permanently lost and no cluster was created, give this node a new data directory");
             return;
         }
         if (!previousVote.equals(Optional.of(collector))) {

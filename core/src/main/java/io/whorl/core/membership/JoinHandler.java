@@ -2,7 +2,9 @@ package io.whorl.core.membership;
 
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.ClusterMessage;
+import io.whorl.core.message.ClusterMessage.DiscoverCluster;
 import io.whorl.core.message.Failure;
+import io.whorl.core.ring.Address;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.state.ClusterChange;
@@ -16,8 +18,8 @@ import org.slf4j.LoggerFactory;
  * Handles the join requests that a member receives, by proposing a change that the voters agree on. Runs on the cluster
  * lane.
  *
- * <p>If the joining node has the address of a disconnected member, that member's disk is considered lost, and the
- * joining node replaces it.
+ * <p>If the joining node has the address of a disconnected member, it replaces that member. Unless the node names the
+ * member in {@code replaces}, the replacement must pass the {@link LastCopyCheck}.
  */
 final class JoinHandler {
     private static final Logger LOG = LoggerFactory.getLogger(JoinHandler.class);
@@ -42,8 +44,23 @@ final class JoinHandler {
         this.timeout = timeout;
     }
 
-    /** Handles a node's join request or bootstrap vote. */
-    void onJoinRequest(NodeId from, Member joiner, Optional<NodeId> replaces) {
+    /**
+     * Handles a bootstrap vote that arrives after the bootstrap, as a join request. A vote does not say which member its
+     * sender may replace, so a node at a member's address has to wait for its next join request.
+     */
+    void onVote(NodeId from, ClusterMessage.Vote vote) {
+        Member joiner = vote.member();
+        boolean wouldReplace = memberAt(currentState.known(), joiner.address())
+                .filter(member -> !member.equals(joiner.id()))
+                .isPresent();
+        if (!wouldReplace) {
+            onJoinRequest(from, new DiscoverCluster(joiner, vote.firstContactPoint(), Optional.empty(), true));
+        }
+    }
+
+    void onJoinRequest(NodeId from, DiscoverCluster request) {
+        Member joiner = request.member();
+        Optional<NodeId> replaces = request.replaces();
         ClusterState state = currentState.known();
         Optional<Member> member = state.member(joiner.id());
         if (isMember(state, joiner.id())) {
@@ -54,15 +71,12 @@ final class JoinHandler {
             reject(from, removedMessage(state, joiner));
             return;
         }
-        Optional<Member> sameAddress = state.members().stream()
-                .filter(known -> known.status() != Member.MembershipStatus.REMOVED)
-                .filter(known -> known.address().equals(joiner.address()))
-                .findFirst();
-        if (sameAddress.isPresent() && context.isConnected(sameAddress.get().id())) {
+        Optional<NodeId> sameAddress = memberAt(state, joiner.address());
+        if (sameAddress.filter(context::isConnected).isPresent()) {
             context.send(
                     from,
                     new ClusterMessage.JoinDeferred(
-                            "the member " + sameAddress.get().id() + " is connected and has the same address "
+                            "the member " + sameAddress.get() + " is connected and has the same address "
                                     + joiner.address()
                                     + ": stop that member, or give this node a different address"));
             return;
@@ -83,11 +97,44 @@ final class JoinHandler {
                             + " start this node without replaces"));
             return;
         }
-        if (inFlight.add(joiner.id())) {
-            // The member to replace may already be gone: an earlier replacement at this address was admitted, but lost
-            // its disk before it had stored its identity. The joining node then replaces that one.
-            admit(from, joiner, replaces.filter(lost -> isMember(state, lost)).or(() -> sameAddress.map(Member::id)));
+        // The option may name a member that an earlier node at this address has already replaced. It then says nothing
+        // about the data of that earlier node.
+        Optional<NodeId> declaredLost = replaces.filter(lost -> isMember(state, lost));
+        if (inFlight.contains(joiner.id())
+                || (declaredLost.isEmpty() && sameAddress.isPresent() && objects(from, request, sameAddress.get()))) {
+            return;
         }
+        inFlight.add(joiner.id());
+        admit(from, joiner, declaredLost.or(() -> sameAddress));
+    }
+
+    /** Rejects or defers a node that may not replace the member at its address, and returns true in that case. */
+    private boolean objects(NodeId from, DiscoverCluster request, NodeId member) {
+        Optional<LastCopyCheck.Objection> objection =
+                LastCopyCheck.objection(currentState.known(), member, request.persistent(), context);
+        if (objection.isEmpty()) {
+            return false;
+        }
+        String reason =
+                "the node has no data, but its address " + request.member().address() + " belongs to member "
+                        + member + ", which " + objection.get().reason()
+                        + ". Start the node with that member's data directory; check that its volume is mounted."
+                        + " Only if that directory is permanently lost, set the option replaces to " + member
+                        + ", which gives up the member's data";
+        if (objection.get().isPermanent()) {
+            reject(from, reason);
+        } else {
+            context.send(from, new ClusterMessage.JoinDeferred(reason));
+        }
+        return true;
+    }
+
+    private static Optional<NodeId> memberAt(ClusterState state, Address address) {
+        return state.members().stream()
+                .filter(known -> known.status() != Member.MembershipStatus.REMOVED)
+                .filter(known -> known.address().equals(address))
+                .map(Member::id)
+                .findFirst();
     }
 
     private static boolean isMember(ClusterState state, NodeId node) {
@@ -128,6 +175,6 @@ final class JoinHandler {
         return "node " + joiner.id() + " at " + joiner.address() + " was a member of the cluster '" + state.name()
                 + "' ("
                 + state.id() + "), but had left it or been removed by epoch " + state.epoch()
-                + ". Start it with an empty data directory, as a new node";
+                + ". " + ClusterState.ADVICE_TO_FORMER_MEMBER;
     }
 }

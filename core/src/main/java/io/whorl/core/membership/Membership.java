@@ -162,9 +162,9 @@ public final class Membership {
         if (message instanceof AgreementMessage) {
             queue.agreement().onMessage(from, message);
         } else if (message instanceof DiscoverCluster joinRequest) {
-            joinHandler.onJoinRequest(from, joinRequest.member(), joinRequest.replaces());
+            joinHandler.onJoinRequest(from, joinRequest);
         } else if (message instanceof ClusterMessage.Vote vote) {
-            joinHandler.onJoinRequest(from, vote.member(), Optional.empty());
+            joinHandler.onVote(from, vote);
         } else if (message instanceof ClusterMessage.FetchState) {
             context.send(from, currentState.message());
         } else if (message instanceof RecoveryMessage recoveryMessage) {
@@ -250,8 +250,8 @@ public final class Membership {
         if (known != null && newer.lineage() != known.lineage()) {
             LOG.warn(
                     "Node {} sent a cluster state that is ignored: the cluster was recovered (recoverFrom) without"
-                            + " that node, or without this one. Start the one that was left out with an empty data"
-                            + " directory",
+                            + " that node, or without this one. Either side may have writes that the other lacks: back up"
+                            + " the side that you give up, before its nodes join the other with new data directories",
                     from);
             return;
         }
@@ -370,7 +370,6 @@ public final class Membership {
         context.onLeftCluster(
                 "node " + self.id() + " at " + self.address() + " is not a member of the cluster '" + state.name()
                         + "' (" + state.id() + ") as of epoch " + state.epoch()
-                        + ": it has left, or was removed. To rejoin, start it with an empty data directory, as a new"
-                        + " node");
+                        + ": it has left, or was removed. " + ClusterState.ADVICE_TO_FORMER_MEMBER);
     }
 }

@@ -7,6 +7,7 @@ import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.state.ClusterState;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
@@ -41,6 +42,15 @@ public interface MembershipContext {
 
     /** Returns true if the node is connected. */
     boolean isConnected(NodeId node);
+
+    /** Returns true for this node, and for a connected node that is not suspected. */
+    boolean isResponsive(NodeId node);
+
+    /** Returns true if this node's data survives a restart. */
+    boolean isPersistent();
+
+    /** Returns whether another member's data survives a restart; empty if this node has not learned that. */
+    Optional<Boolean> isPersistent(NodeId member);
 
     /** Returns the connected nodes, ordered by id. */
     List<Contact> contacts();

@@ -222,7 +222,8 @@ public final class MembershipStore {
                     StorageErrorType.CORRUPTION,
                     "this node's metadata entry '" + new String(key, StandardCharsets.US_ASCII)
                             + "' cannot be read: " + e.getMessage()
-                            + ". Start the node with an empty data directory; its peers have its data",
+                            + ". Check the disk, and keep the directory: it may have the only copy of some data."
+                            + " `whorl plan remove` shows what replacing this node would lose",
                     e);
         }
     }

@@ -44,8 +44,9 @@ public sealed interface ClusterMessage extends Message
      * @param firstContactPoint the sender's first contact point, which must be the same on all nodes that bootstrap a
      *     cluster
      * @param replaces the lost member that the sender is configured to replace, if any
+     * @param persistent true if the sender stores its data on disk; false if it does not, or if its version does not say
      */
-    record DiscoverCluster(Member member, String firstContactPoint, Optional<NodeId> replaces)
+    record DiscoverCluster(Member member, String firstContactPoint, Optional<NodeId> replaces, boolean persistent)
             implements ClusterMessage {}
 
     /**

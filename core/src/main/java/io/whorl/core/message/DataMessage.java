@@ -1,6 +1,9 @@
 package io.whorl.core.message;
 
+import io.whorl.core.ring.NodeId;
 import java.util.List;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * The messages in which members report on the data that they store. The reports let the other members know what is lost
@@ -38,4 +41,54 @@ public sealed interface DataMessage extends ClusterMessage {
      * partition, or -1 for all.
      */
     record LossAccepted(long bucket, int partition) implements DataMessage {}
+
+    /**
+     * Losses of data that the sender knows. A member that was away can see no loss in the cluster state once the slots
+     * have been rebuilt, and has missed any {@link LossAccepted}.
+     */
+    record KnownLosses(List<KnownLoss> losses) implements DataMessage {
+        public KnownLosses {
+            losses = List.copyOf(losses);
+        }
+    }
+
+    /**
+     * What one removal has cost one bucket. A removed member never returns, so the bucket and the nodes identify the
+     * loss.
+     *
+     * @param nodes the removed members that had the last copies, ordered by id
+     * @param partitions the lost partitions, in ascending order
+     * @param accepted the partitions whose loss an operator has accepted, in ascending order
+     * @param keys the estimated number of keys in all of the lost partitions, or 0 if unknown
+     */
+    record KnownLoss(long bucket, List<NodeId> nodes, List<Integer> partitions, List<Integer> accepted, long keys) {
+        public KnownLoss {
+            nodes = List.copyOf(new TreeSet<>(nodes));
+            partitions = List.copyOf(new TreeSet<>(partitions));
+            accepted = List.copyOf(new TreeSet<>(accepted));
+        }
+
+        /** Returns true if both describe the same loss, although they may differ in what they know about it. */
+        public boolean isSameLoss(KnownLoss other) {
+            return bucket == other.bucket && nodes.equals(other.nodes);
+        }
+
+        /** Returns the lost partitions that no operator has accepted. */
+        public List<Integer> unaccepted() {
+            TreeSet<Integer> remaining = new TreeSet<>(partitions);
+            accepted.forEach(remaining::remove);
+            return List.copyOf(remaining);
+        }
+
+        /** Combines two descriptions of the same loss. The order does not matter, and nothing is ever taken back. */
+        public KnownLoss join(KnownLoss other) {
+            return new KnownLoss(
+                    bucket,
+                    nodes,
+                    Stream.concat(partitions.stream(), other.partitions.stream())
+                            .toList(),
+                    Stream.concat(accepted.stream(), other.accepted.stream()).toList(),
+                    Math.max(keys, other.keys));
+        }
+    }
 }

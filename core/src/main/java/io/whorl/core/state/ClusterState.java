@@ -66,6 +66,11 @@ public record ClusterState(
     /** The maximum number of removed nodes that a state remembers. */
     public static final int MAX_REMOVED = 1_000;
 
+    /** Ends every message that rejects a former member. */
+    public static final String ADVICE_TO_FORMER_MEMBER = "A former member cannot rejoin. Keep its data directory until"
+            + " you know that no data is missing: it may have the only copy, which copyOf can open. To join as a"
+            + " new node, use another, empty data directory";
+
     private static final long FIRST_EPOCH = 1;
 
     /**

@@ -45,9 +45,8 @@ final class MemberChanges {
         if (draft.wasRemoved(id) || draft.has(id, Member.MembershipStatus.REMOVED)) {
             return ClusterStateDraft.rejected(
                     ClusterChange.RejectionCategory.NOT_POSSIBLE,
-                    "node " + id + " at " + member.address()
-                            + " was a member and has left or was removed;"
-                            + " start it with an empty data directory to join as a new node");
+                    "node " + id + " at " + member.address() + " was a member and has left or was removed. "
+                            + ClusterState.ADVICE_TO_FORMER_MEMBER);
         }
         if (draft.member(id).isPresent()) {
             return ClusterChange.ALREADY_APPLIED;

@@ -34,7 +34,7 @@ class DowntimeTrackerTest {
         for (int i = 0; i < statuses.length; i++) {
             seen.add(new MemberSnapshot(new NodeId(i + 2), statuses[i], 0, 1, 0, true, true, 0));
         }
-        return tracker.findOverdue(now, state, seen, SELF);
+        return tracker.findOverdue(now, state, seen, SELF).stream().findFirst();
     }
 
     private static PeerStatus[] all(PeerStatus status) {

@@ -32,7 +32,8 @@ class RollbackGuardTest {
         assertThat(node.startFailure)
                 .contains("the data directory of node " + node.id()
                         + " at n1:1 is older than the state that it reported to node ")
-                .contains("Start it with an empty directory and replaces(\"" + node.id() + "\")");
+                .contains("keep this one")
+                .contains("an empty directory and replaces(\"" + node.id() + "\")");
     }
 
     /**

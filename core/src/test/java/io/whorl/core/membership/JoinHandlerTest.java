@@ -146,7 +146,7 @@ class JoinHandlerTest {
         assertThat(change.result).isNotNull();
         world.heal();
         world.until(() -> removed.stopReason != null);
-        assertThat(removed.stopReason).contains(id.toString()).contains("n3:1").contains("empty data directory");
+        assertThat(removed.stopReason).contains(id.toString()).contains("n3:1").contains("Keep its data directory");
 
         removed.kill();
         removed.start();

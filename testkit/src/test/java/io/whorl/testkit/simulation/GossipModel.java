@@ -286,6 +286,21 @@ final class GossipModel {
         }
 
         @Override
+        public boolean isResponsive(NodeId node) {
+            return isConnected(node);
+        }
+
+        @Override
+        public boolean isPersistent() {
+            return true;
+        }
+
+        @Override
+        public Optional<Boolean> isPersistent(NodeId member) {
+            return Optional.of(true);
+        }
+
+        @Override
         public OptionalInt level(NodeId node) {
             return isConnected(node) ? OptionalInt.of(ClusterLevel.LATEST) : OptionalInt.empty();
         }

@@ -73,7 +73,8 @@ final class ClusterMessageCodec {
         return Wire.Seek.newBuilder()
                 .setMember(FieldCodec.member(m.member()))
                 .setFirstContactPoint(m.firstContactPoint())
-                .setReplaces(m.replaces().map(NodeId::value).orElse(0L));
+                .setReplaces(m.replaces().map(NodeId::value).orElse(0L))
+                .setPersistent(m.persistent());
     }
 
     private static Wire.Seeking.Builder encode(StillDiscovering m) {
@@ -102,7 +103,8 @@ final class ClusterMessageCodec {
         return new DiscoverCluster(
                 FieldCodec.member(m.hasMember(), m.getMember()),
                 m.getFirstContactPoint(),
-                m.getReplaces() == 0 ? Optional.empty() : Optional.of(new NodeId(m.getReplaces())));
+                m.getReplaces() == 0 ? Optional.empty() : Optional.of(new NodeId(m.getReplaces())),
+                m.getPersistent());
     }
 
     private static StillDiscovering decode(Wire.Seeking m) {

@@ -3,7 +3,10 @@ package io.whorl.transport.codec;
 import io.whorl.core.message.DataMessage.BucketKeyCount;
 import io.whorl.core.message.DataMessage.DataReport;
 import io.whorl.core.message.DataMessage.DataReportRequest;
+import io.whorl.core.message.DataMessage.KnownLoss;
+import io.whorl.core.message.DataMessage.KnownLosses;
 import io.whorl.core.message.DataMessage.LossAccepted;
+import io.whorl.core.ring.NodeId;
 import io.whorl.transport.wire.DataWire;
 import io.whorl.transport.wire.DataWire.DataEnvelope.MessageCase;
 import java.util.ArrayList;
@@ -26,7 +29,12 @@ final class DataMessageCodec {
                     LossAccepted.class,
                     MessageCase.LOSS_ACCEPTED,
                     (m, out) -> out.setLossAccepted(encode(m)),
-                    in -> decode(in.getLossAccepted())));
+                    in -> decode(in.getLossAccepted())),
+            MessageKind.of(
+                    KnownLosses.class,
+                    MessageCase.KNOWN_LOSSES,
+                    (m, out) -> out.setKnownLosses(encode(m)),
+                    in -> decode(in.getKnownLosses())));
 
     private DataMessageCodec() {}
 
@@ -51,6 +59,37 @@ final class DataMessageCodec {
 
     private static DataWire.LossAccepted.Builder encode(LossAccepted m) {
         return DataWire.LossAccepted.newBuilder().setBucket(m.bucket()).setPartition(m.partition());
+    }
+
+    private static DataWire.KnownLosses.Builder encode(KnownLosses m) {
+        DataWire.KnownLosses.Builder known = DataWire.KnownLosses.newBuilder();
+        for (KnownLoss loss : m.losses()) {
+            known.addLosses(DataWire.KnownLoss.newBuilder()
+                    .setBucket(loss.bucket())
+                    .addAllNodes(loss.nodes().stream().map(NodeId::value).toList())
+                    .addAllPartitions(loss.partitions())
+                    .addAllAccepted(loss.accepted())
+                    .setKeys(loss.keys()));
+        }
+        return known;
+    }
+
+    private static KnownLosses decode(DataWire.KnownLosses m) {
+        List<KnownLoss> losses = new ArrayList<>(m.getLossesCount());
+        for (DataWire.KnownLoss loss : m.getLossesList()) {
+            losses.add(new KnownLoss(
+                    loss.getBucket(),
+                    loss.getNodesList().stream().map(NodeId::new).toList(),
+                    partitions(loss.getPartitionsList()),
+                    partitions(loss.getAcceptedList()),
+                    number(loss.getKeys(), "keys")));
+        }
+        return new KnownLosses(losses);
+    }
+
+    private static List<Integer> partitions(List<Integer> partitions) {
+        partitions.forEach(partition -> FieldCodec.nonNegative(partition, "a partition"));
+        return partitions;
     }
 
     private static DataReportRequest decode(DataWire.AskKept m) {

@@ -201,7 +201,7 @@ public final class MessageGenerator {
                     new RegisterAge(positive(), positive())),
             () -> new MoveMessage.SeenSetsRequest(upTo(255), number(), flag()),
             () -> new MoveMessage.SeenSetsResponse(upTo(255), number(), flag(), seenSets()),
-            () -> new DiscoverCluster(member(), text(), flag() ? Optional.empty() : Optional.of(node())),
+            () -> new DiscoverCluster(member(), text(), flag() ? Optional.empty() : Optional.of(node()), flag()),
             () -> new ClusterMessage.StillDiscovering(flag(), text()),
             () -> new ClusterMessage.JoinRejected(text()),
             () -> new ClusterMessage.Vote(member(), text()),
@@ -240,7 +240,13 @@ public final class MessageGenerator {
             () -> new ClientMessage.CallResponse(number(), bytes()),
             () -> new DataReportRequest(number()),
             () -> new DataReport(number(), flag(), upTo(50), upTo(50), keyCounts()),
-            () -> new DataMessage.LossAccepted(number(), upTo(50) - 1));
+            () -> new DataMessage.LossAccepted(number(), upTo(50) - 1),
+            () -> new DataMessage.KnownLosses(List.of(new DataMessage.KnownLoss(
+                    positive(),
+                    List.of(node(), node()),
+                    List.of(upTo(50), upTo(50)),
+                    List.of(upTo(50)),
+                    upTo(1_000)))));
 
     public MessageGenerator(long seed) {
         random = new SplittableRandom(seed);

@@ -28,23 +28,16 @@ public final class RollingRestart {
     private final DataReportExchange dataReports;
     private final Lane lane;
     private final RequestDispatcher requests;
-    private final boolean persistent;
+    private final Object countLock = new Object();
     private final Set<SafeStopCheck> pendingChecks = ConcurrentHashMap.newKeySet();
     private CompletableFuture<Void> firstCheck;
     private volatile boolean stopped;
 
-    /** @param persistent whether this node's data survives a restart */
-    public RollingRestart(
-            NodeMonitor node,
-            DataReportExchange dataReports,
-            Lane lane,
-            RequestDispatcher requests,
-            boolean persistent) {
+    public RollingRestart(NodeMonitor node, DataReportExchange dataReports, Lane lane, RequestDispatcher requests) {
         this.node = node;
         this.dataReports = dataReports;
         this.lane = lane;
         this.requests = requests;
-        this.persistent = persistent;
     }
 
     /** Starts counting keys. Called when the node begins to serve. */
@@ -59,12 +52,18 @@ public final class RollingRestart {
             long startedAt = lane.nanoTime();
             requests.callbacks().run(() -> {
                 try {
-                    dataReports.count(persistent);
+                    count();
                 } finally {
                     // The interval grows with the time that counting takes, as with many buckets on a slow disk.
                     lane.schedule(Math.max(COUNT_INTERVAL_NANOS, 50 * (lane.nanoTime() - startedAt)), this::countKeys);
                 }
             });
+        }
+    }
+
+    private void count() {
+        synchronized (countLock) {
+            dataReports.count();
         }
     }
 
@@ -124,11 +123,13 @@ public final class RollingRestart {
     }
 
     /**
-     * Cancels the pending checks, because the node is stopping. A node with in-memory data reports what will be lost
-     * with it.
+     * Cancels the pending checks, because the node is stopping. The node counts its keys a last time, so that the other
+     * members do not take a bucket for empty that has just been written. A node with in-memory data reports what will
+     * be lost with it.
      */
     public void stop() {
-        if (!stopped && !persistent) {
+        if (!stopped) {
+            count();
             dataReports.reportInMemoryLoss();
         }
         stopped = true;

@@ -124,7 +124,8 @@ public final class EmbeddedNode extends ClusterOperationsDelegate {
                 resources.lanes()::afterTask);
         this.subscribers = new EventSubscribers(callbacks);
         this.node = Node.create(
-                environment.tune(HostOptions.withDerivedOptions(config, address)),
+                environment.tune(HostOptions.withDerivedOptions(config, address)
+                        .with(NodeOptions.PERSISTENT, environment.isPersistent(config))),
                 new Ports(
                         resources.lanes().cluster(),
                         resources.lanes().data(),
@@ -149,8 +150,7 @@ public final class EmbeddedNode extends ClusterOperationsDelegate {
         this.planner = new ChangePlanner(node.monitor(), requests, changes);
         this.admin = new ClusterAdmin(node.monitor(), requests, changes);
         this.decommission = new Decommission(requests, changes, shutdown);
-        this.rollingRestart = new RollingRestart(
-                node.monitor(), node.dataReports(), lane, requests, environment.isPersistent(config));
+        this.rollingRestart = new RollingRestart(node.monitor(), node.dataReports(), lane, requests);
         this.clients = new ClientCallServer(
                 this, node, node::observeTimestamp, requests, lane, threads.named("client"), gate());
         this.status = new StatusCollector(

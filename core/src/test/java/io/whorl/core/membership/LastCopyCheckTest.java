@@ -1,0 +1,219 @@
+package io.whorl.core.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.api.BucketOptions;
+import io.whorl.core.config.NodeOptions;
+import io.whorl.core.message.MoveMessage;
+import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.state.ClusterChange;
+import io.whorl.core.state.ClusterState;
+import io.whorl.core.testing.TestStorage;
+import io.whorl.core.testing.TestWorld;
+import io.whorl.core.testing.WorldNode;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Tests that only an operator can give up a member that may still have the last copy of some data on its disk. */
+class LastCopyCheckTest {
+    private static final BucketOptions SINGLE =
+            BucketOptions.builder().replicas(1).build();
+    private static final BucketOptions REGISTERS =
+            BucketOptions.builder().linearizable().build();
+    private static final int KEYS = 40;
+
+    private final TestWorld world = new TestWorld(11);
+    private List<WorldNode> nodes;
+    private BucketDefinition bucket;
+
+    @Test
+    void a_start_without_the_disk_is_rejected_and_the_member_returns_with_all_keys() {
+        start(3, SINGLE);
+        WorldNode node = nodes.get(2);
+        NodeId member = node.id();
+        TestStorage disk = startEmpty(node);
+        world.until(() -> node.startFailure != null);
+        assertThat(node.startFailure)
+                .contains("last replica of keys in bucket 'b'", "volume is mounted", "replaces to " + member);
+
+        startWith(node, disk);
+        assertThat(node.id()).isEqualTo(member);
+        for (int i = 0; i < KEYS; i++) {
+            assertThat(nodes.get(0).values(bucket, "k" + i, 0)).containsExactly("v");
+        }
+    }
+
+    @Test
+    void a_rejected_node_replaces_the_member_once_it_names_it() {
+        start(3, SINGLE);
+        WorldNode node = nodes.get(2);
+        NodeId member = node.id();
+        startEmpty(node);
+        world.until(() -> node.startFailure != null);
+        node.options = config -> config.with(NodeOptions.REPLACES, member);
+        startWith(node, node.storage);
+        assertThat(state().removed()).containsExactly(member);
+    }
+
+    @Test
+    void a_copy_of_the_directory_of_a_member_that_was_given_up_serves_the_lost_keys() {
+        start(3, SINGLE);
+        WorldNode former = nodes.get(2);
+        former.kill();
+        nodes.get(0).change(new ClusterChange.Remove(former.id()));
+        world.run(20_000);
+        former.start();
+        world.until(() -> former.stopReason != null);
+        former.kill();
+
+        WorldNode copy = world.node(7);
+        copy.clusterName = "rescue";
+        CopiedCluster.separate(former.storage, "test", "rescue");
+        startWith(copy, former.storage);
+        assertThat(IntStream.range(0, KEYS)
+                        .map(i -> copy.values(bucket, "k" + i, 0).size())
+                        .sum())
+                .isPositive();
+        for (int i = 0; i < KEYS; i++) {
+            assertThat(copy.values(bucket, "k" + i, 0))
+                    .isNotEqualTo(nodes.get(0).values(bucket, "k" + i, 0));
+        }
+    }
+
+    @Test
+    void a_replaces_that_was_left_in_the_configuration_does_not_give_up_the_successor() {
+        start(3, SINGLE);
+        WorldNode node = nodes.get(2);
+        NodeId first = node.id();
+        node.options = config -> config.with(NodeOptions.REPLACES, first);
+        startWith(node, new TestStorage());
+        world.run(20_000);
+        NodeId successor = node.id();
+        startEmpty(node);
+        world.until(() -> node.startFailure != null);
+        assertThat(node.startFailure).contains("replaces to " + successor);
+    }
+
+    @Test
+    void registers_with_two_replicas_cannot_spare_one() {
+        start(2, REGISTERS);
+        WorldNode node = nodes.stream()
+                .filter(candidate -> !state().voters().contains(candidate.id()))
+                .findFirst()
+                .orElseThrow();
+        startEmpty(node);
+        world.until(() -> node.startFailure != null);
+        assertThat(node.startFailure).contains("majority of the registers in bucket 'b'");
+    }
+
+    @Test
+    void members_that_start_empty_together_do_not_cost_registers_their_majority() {
+        start(5, REGISTERS);
+        List<WorldNode> both = replicaNodesOtherThanTheFirstNode();
+        List<TestStorage> disks = both.stream().map(this::startEmpty).toList();
+        world.run(20_000);
+        assertThat(both)
+                .allSatisfy(node -> assertThat(node.waitingFor())
+                        .contains("majority of the registers", "there is no response from"));
+        assertThat(state().removed()).isEmpty();
+
+        startWith(both.get(0), disks.get(0));
+        world.until(() -> both.get(1).ready);
+        assertThat(state().removed()).hasSize(1);
+    }
+
+    @Test
+    void a_member_is_not_replaced_while_an_earlier_replacement_has_yet_to_copy_its_data() {
+        start(5, BucketOptions.builder().replicas(2).build());
+        List<WorldNode> both = replicaNodesOtherThanTheFirstNode();
+        world.loses = message -> message.is(MoveMessage.class);
+        startWith(both.get(0), new TestStorage());
+        NodeId second = both.get(1).id();
+        startEmpty(both.get(1));
+        world.run(20_000);
+        assertThat(both.get(1).waitingFor()).contains("last replica", "being rebuilt");
+        assertThat(state().removed()).doesNotContain(second);
+    }
+
+    @Test
+    void a_node_in_memory_replaces_its_former_self_although_that_had_the_last_replica() {
+        WorldNode node = world.node(2);
+        node.options = config -> config.with(NodeOptions.PERSISTENT, false);
+        start(3, SINGLE);
+        node.node.dataReports().count();
+        world.run(100);
+        NodeId member = node.id();
+        startWith(node, new TestStorage());
+        assertThat(state().removed()).containsExactly(member);
+    }
+
+    @Test
+    void a_start_in_memory_does_not_give_up_a_disk_even_after_the_other_members_have_restarted() {
+        start(3, SINGLE);
+        WorldNode node = nodes.get(2);
+        node.kill();
+        world.run(1_000);
+        nodes.subList(0, 2).forEach(other -> startWith(other, other.storage));
+        node.options = config -> config.with(NodeOptions.PERSISTENT, false);
+        startEmpty(node);
+        world.until(() -> node.startFailure != null);
+        assertThat(node.startFailure).contains("last replica");
+    }
+
+    @Test
+    void automatic_removal_keeps_a_member_until_it_has_no_last_replica() {
+        world.node(0).options = config -> config.with(NodeOptions.REMOVE_AFTER, Duration.ofSeconds(1));
+        start(3, SINGLE);
+        nodes.get(2).kill();
+        world.run(60_000);
+        assertThat(state().removed()).isEmpty();
+
+        nodes.get(0).change(new ClusterChange.DropBucket(bucket.number()));
+        world.until(() -> state().removed().contains(nodes.get(2).id()));
+    }
+
+    private void start(int size, BucketOptions options) {
+        nodes = world.cluster(size);
+        bucket = nodes.get(0).bucket("b", options);
+        world.run(10_000);
+        for (int i = 0; i < KEYS && !options.linearizable(); i++) {
+            assertThat(nodes.get(0).put(bucket, "k" + i, "v").failure).isNull();
+        }
+    }
+
+    /** Returns two nodes that have replicas of the same partition. */
+    private List<WorldNode> replicaNodesOtherThanTheFirstNode() {
+        List<NodeId> readers = IntStream.range(0, state().ring().partitions())
+                .mapToObj(partition -> state().slots(bucket, partition).readers())
+                .filter(ids -> !ids.contains(nodes.get(0).id()))
+                .findFirst()
+                .orElseThrow();
+        return nodes.stream()
+                .filter(node -> readers.contains(node.id()))
+                .limit(2)
+                .toList();
+    }
+
+    /** Restarts a node without its disk, and returns that disk. */
+    private TestStorage startEmpty(WorldNode node) {
+        TestStorage disk = node.storage;
+        node.kill();
+        node.storage = new TestStorage();
+        node.start();
+        return disk;
+    }
+
+    private void startWith(WorldNode node, TestStorage disk) {
+        node.kill();
+        node.storage = disk;
+        node.start();
+        world.until(() -> node.ready);
+    }
+
+    private ClusterState state() {
+        return nodes.get(0).node.state().orElseThrow();
+    }
+}
