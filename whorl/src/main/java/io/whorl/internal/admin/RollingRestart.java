@@ -1,6 +1,7 @@
 package io.whorl.internal.admin;
 
 import io.whorl.api.DurationText;
+import io.whorl.api.Outcome;
 import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.RequestTimedOutException;
 import io.whorl.core.cluster.DataReportExchange;
@@ -102,6 +103,7 @@ public final class RollingRestart {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new RequestInterruptedException(
+                    Outcome.NOT_APPLIED,
                     "the calling thread was interrupted while it waited until another node may be stopped");
         } catch (CancellationException | ExecutionException e) {
             throw requests.closedException();
