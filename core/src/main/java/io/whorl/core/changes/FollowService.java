@@ -44,7 +44,16 @@ final class FollowService {
     /** Beyond this number a query is rejected instead of parked, so its follower backs off. */
     static final int MAX_PARKED = 262_144;
 
-    private static final int QUERIES_PER_TASK = 8;
+    private static final int QUERIES_PER_TASK = 64;
+    private static final int RESPONSES_PER_TASK = 8;
+
+    /**
+     * While more queries than this are due, tasks that respond are followed by a pause. Each response wakes a thread, and
+     * a thousand at once would take the processors away from the writers.
+     */
+    private static final int MAX_DUE_WITHOUT_PAUSE = 256;
+
+    private static final long PAUSE_NANOS = 1_000_000L;
 
     private final ShardContext shard;
     private final ReplicaRegistry replicas;
@@ -334,20 +343,24 @@ final class FollowService {
     private void scheduleServing() {
         if (!serving && !due.isEmpty()) {
             serving = true;
-            shard.execute(() -> {
-                serving = false;
-                serveDue();
-            });
+            shard.execute(this::serveDue);
         }
     }
 
     private void serveDue() {
-        for (int served = 0; served < QUERIES_PER_TASK && !due.isEmpty(); served++) {
+        int responses = 0;
+        for (int served = 0; served < QUERIES_PER_TASK && responses < RESPONSES_PER_TASK && !due.isEmpty(); served++) {
             ReplicaQuery next = due.iterator().next();
             due.remove(next);
             serve(next);
+            responses += parked.contains(next) ? 0 : 1;
         }
-        scheduleServing();
+        serving = responses == RESPONSES_PER_TASK && due.size() > MAX_DUE_WITHOUT_PAUSE;
+        if (serving) {
+            shard.schedule(PAUSE_NANOS, this::serveDue);
+        } else {
+            scheduleServing();
+        }
     }
 
     private void scheduleTick() {

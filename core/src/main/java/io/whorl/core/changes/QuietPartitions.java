@@ -111,6 +111,7 @@ final class QuietPartitions {
             return;
         }
         long number = ++latestWatch;
+        long sentAt = lane.nanoTime();
         BitSet watched = new BitSet();
         stamps.keySet().forEach(watched::set);
         FollowSource source = new FollowSource(issuer.node, issuer.incarnation, FollowSource.IDLE);
@@ -125,8 +126,14 @@ final class QuietPartitions {
 
             @Override
             public void onFailure(Failure failure) {
-                // The polls of the partitions will meet the failure, and handle it.
-                onReturned(new BitSet());
+                // The polls will meet the failure, and handle it. While no member responds, one poll is enough for
+                // that.
+                BitSet stayQuiet = new BitSet();
+                if (lane.nanoTime() - sentAt >= FollowService.PARK_NANOS) {
+                    stayQuiet.or(watched);
+                    stayQuiet.clear(watched.nextSetBit(0));
+                }
+                onReturned(stayQuiet);
             }
 
             private void onReturned(BitSet unchanged) {

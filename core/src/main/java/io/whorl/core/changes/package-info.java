@@ -1,6 +1,6 @@
 /**
  * Change streams. A {@link io.whorl.core.changes.Follower} runs in the subscriber's process, and sends one query at a
- * time for each partition. {@link io.whorl.core.changes.FollowRouter} takes a query to a replica, and {@link
+ * time for each partition, or one watch for many quiet ones. {@link io.whorl.core.changes.FollowRouter} takes a query to a replica, and {@link
  * io.whorl.core.changes.FollowService} serves it there. See docs/internals/changes.md.
  *
  * <p>Invariants:
