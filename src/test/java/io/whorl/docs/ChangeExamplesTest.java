@@ -6,12 +6,15 @@ import static org.awaitility.Awaitility.await;
 import io.whorl.Whorl;
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
+import io.whorl.api.CausalContext;
 import io.whorl.api.Changes;
 import io.whorl.api.Codec;
+import io.whorl.api.Conflicts;
 import io.whorl.api.Difference;
 import io.whorl.api.KeyEvent;
 import io.whorl.api.Lock;
 import io.whorl.api.Subscription;
+import io.whorl.api.Versioned;
 import io.whorl.api.View;
 import io.whorl.testkit.TestCluster;
 import java.time.Duration;
@@ -43,13 +46,21 @@ class ChangeExamplesTest {
 
     void index(Bucket<String, String> products, KeyEvent<String, String> event) {
         if (event instanceof KeyEvent.Changed<String, String> changed) {
-            if (changed.now().isAbsent()) {
-                searchIndex.remove(changed.key());
-            } else {
-                searchIndex.put(changed.key(), changed.now().values().get(0));
-            }
+            update(changed.key(), changed.now());
         } else if (event instanceof KeyEvent.Missed<String, String> missed) {
-            searchIndex.keySet().removeIf(key -> missed.concerns().test(key) && !products.containsKey(key));
+            for (String key : List.copyOf(searchIndex.keySet())) {
+                if (missed.concerns().test(key)) {
+                    update(key, products.fetch(key));
+                }
+            }
+        }
+    }
+
+    void update(String key, Versioned<String> now) {
+        if (now.isAbsent()) {
+            searchIndex.remove(key);
+        } else {
+            searchIndex.put(key, now.values().get(0));
         }
     }
 
@@ -92,6 +103,29 @@ class ChangeExamplesTest {
         products.delete("book");
         await().atMost(TIMEOUT).until(searchIndex::isEmpty);
         subscription.close();
+    }
+
+    @Test
+    void after_missed_the_index_loses_deleted_keys_and_deleted_siblings() {
+        cluster.node(0)
+                .createBucket(
+                        "products",
+                        BucketOptions.builder().conflicts(Conflicts.SIBLINGS).build());
+        Bucket<String, String> products = products(cluster.node(0));
+        CausalContext absent = products.fetch("book").context();
+        products.put("book", "kept", absent);
+        CausalContext secondOnly = products.put("book", "deleted", absent);
+        products.putAll(Map.of("pen", "A pen", "lamp", "A lamp"));
+        for (String key : List.of("book", "pen", "lamp")) {
+            index(products, new KeyEvent.Changed<>(key, products.fetch(key)));
+        }
+        assertThat(searchIndex).containsEntry("book", "deleted");
+        products.delete("book", secondOnly);
+        products.delete("pen");
+
+        index(products, new KeyEvent.Missed<>(key -> true));
+
+        assertThat(searchIndex).isEqualTo(Map.of("book", "kept", "lamp", "A lamp"));
     }
 
     @Test

@@ -10,7 +10,8 @@ import java.util.function.Consumer;
  * <p>Once faults have ended, a subscriber has received the present state of every key that was written since it began,
  * or a {@link KeyEvent.Missed} that concerns the key. Within one subscription a key never goes back to an older state,
  * except after such an event. Different keys come in no particular order, even those of one batch. Like a read with
- * R = 1, a subscriber can see a write before it is acknowledged. The expiry of a value causes no event.
+ * R = 1, a subscriber can see a write before it is acknowledged. The expiry of a value causes no event, and an
+ * expired value is never delivered.
  *
  * @param <K> the type of the keys
  * @param <V> the type of the values
@@ -52,7 +53,8 @@ public interface Changes<K, V> {
      * pass the event until then. A key or value that the codec cannot decode is treated likewise.
      *
      * <p>The subscription outlasts the failures of other nodes. It ends when it is closed, when its node or client is
-     * closed, or with a last {@link KeyEvent.Missed} when the bucket is dropped.
+     * closed, or with a last {@link KeyEvent.Missed} when the bucket is dropped, or when a client finds another
+     * cluster in place of its own.
      *
      * @throws IllegalArgumentException if the token of {@link #after} does not cover all of these keys
      * @throws QuorumUnavailableException if the changes start from now on, and some partition has no reachable replica
@@ -71,9 +73,9 @@ public interface Changes<K, V> {
      * timeout applies to each step of the loading, not to all of it.
      *
      * @param maxBytes the bound on the view's memory, which is estimated: 240 bytes for each key, 240 more for each index,
-     *     and the sizes of the key and the value. Objects other than texts and byte arrays count with four times their
-     *     encoded size
-     * @throws ViewTooLargeException if the keys do not fit in the bound
+     *     and the sizes of the decoded key and value. Objects other than texts and byte arrays count with at least four
+     *     times their encoded size
+     * @throws ViewTooLargeException if the keys do not fit in the bound, or in the heap
      * @throws CodecException if the bucket has keys, but the handle's codecs can decode none of them
      * @throws RequestTimedOutException if some partition has no read quorum
      * @throws ChangeRefusedException if a member runs a version without change streams

@@ -20,8 +20,9 @@ public sealed interface KeyEvent<K, V> {
     record Changed<K, V>(K key, Versioned<V> now) implements KeyEvent<K, V> {}
 
     /**
-     * Deletes among some keys may have been missed, or writes to them were lost. Look up those of them that you keep. Do
-     * not forget them: keys that have not changed are not necessarily delivered again.
+     * Deletes among some keys may have been missed, or writes to them were lost. Read those of them that you keep
+     * again, because a key that still exists may have lost a sibling. Do not forget them: keys that have not changed are not
+     * necessarily delivered again.
      *
      * @param concerns tests whether a key is among them; can be called on any thread, at any time
      * @param <K> the type of the keys

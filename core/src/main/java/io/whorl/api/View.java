@@ -18,9 +18,12 @@ import java.util.function.Function;
  * <p>A write reaches the view shortly after it is stored, even a write of this process; {@link #awaitCurrent} waits for
  * it. While the cluster cannot be reached, the view keeps its contents. Once faults have ended, it equals its bucket. A
  * value is hidden from the moment of its expiry, by the cluster's clock. If the bucket is dropped, the view becomes empty.
+ * Keys that the cluster has lost stay in the view until an operator accepts the loss. If a client finds another cluster in
+ * place of its own, the view ends and keeps its contents.
  *
  * <p>Each key and value is decoded once, and all readers and subscribers share that object, so they must not modify it.
- * A key whose value cannot be decoded or resolved is logged, and is absent from the view until it is written again.
+ * A key whose value cannot be decoded or resolved is logged, and is absent from the view until it is written again. No
+ * difference is reported for that, since the key was not deleted.
  *
  * <p>A view that outgrows its {@linkplain Changes#view(long) memory bound} releases its contents and ends its
  * subscriptions. From then on its maps and its methods, except {@link #close}, throw {@link ViewTooLargeException}.
@@ -71,7 +74,7 @@ public interface View<K, V> extends AutoCloseable {
      *
      * @throws RequestTimedOutException if the map is not current within the timeout, for example without a read quorum
      * @throws RequestInterruptedException if the calling thread is interrupted
-     * @throws BucketMismatchException if the bucket was dropped
+     * @throws BucketMismatchException if the bucket was dropped, or a client has found another cluster in place of its own
      * @throws NodeClosedException if the node or client is closed
      * @throws IllegalArgumentException if the timeout is not positive
      * @throws IllegalStateException if the view is closed
