@@ -4,7 +4,7 @@ import io.whorl.core.message.Failure;
 import java.util.List;
 
 /**
- * Receives what a {@link Follower} learns. All methods are called on the follower's lane. The follower sends the next
+ * Receives what a {@link Follower} learns. Unless they say otherwise, the methods are called on the follower's lane. The follower sends the next
  * query for a partition only after they have returned, which is the only backpressure that it needs.
  */
 public interface ChangeListener {
@@ -25,6 +25,13 @@ public interface ChangeListener {
 
     /** Called when everything up to a new position of the partition has been delivered. */
     default void onPosition(int partition, FollowPosition position) {}
+
+    /**
+     * Returns for how long the listener has held changes that it has received but could not pass on. Called on any thread.
+     */
+    default long lagNanos() {
+        return 0;
+    }
 
     /** Called last, if the follower ends without being stopped: its bucket or cluster is gone, or its node has closed. */
     default void onEnd(Failure failure) {}

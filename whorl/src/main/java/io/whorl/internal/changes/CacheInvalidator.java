@@ -34,11 +34,12 @@ final class CacheInvalidator implements ChangeListener {
     /** The lower half of a stamp counts the writes in flight, the upper half those that have ended. */
     private static final long ONE_ENDED = 1L << Integer.SIZE;
 
-    private static final long UNUSED_CHECK_NANOS = 1_000_000_000L;
+    private static final long UNUSED_CHECK_NANOS = 10_000_000_000L;
 
     /** Handles with the same shape share a cache, so that calling {@code cached} for each request is harmless. */
     private record CacheShape(int capacity, Codec<?> scalarKeys) {}
 
+    private final NearCacheBudget budget;
     private final Consumer<CacheInvalidator> onEnd;
     private final Map<CacheShape, WeakReference<NearCache>> caches = new ConcurrentHashMap<>();
     private final AtomicLongArray stamps = new AtomicLongArray(STAMPS);
@@ -50,7 +51,8 @@ final class CacheInvalidator implements ChangeListener {
     private boolean ended;
 
     /** @param onEnd called when the invalidator stops opening caches */
-    CacheInvalidator(Consumer<CacheInvalidator> onEnd) {
+    CacheInvalidator(NearCacheBudget budget, Consumer<CacheInvalidator> onEnd) {
+        this.budget = budget;
         this.onEnd = onEnd;
     }
 
@@ -71,7 +73,8 @@ final class CacheInvalidator implements ChangeListener {
         WeakReference<NearCache> existing = caches.get(shape);
         NearCache cache = existing == null ? null : existing.get();
         if (cache == null) {
-            cache = new NearCache(this, feed, capacity, shape.scalarKeys);
+            cache = new NearCache(this, feed, budget, capacity, shape.scalarKeys);
+            budget.register(cache);
             caches.put(shape, new WeakReference<>(cache));
         }
         return cache;

@@ -71,7 +71,7 @@ public final class CachedAccess<K, V> {
         Optional<V> value = resolve.apply(read.result);
         // The value of several siblings depends on the handle's resolver.
         if (read.result.siblings().size() <= 1 && (value.isEmpty() || ImmutableTypes.isImmutable(value.get()))) {
-            read.shared = new SharedValue(codec, value);
+            cache.share(read, new SharedValue(codec, value));
         }
         return value;
     }

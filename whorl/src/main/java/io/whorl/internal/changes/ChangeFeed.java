@@ -176,6 +176,9 @@ public final class ChangeFeed implements AutoCloseable {
     }
 
     private void send(int partition, FollowQuery query, Callback<FollowResult> callback) {
+        if (query.mode() == FollowMode.POLL && health.hasFailed(partition)) {
+            send(partition, FollowQuery.SURVEY, completing(new CompletableFuture<>()));
+        }
         CoordinatorOptions reading = bucket.reading();
         CoordinatorOptions options = query.mode() == FollowMode.SURVEY
                 ? reading
@@ -191,6 +194,8 @@ public final class ChangeFeed implements AutoCloseable {
                 }
                 if (showsHealth) {
                     health.onResult(partition, result);
+                } else if (query.mode() == FollowMode.SURVEY) {
+                    health.onSurveyed(partition);
                 }
                 callback.onSuccess(result);
             }
@@ -286,7 +291,7 @@ public final class ChangeFeed implements AutoCloseable {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new RequestInterruptedException(name + ": the calling thread was interrupted");
+            throw new RequestInterruptedException(Outcome.NOT_APPLIED, name + ": the calling thread was interrupted");
         } catch (TimeoutException | ExecutionException e) {
             throw new RequestTimedOutException(
                     0,
@@ -298,10 +303,10 @@ public final class ChangeFeed implements AutoCloseable {
         }
     }
 
-    private static Callback<Void> completing(CompletableFuture<Optional<Failure>> outcome) {
+    private static <T> Callback<T> completing(CompletableFuture<Optional<Failure>> outcome) {
         return new Callback<>() {
             @Override
-            public void onSuccess(Void result) {
+            public void onSuccess(T result) {
                 outcome.complete(Optional.empty());
             }
 
@@ -317,9 +322,9 @@ public final class ChangeFeed implements AutoCloseable {
         return follower.admits(bucket.partitionOf(key), read);
     }
 
-    /** See {@link Follower#lagNanos}. */
+    /** Returns the greater of {@link Follower#lagNanos} and {@link ChangeListener#lagNanos}. */
     public Duration lag() {
-        return Duration.ofNanos(follower.lagNanos());
+        return Duration.ofNanos(Math.max(follower.lagNanos(), listener.lagNanos()));
     }
 
     /** Runs a task on the feed's thread after a delay, unless the feed has ended by then. */

@@ -2,6 +2,8 @@ package io.whorl.internal.changes;
 
 import io.whorl.core.replica.ClusterClock;
 import io.whorl.core.spi.SkippedTime;
+import io.whorl.core.version.Sibling;
+import java.util.List;
 
 /**
  * The cluster's time as a feed learns it from its results, which also works in a client whose own clock is wrong. Every
@@ -60,6 +62,16 @@ final class FeedClock {
     /** Returns the cluster's time, with which expiries are compared. */
     long clusterMillis() {
         return clusterMillisAt(monotonicMillis());
+    }
+
+    /** Returns the siblings that have not expired at a time of the cluster. */
+    static List<Sibling> unexpired(List<Sibling> siblings, long now) {
+        for (Sibling sibling : siblings) {
+            if (sibling.hasExpired(now)) {
+                return siblings.stream().filter(any -> !any.hasExpired(now)).toList();
+            }
+        }
+        return siblings;
     }
 
     /** Converts a result of {@link #monotonicMillis} to the cluster's time. */

@@ -41,6 +41,15 @@ public final class FeedHealth {
         failed.put(partition, failure);
     }
 
+    boolean hasFailed(int partition) {
+        return failed.containsKey(partition);
+    }
+
+    /** A survey is never parked, so it shows that the replicas are back sooner than a poll of an idle partition does. */
+    void onSurveyed(int partition) {
+        failed.remove(partition);
+    }
+
     /** Must be called before the listener learns the position, so that no token is ahead of {@link #losses}. */
     void onPosition(int partition, FollowPosition position) {
         if (!position.known() && behind.contains(partition)) {

@@ -2,6 +2,7 @@ package io.whorl.internal.changes;
 
 import io.whorl.api.Codec;
 import io.whorl.api.Versioned;
+import io.whorl.api.WhorlException;
 import io.whorl.core.changes.FollowScope;
 import io.whorl.core.changes.FollowScope.ListingContent;
 import io.whorl.core.coordinate.CoordinatorOptions;
@@ -9,6 +10,7 @@ import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.request.KeyRequest.ReadRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.KeyHash;
+import io.whorl.core.state.ClusterState;
 import io.whorl.internal.request.Encoding;
 import io.whorl.internal.request.RequestDispatcher;
 import java.util.Optional;
@@ -57,6 +59,26 @@ public record FollowedBucket<K, V>(
                 "get",
                 reading.timeoutNanos(),
                 (gateway, callback) -> gateway.submit(definition, new ReadRequest(key), reading, callback));
+    }
+
+    /**
+     * Returns true if the bucket's own cluster confirms that it was dropped. A request fails in the same way if another
+     * cluster has taken that one's place, which deletes nothing. May block.
+     */
+    boolean isDropped() {
+        if (requests.node().state().filter(this::showsDrop).isPresent()) {
+            return true;
+        }
+        try {
+            return showsDrop(requests.newestState("view", reading.timeoutNanos()));
+        } catch (WhorlException unconfirmed) {
+            return false;
+        }
+    }
+
+    private boolean showsDrop(ClusterState state) {
+        return state.epoch() >= definition.number()
+                && state.bucket(definition.number()).isEmpty();
     }
 
     /** Returns the same bucket with raw keys and values. It refers to none of the application's objects. */

@@ -1,6 +1,5 @@
 package io.whorl.internal.changes;
 
-import io.whorl.api.CodecException;
 import io.whorl.api.KeyEvent;
 import io.whorl.api.Subscription;
 import io.whorl.api.WhorlException;
@@ -15,6 +14,7 @@ import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.KeyHash;
+import io.whorl.core.spi.Lane;
 import io.whorl.core.store.ByteKey;
 import io.whorl.core.version.Sibling;
 import io.whorl.internal.request.Encoding;
@@ -45,8 +45,10 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
 
     private static final long CHECKPOINT_NANOS = 1_000_000_000L;
 
-    /** An unchanged token is repeated at every n-th checkpoint, so that a subscriber can tell that it is alive. */
-    private static final int CHECKPOINTS_PER_REPEAT = 5;
+    /** An unchanged token is repeated after this time, so that a subscriber can tell that it is alive. */
+    private static final long REPEAT_NANOS = 5_000_000_000L;
+
+    private static final long NOT_FAILING = Long.MIN_VALUE;
 
     private static final long MIN_RETRY_NANOS = 100_000_000L;
     private static final long MAX_RETRY_NANOS = 5_000_000_000L;
@@ -75,8 +77,23 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
     private long retryNanos = MIN_RETRY_NANOS;
     private boolean retryScheduled;
 
+    /** Since when the subscriber has, without a break, been due some change or {@code Missed} for which it has thrown. */
+    private volatile long failingSince = NOT_FAILING;
+
+    private boolean missedHasFailed;
+
+    /** The token that the subscriber has last received. */
     private String token;
-    private int checkpointsSinceToken;
+
+    private long tokenSentAt;
+
+    /** False only if the token is up to date. */
+    private boolean positionsChanged = true;
+
+    private Lane.Timer checkpointTimer;
+
+    /** True while the timer waits only to repeat the token, so that an idle stream seldom wakes its thread. */
+    private boolean idle;
 
     /** @param overtaken whether the partition was listed since, so that the key may have been deleted unnoticed */
     private record FailedChange(int partition, KeyChange change, boolean overtaken) {
@@ -134,10 +151,21 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
     }
 
     void startCheckpoints() {
-        feed.schedule(CHECKPOINT_NANOS, () -> {
-            checkpoint();
-            startCheckpoints();
-        });
+        feed.schedule(CHECKPOINT_NANOS, this::checkpoint);
+    }
+
+    @Override
+    public long lagNanos() {
+        long since = failingSince;
+        return since == NOT_FAILING ? 0 : System.nanoTime() - since;
+    }
+
+    private void updateFailingSince() {
+        if (failed.isEmpty() && !missedHasFailed) {
+            failingSince = NOT_FAILING;
+        } else if (failingSince == NOT_FAILING) {
+            failingSince = System.nanoTime();
+        }
     }
 
     // ---- changes
@@ -153,20 +181,23 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
             }
             if (!deliver(change)) {
                 remember(new FailedChange(partition, change, false));
+                updateFailingSince();
                 blockWhile(() -> failedBytes > MAX_FAILED_BYTES, this::freeCapacity);
                 scheduleRetry();
             }
         }
+        updateFailingSince();
     }
 
     private boolean deliver(KeyChange change) {
+        ReadResult state = withoutExpired(change.state());
         KeyEvent<K, V> event;
         try {
             event = new KeyEvent.Changed<>(
                     bucket.encoding().decodeKey(change.key()),
-                    bucket.versioned().apply(change.key(), change.state()));
+                    bucket.versioned().apply(change.key(), state));
         } catch (Throwable e) { // Other languages of the JVM throw checked exceptions through a codec.
-            if (e instanceof CodecException && change.state().siblings().isEmpty()) {
+            if (state.siblings().isEmpty() && !(e instanceof OutOfMemoryError)) {
                 // The key itself is unreadable, so the subscriber has nothing to remove.
                 return true;
             }
@@ -174,6 +205,12 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
             return false;
         }
         return publish(event);
+    }
+
+    /** A state may have waited for a retry, or for a slow subscriber, since its replica read it. */
+    private ReadResult withoutExpired(ReadResult state) {
+        List<Sibling> live = FeedClock.unexpired(state.siblings(), feed.clusterMillis());
+        return live.size() == state.siblings().size() ? state : new ReadResult(live, state.history());
     }
 
     private void remember(FailedChange change) {
@@ -208,12 +245,14 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
                 changes.remove();
                 forget(next);
                 if (next.overtaken) {
-                    missed.set(next.partition);
+                    addMissed(next.partition);
                 }
             }
         }
         retryNanos =
                 failed.size() < before || before == 0 ? MIN_RETRY_NANOS : Math.min(MAX_RETRY_NANOS, 2 * retryNanos);
+        updateFailingSince();
+        onCheckpointDue();
     }
 
     private void freeCapacity() {
@@ -235,7 +274,7 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
             try {
                 if (feed.isRunning() && next.isReplacedIn(bucket.read(next.change.key()))) {
                     forget(failed.remove(key));
-                    missed.set(next.partition);
+                    addMissed(next.partition);
                 }
             } catch (WhorlException e) {
                 LOG.debug(
@@ -270,7 +309,7 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
     public void onListingStart(int partition, ListingCause cause) {
         if (cause == ListingCause.ROLLBACK) {
             // Keys may go back in this listing, which the subscriber must learn first.
-            missed.set(partition);
+            addMissed(partition);
             publishMissed();
             blockWhile(() -> !missed.isEmpty(), this::publishMissed);
         }
@@ -279,16 +318,23 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
     @Override
     public void onListingEnd(int partition, ListingCause cause) {
         if (cause != ListingCause.INITIAL) {
-            missed.set(partition);
+            addMissed(partition);
             failed.replaceAll((key, change) ->
                     change.partition == partition ? new FailedChange(partition, change.change, true) : change);
         }
+    }
+
+    private void addMissed(int partition) {
+        missed.set(partition);
+        onCheckpointDue();
     }
 
     private void publishMissed() {
         if (!missed.isEmpty() && publish(missedIn((BitSet) missed.clone()))) {
             missed.clear();
         }
+        missedHasFailed = !missed.isEmpty();
+        updateFailingSince();
     }
 
     private KeyEvent<K, V> missedIn(BitSet partitions) {
@@ -311,6 +357,7 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
         int index = partition - scope.firstPartition();
         delivered[index] = position;
         advanceHandled(index);
+        onCheckpointDue();
     }
 
     private void advanceHandled(int index) {
@@ -325,22 +372,43 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
         }
     }
 
+    /** Called when the token may have changed, or a {@code Missed} is due. */
+    private void onCheckpointDue() {
+        positionsChanged = true;
+        if (idle) {
+            idle = false;
+            checkpointTimer.cancel();
+            feed.schedule(CHECKPOINT_NANOS, this::checkpoint);
+        }
+    }
+
     private void checkpoint() {
+        idle = false;
         publishMissed();
+        String next = positionsChanged ? currentToken() : token;
+        boolean changed = !next.equals(token);
+        boolean isDue = changed || System.nanoTime() - tokenSentAt >= REPEAT_NANOS;
+        boolean sent = isDue && feed.isRunning() && publish(new KeyEvent.Reached<>(next));
+        if (sent) {
+            token = next;
+            tokenSentAt = System.nanoTime();
+        }
+        positionsChanged = !failed.isEmpty() || !missed.isEmpty() || (isDue && !sent);
+        idle = !positionsChanged && !changed;
+        long untilRepeat = tokenSentAt + REPEAT_NANOS - System.nanoTime();
+        checkpointTimer = feed.schedule(Math.max(CHECKPOINT_NANOS, idle ? untilRepeat : 0), this::checkpoint);
+    }
+
+    private String currentToken() {
         for (int index = 0; index < handled.length; index++) {
             advanceHandled(index);
         }
-        String next = ChangeTokenText.of(new ChangeToken(
+        return ChangeTokenText.of(new ChangeToken(
                 bucket.cluster(),
                 bucket.definition().number(),
                 scope.prefix(),
                 scope.firstPartition(),
                 List.of(handled)));
-        boolean isDue = !next.equals(token) || ++checkpointsSinceToken >= CHECKPOINTS_PER_REPEAT;
-        if (isDue && feed.isRunning() && publish(new KeyEvent.Reached<>(next))) {
-            token = next;
-            checkpointsSinceToken = 0;
-        }
     }
 
     // ---- the subscriber

@@ -1,6 +1,7 @@
 package io.whorl.internal.changes;
 
 import io.whorl.api.Difference;
+import io.whorl.api.Outcome;
 import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.Subscription;
@@ -48,6 +49,7 @@ final class LiveView<K, V> implements View<K, V> {
     private final ChangeFeed feed;
     private final ViewContents<K, V> contents;
     private final Map<K, V> map;
+    private final long maxBytes;
     private final ReentrantLock lock = new ReentrantLock();
     private final List<ViewSubscription<K, V>> subscriptions = new CopyOnWriteArrayList<>();
 
@@ -60,6 +62,7 @@ final class LiveView<K, V> implements View<K, V> {
         this.feed = new ChangeFeed(bucket, scope.with(true, ListingContent.ALL), new FeedListener());
         this.contents = new ViewContents<>(bucket, scope, feed.clock(), maxBytes, this::publish);
         this.map = contents.asMap();
+        this.maxBytes = maxBytes;
     }
 
     /** Returns a view that is loaded and current. */
@@ -130,7 +133,8 @@ final class LiveView<K, V> implements View<K, V> {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new RequestInterruptedException("awaitCurrent: the calling thread was interrupted");
+            throw new RequestInterruptedException(
+                    Outcome.NOT_APPLIED, "awaitCurrent: the calling thread was interrupted");
         } catch (RuntimeException e) {
             requireOpen();
             throw e;
@@ -197,11 +201,23 @@ final class LiveView<K, V> implements View<K, V> {
 
     private void fail(Throwable cause) {
         String name = bucket.definition().name();
-        contents.discard(() -> cause instanceof ViewTooLargeException tooLarge
-                ? new ViewTooLargeException(tooLarge.maxBytes(), tooLarge.getMessage())
-                : new IllegalStateException("the view of bucket '" + name + "' has failed: " + cause, cause));
+        contents.discard(() -> exceptionFor(cause));
         close();
         LOG.error("A view of bucket '{}' has failed, and has released its contents", name, cause);
+    }
+
+    private RuntimeException exceptionFor(Throwable cause) {
+        if (cause instanceof ViewTooLargeException) {
+            return new ViewTooLargeException(maxBytes, cause.getMessage());
+        }
+        String view = "the view of bucket '" + bucket.definition().name() + "'";
+        if (cause instanceof OutOfMemoryError) {
+            return new ViewTooLargeException(
+                    maxBytes,
+                    view + " has filled the heap before it reached its memory bound of " + maxBytes
+                            + " bytes; raise -Xmx, view fewer keys with changes().prefix(..).view(), or use cached(..)");
+        }
+        return new IllegalStateException(view + " has failed: " + cause, cause);
     }
 
     @Override
@@ -233,13 +249,23 @@ final class LiveView<K, V> implements View<K, V> {
         }
 
         @Override
+        public long lagNanos() {
+            return subscriptions.stream()
+                    .mapToLong(ViewSubscription::lagNanos)
+                    .max()
+                    .orElse(0);
+        }
+
+        @Override
         public void onEnd(Failure failure) {
             if (failure.kind() == FailureType.BUCKET_MISMATCH) {
                 LOG.warn(
                         "A view of bucket '{}' has ended: {}",
                         bucket.definition().name(),
                         failure.detail());
-                change(contents::removeAll);
+                if (bucket.isDropped()) {
+                    change(contents::removeAll);
+                }
             }
             subscriptions.forEach(ViewSubscription::finish);
         }

@@ -5,6 +5,7 @@ import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.store.ByteKey;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Sibling;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -16,9 +17,13 @@ import java.util.concurrent.ConcurrentHashMap;
  *
  * <p>A hit takes no lock. Insertions and evictions take this object's monitor, which makes the test for admission atomic
  * with respect to an eviction. They run none of the application's code, because lanes call them. A full cache evicts by
- * the second-chance algorithm: the oldest result goes, unless it has had a hit since its last turn.
+ * the second-chance algorithm: the oldest result goes, unless it has had a hit since its last turn. The same
+ * order applies when the {@link NearCacheBudget} needs memory.
  */
 final class NearCache {
+    /** The estimated heap size of a result with its map nodes, or of a further sibling, without their bytes. */
+    private static final int OVERHEAD_BYTES = 320;
+
     /** A value that all callers can share, with the codec that decoded it. */
     record SharedValue(Codec<?> codec, Optional<?> value) {}
 
@@ -39,23 +44,32 @@ final class NearCache {
 
         private boolean referenced;
 
-        private CachedRead(ByteKey key, Object identity, int partition, ReadResult read, long startedAtMillis) {
-            this.key = key;
+        // The estimated heap sizes. The second one is guarded by the cache's monitor.
+        private final long encodedBytes;
+        private long sharedBytes;
+
+        private CachedRead(byte[] key, Object identity, int partition, ReadResult read, long startedAtMillis) {
+            this.key = new ByteKey(key);
             this.identity = identity;
             this.partition = partition;
             this.result = new ReadResult(read.siblings(), DotSet.empty());
             this.startedAtMillis = startedAtMillis;
             long earliest = Long.MAX_VALUE;
+            long bytes = 2L * key.length
+                    + (long) OVERHEAD_BYTES * Math.max(1, read.siblings().size());
             for (Sibling sibling : read.siblings()) {
+                bytes += sibling.value().length;
                 earliest = sibling.expiry() == 0 ? earliest : Math.min(earliest, sibling.expiry());
             }
             this.deadline = earliest;
+            this.encodedBytes = bytes;
         }
     }
 
     private final CacheInvalidator invalidator;
     private final ChangeFeed feed;
     private final FeedClock clock;
+    private final NearCacheBudget budget;
     private final int capacity;
     private final Codec<?> scalarKeys;
 
@@ -64,14 +78,19 @@ final class NearCache {
     /** The same results, the next candidate for eviction first. */
     private final Map<ByteKey, CachedRead> byAge = new LinkedHashMap<>();
 
+    /** The estimated heap size of the results. Changed under the monitor. */
+    private volatile long bytes;
+
     /**
      * @param scalarKeys the key codec if it is {@linkplain ImmutableTypes#isScalar scalar}. Then a key is its own
      *     identity, and a hit need not encode it. If null, the identity is a {@link ByteKey}
      */
-    NearCache(CacheInvalidator invalidator, ChangeFeed feed, int capacity, Codec<?> scalarKeys) {
+    NearCache(
+            CacheInvalidator invalidator, ChangeFeed feed, NearCacheBudget budget, int capacity, Codec<?> scalarKeys) {
         this.invalidator = invalidator;
         this.feed = feed;
         this.clock = feed.clock();
+        this.budget = budget;
         this.capacity = capacity;
         this.scalarKeys = scalarKeys;
     }
@@ -115,19 +134,57 @@ final class NearCache {
      * @param stamp the key's stamp when the read began
      */
     void offer(byte[] key, ReadResult result, long stamp, long startedAtMillis) {
-        CachedRead read = new CachedRead(
-                new ByteKey(key), identityOf(key), invalidator.partitionOf(key), result, startedAtMillis);
+        CachedRead read = new CachedRead(key, identityOf(key), invalidator.partitionOf(key), result, startedAtMillis);
         synchronized (this) {
-            if (!invalidator.admits(key, stamp, result)) {
+            if (!budget.accepts(read.encodedBytes) || !invalidator.admits(key, stamp, result)) {
                 evict(key);
                 return;
             }
             if (byAge.size() >= capacity && !byAge.containsKey(read.key)) {
                 evictOldestUnused();
             }
-            byAge.put(read.key, read);
+            CachedRead replaced = byAge.put(read.key, read);
             byIdentity.put(read.identity, read);
+            bytes += read.encodedBytes - (replaced == null ? 0 : replaced.encodedBytes + replaced.sharedBytes);
         }
+        budget.charge(read.encodedBytes);
+    }
+
+    /** Keeps the decoded value of a result for later hits, unless the result has been evicted or the value is too large. */
+    void share(CachedRead read, SharedValue shared) {
+        long size = shared.value()
+                .map(value -> new HeapEstimator()
+                        .estimate(value, read.result.siblings().get(0).value().length))
+                .orElse(0L);
+        long growth;
+        synchronized (this) {
+            if (!budget.accepts(size) || byAge.get(read.key) != read) {
+                return;
+            }
+            growth = size - read.sharedBytes;
+            read.shared = shared;
+            read.sharedBytes = size;
+            bytes += growth;
+        }
+        budget.charge(Math.max(0, growth));
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    /** Evicts results of at least this size, or all of them. */
+    synchronized void evictBytes(long excess) {
+        long target = bytes - excess;
+        while (bytes > target && !byAge.isEmpty()) {
+            evictOldestUnused();
+        }
+    }
+
+    /** Completes the eviction of a result that is being removed from {@link #byAge}. */
+    private void release(CachedRead read) {
+        byIdentity.remove(read.identity);
+        bytes -= read.encodedBytes + read.sharedBytes;
     }
 
     private void evictOldestUnused() {
@@ -136,7 +193,7 @@ final class NearCache {
             CachedRead oldest = byAge.values().iterator().next();
             byAge.remove(oldest.key);
             if (!oldest.referenced || chances == 0) {
-                byIdentity.remove(oldest.identity);
+                release(oldest);
                 return;
             }
             oldest.referenced = false;
@@ -147,16 +204,23 @@ final class NearCache {
     synchronized void evict(byte[] key) {
         CachedRead read = byAge.remove(new ByteKey(key));
         if (read != null) {
-            byIdentity.remove(read.identity);
+            release(read);
         }
     }
 
     synchronized void evictPartition(int partition) {
-        byAge.values().removeIf(read -> read.partition == partition && byIdentity.remove(read.identity) != null);
+        for (Iterator<CachedRead> reads = byAge.values().iterator(); reads.hasNext(); ) {
+            CachedRead read = reads.next();
+            if (read.partition == partition) {
+                reads.remove();
+                release(read);
+            }
+        }
     }
 
     synchronized void clear() {
         byAge.clear();
         byIdentity.clear();
+        bytes = 0;
     }
 }

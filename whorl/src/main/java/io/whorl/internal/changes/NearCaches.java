@@ -8,12 +8,23 @@ public final class NearCaches {
     /** By the number of the bucket. */
     private final Map<Long, CacheInvalidator> invalidators = new ConcurrentHashMap<>();
 
+    private final NearCacheBudget budget;
+
+    /** Creates near caches that may together use a quarter of the JVM's maximum heap. */
+    public NearCaches() {
+        this(Runtime.getRuntime().maxMemory() / 4);
+    }
+
+    NearCaches(long maxBytes) {
+        this.budget = new NearCacheBudget(maxBytes);
+    }
+
     /** Returns the cache of a bucket for this capacity, and starts to follow the bucket if no cache does. */
     NearCache open(FollowedBucket<?, ?> bucket, int capacity) {
         long number = bucket.definition().number();
         while (true) {
             CacheInvalidator invalidator = invalidators.computeIfAbsent(
-                    number, absent -> new CacheInvalidator(ended -> invalidators.remove(number, ended)));
+                    number, absent -> new CacheInvalidator(budget, ended -> invalidators.remove(number, ended)));
             NearCache cache = invalidator.open(bucket, capacity);
             if (cache != null) {
                 return cache;

@@ -1,5 +1,7 @@
 package io.whorl.internal.changes;
 
+import io.whorl.api.CodecException;
+import io.whorl.api.Outcome;
 import io.whorl.api.ViewTooLargeException;
 import io.whorl.core.changes.FollowScope;
 import io.whorl.core.changes.KeyChange;
@@ -9,6 +11,7 @@ import io.whorl.core.version.Sibling;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -25,6 +28,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Readers compare an entry's deadline with the clock themselves, so a value is hidden on time however late
  * {@link #removeExpired} runs.
+ *
+ * <p>A key whose new value cannot be decoded leaves the map and the indexes, but it was not deleted, so no difference is
+ * reported. It keeps an entry with its former value, from which its next difference starts.
  */
 final class ViewContents<K, V> {
     private static final Logger LOG = LoggerFactory.getLogger(ViewContents.class);
@@ -40,8 +46,11 @@ final class ViewContents<K, V> {
     private final DifferenceSink<K, V> sink;
     private final ViewKeys<K> keys;
     private final ThrottledWarning decodeWarning;
+    private final HeapEstimator keySizes = new HeapEstimator();
+    private final HeapEstimator valueSizes = new HeapEstimator();
 
     private final ConcurrentHashMap<Object, ViewEntry<K, V>> entries = new ConcurrentHashMap<>();
+    private final Map<Object, ViewEntry<K, V>> undecodable = new HashMap<>();
     private final List<ViewIndex<K, V>> indexes = new ArrayList<>();
     private final NavigableSet<ViewEntry<K, V>> byDeadline =
             new TreeSet<>(Comparator.<ViewEntry<K, V>>comparingLong(entry -> entry.deadline)
@@ -97,7 +106,7 @@ final class ViewContents<K, V> {
             return entry.value;
         }
         long now = clock.clusterMillis();
-        return now < entry.deadline ? entry.value : resolve(unexpired(entry.siblings, now));
+        return now < entry.deadline ? entry.value : resolve(FeedClock.unexpired(entry.siblings, now));
     }
 
     boolean hasExpiredEntries() {
@@ -128,7 +137,7 @@ final class ViewContents<K, V> {
         long now = clock.clusterMillis();
         removeExpired(now);
         for (KeyChange change : changes) {
-            apply(partition, change.key(), unexpired(change.state().siblings(), now));
+            apply(partition, change.key(), FeedClock.unexpired(change.state().siblings(), now));
         }
         publishNextDeadline();
     }
@@ -139,38 +148,49 @@ final class ViewContents<K, V> {
         try {
             key = bucket.encoding().decodeKey(keyBytes);
             identity = keys.identityOf(key, keyBytes);
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             onDecodeFailure(e);
             return;
         }
-        ViewEntry<K, V> old = entries.get(identity);
+        ViewEntry<K, V> old = entries.getOrDefault(identity, undecodable.get(identity));
         if (old != null && old.hasSameWrites(live)) {
             old.listing = listings[old.partition];
             return;
         }
+        if (old != null) {
+            replace(old, live, listings[partition], false);
+            return;
+        }
         V value = resolve(live);
-        if (value == null) {
-            if (old != null) {
-                remove(old, false);
-            }
-        } else if (old == null) {
-            put(null, new ViewEntry<>(identity, key, keyBytes.length, value, partition, live), listings[partition]);
-        } else {
-            // The hash maps keep their first key object, so a second one would only take memory.
+        if (value != null) {
+            long keySize = keySizes.estimate(key, keyBytes.length);
             put(
-                    old,
-                    new ViewEntry<>(old.identity, old.key, keyBytes.length, value, partition, live),
+                    null,
+                    new ViewEntry<>(identity, key, keySize, value, sizeOf(value, live), partition, live),
                     listings[partition]);
         }
     }
 
-    private static List<Sibling> unexpired(List<Sibling> siblings, long now) {
-        for (Sibling sibling : siblings) {
-            if (sibling.hasExpired(now)) {
-                return siblings.stream().filter(any -> !any.hasExpired(now)).toList();
-            }
+    /** @param expired whether the siblings that are not live any more have expired */
+    private void replace(ViewEntry<K, V> old, List<Sibling> live, int listing, boolean expired) {
+        if (live.isEmpty()) {
+            remove(old, expired);
+            return;
         }
-        return siblings;
+        V value = resolve(live);
+        if (value == null) {
+            leaveOut(old, old.with(old.value, old.valueBytes, live), listing);
+        } else {
+            put(old, old.with(value, sizeOf(value, live), live), listing);
+        }
+    }
+
+    private long sizeOf(V value, List<Sibling> live) {
+        long encoded = 0;
+        for (Sibling sibling : live) {
+            encoded += sibling.value().length;
+        }
+        return valueSizes.estimate(value, encoded);
     }
 
     /** Returns null if there are no siblings, or if they cannot be decoded or resolved. */
@@ -180,15 +200,24 @@ final class ViewContents<K, V> {
         }
         try {
             return bucket.resolve().apply(new ReadResult(live, DotSet.empty())).orElse(null);
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             onDecodeFailure(e);
             return null;
         }
     }
 
-    private synchronized void onDecodeFailure(RuntimeException e) {
-        firstDecodeFailure = firstDecodeFailure == null ? e : firstDecodeFailure;
-        decodeWarning.log(e);
+    private synchronized void onDecodeFailure(Throwable thrown) {
+        ValueFailures.rethrowIfHeapIsFull(thrown);
+        if (firstDecodeFailure == null) {
+            firstDecodeFailure = thrown instanceof RuntimeException exception
+                    ? exception
+                    : new CodecException(
+                            Outcome.NOT_APPLIED,
+                            "the codec or the resolver threw "
+                                    + thrown.getClass().getName(),
+                            thrown);
+        }
+        decodeWarning.log(thrown);
     }
 
     /** Throws the first failure to decode if no key could be decoded, which means that a codec is the wrong one. */
@@ -206,19 +235,32 @@ final class ViewContents<K, V> {
         entry.listing = listing;
         link(entry);
         entries.put(entry.identity, entry);
+        undecodable.remove(entry.identity);
         for (ViewIndex<K, V> index : indexes) {
             index.put(entry);
         }
         sink.onDifference(entry.identity, entry.key, old == null ? null : old.value, entry.value, false);
     }
 
+    private void leaveOut(ViewEntry<K, V> old, ViewEntry<K, V> entry, int listing) {
+        detach(old);
+        entry.listing = listing;
+        link(entry);
+        undecodable.put(entry.identity, entry);
+    }
+
     private void remove(ViewEntry<K, V> entry, boolean expired) {
+        detach(entry);
+        sink.onDifference(entry.identity, entry.key, entry.value, null, expired);
+    }
+
+    private void detach(ViewEntry<K, V> entry) {
         unlink(entry);
         entries.remove(entry.identity);
+        undecodable.remove(entry.identity);
         for (ViewIndex<K, V> index : indexes) {
             index.remove(entry.identity);
         }
-        sink.onDifference(entry.identity, entry.key, entry.value, null, expired);
     }
 
     private void link(ViewEntry<K, V> entry) {
@@ -261,13 +303,7 @@ final class ViewContents<K, V> {
     private void removeExpired(long now) {
         while (!byDeadline.isEmpty() && byDeadline.first().deadline <= now) {
             ViewEntry<K, V> due = byDeadline.first();
-            List<Sibling> live = unexpired(due.siblings, now);
-            V value = resolve(live);
-            if (value == null) {
-                remove(due, live.isEmpty());
-            } else {
-                put(due, new ViewEntry<>(due.identity, due.key, due.keyBytes, value, due.partition, live), due.listing);
-            }
+            replace(due, FeedClock.unexpired(due.siblings, now), due.listing, true);
         }
     }
 
@@ -338,6 +374,7 @@ final class ViewContents<K, V> {
     void discard(Supplier<RuntimeException> reason) {
         failure = reason;
         entries.clear();
+        undecodable.clear();
         indexes.forEach(ViewIndex::clear);
         byDeadline.clear();
         Collections.fill(firstEntries, null);

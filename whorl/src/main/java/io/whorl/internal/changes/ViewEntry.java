@@ -12,15 +12,19 @@ final class ViewEntry<K, V> {
     /** The estimated heap size of an entry with its map node, its dot, and the headers of its key and value. */
     private static final int OVERHEAD_BYTES = 240;
 
-    /** The assumed ratio of an object's heap size to its encoded size, for classes that are not known. */
-    private static final int EXPANSION = 4;
-
     /** The key in the hash maps; see {@link ViewKeys}. */
     final Object identity;
 
     final K key;
-    final int keyBytes;
+
+    /** The estimated heap size of the key. */
+    final long keyBytes;
+
     final V value;
+
+    /** The estimated heap size of the value. */
+    final long valueBytes;
+
     final int partition;
 
     /** The earliest expiry among the siblings, or {@link #NEVER}. */
@@ -45,11 +49,12 @@ final class ViewEntry<K, V> {
     ViewEntry<K, V> next;
 
     /** @param live the siblings that have not expired, newest first; at least one */
-    ViewEntry(Object identity, K key, int keyBytes, V value, int partition, List<Sibling> live) {
+    ViewEntry(Object identity, K key, long keyBytes, V value, long valueBytes, int partition, List<Sibling> live) {
         this.identity = identity;
         this.key = key;
         this.keyBytes = keyBytes;
         this.value = value;
+        this.valueBytes = valueBytes;
         this.partition = partition;
         this.siblings = live.size() > 1 ? live : List.of();
         this.newestDot = live.get(0).dot();
@@ -61,16 +66,14 @@ final class ViewEntry<K, V> {
         }
         this.deadline = earliest;
         this.bytes = OVERHEAD_BYTES
-                + heapBytes(key, keyBytes)
-                + heapBytes(value, encoded)
+                + keyBytes
+                + valueBytes
                 + (siblings.isEmpty() ? 0 : encoded + (long) OVERHEAD_BYTES * siblings.size());
     }
 
-    private static long heapBytes(Object decoded, long encodedBytes) {
-        if (decoded instanceof String text) {
-            return text.length() == encodedBytes ? encodedBytes : 2L * text.length();
-        }
-        return decoded instanceof byte[] array ? array.length : EXPANSION * encodedBytes;
+    /** Returns the next state of this key. The hash maps keep their first key object, so this one does too. */
+    ViewEntry<K, V> with(V newValue, long newValueBytes, List<Sibling> live) {
+        return new ViewEntry<>(identity, key, keyBytes, newValue, newValueBytes, partition, live);
     }
 
     /** Returns true if this entry was made from the same writes. */

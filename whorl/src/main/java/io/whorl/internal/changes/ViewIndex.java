@@ -38,7 +38,15 @@ final class ViewIndex<K, V> {
 
     /** Adds an entry, or replaces the one with the same identity. */
     void put(ViewEntry<K, V> entry) {
-        Object term = termOf(entry.value);
+        try {
+            put(entry, termOf(entry.value));
+        } catch (Throwable e) { // The term's hashCode and equals are the application's code too.
+            onFailure(e);
+            remove(entry.identity);
+        }
+    }
+
+    private void put(ViewEntry<K, V> entry, Object term) {
         if (term == null) {
             remove(entry.identity);
             return;
@@ -71,10 +79,15 @@ final class ViewIndex<K, V> {
     private Object termOf(V value) {
         try {
             return withValueEquality(termFunction.apply(value));
-        } catch (Exception e) { // Other languages of the JVM throw checked exceptions through a Function.
-            termFailure.log(e);
+        } catch (Throwable e) {
+            onFailure(e);
             return null;
         }
+    }
+
+    private void onFailure(Throwable thrown) {
+        ValueFailures.rethrowIfHeapIsFull(thrown);
+        termFailure.log(thrown);
     }
 
     private static Object withValueEquality(Object term) {

@@ -53,6 +53,11 @@ final class ViewSubscription<K, V> implements Subscription {
     private long retryAt;
     private long retryNanos;
     private long lastSequence;
+
+    // A difference that is timed until it has been handled. One at a time is enough to show a backlog.
+    private long timedSequence;
+    private long timedSince;
+
     private boolean finishing;
     private volatile boolean closed;
 
@@ -88,6 +93,10 @@ final class ViewSubscription<K, V> implements Subscription {
             enqueue(ready, (failed == null ? difference : failed.followedBy(difference)).at(++lastSequence));
         } else {
             enqueue(ready, queued.followedBy(difference));
+        }
+        if (!isBehind(timedSequence)) {
+            timedSequence = lastSequence;
+            timedSince = System.nanoTime();
         }
         notifyAll();
     }
@@ -169,7 +178,7 @@ final class ViewSubscription<K, V> implements Subscription {
         try {
             // A codec may reuse its array.
             return Arrays.equals(values.encode(before).clone(), values.encode(after));
-        } catch (RuntimeException onlyDecodes) {
+        } catch (Throwable onlyDecodes) {
             return Objects.deepEquals(before, after);
         }
     }
@@ -222,6 +231,13 @@ final class ViewSubscription<K, V> implements Subscription {
     private boolean isBehind(long target) {
         return (inCall != null && inCall.sequence() <= target)
                 || (!ready.isEmpty() && ready.values().iterator().next().sequence() <= target);
+    }
+
+    /** Returns for how long the subscriber has been behind, in one call, or throwing. */
+    synchronized long lagNanos() {
+        long now = System.nanoTime();
+        long behind = isBehind(timedSequence) ? now - timedSince : inCall == null ? 0 : now - callStartedAt;
+        return Math.max(behind, failing.isEmpty() ? 0 : now - failingSince);
     }
 
     /** Ends the subscription once the subscriber has been called for the differences that are ready. */

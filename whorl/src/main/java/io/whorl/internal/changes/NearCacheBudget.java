@@ -1,0 +1,66 @@
+package io.whorl.internal.changes;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Bounds the memory of all near caches of a node or client, whose own bounds count only keys. Beyond the bound, the largest
+ * cache evicts first. Thread-safe.
+ */
+final class NearCacheBudget {
+    /** A trim frees one part in this many, so that it is rare. */
+    private static final int TRIM_DIVISOR = 16;
+
+    private final long maxBytes;
+
+    /** Guarded by this object's monitor, which is taken before that of a cache. */
+    private final Set<NearCache> caches = Collections.newSetFromMap(new WeakHashMap<>());
+
+    /** At least the size of the caches: what the latest trim has left, and everything that was added since. */
+    private final AtomicLong charged = new AtomicLong();
+
+    NearCacheBudget(long maxBytes) {
+        this.maxBytes = maxBytes;
+    }
+
+    synchronized void register(NearCache cache) {
+        caches.add(cache);
+    }
+
+    /** Returns false for a result so large that it would displace many others. */
+    boolean accepts(long bytes) {
+        return bytes <= maxBytes / TRIM_DIVISOR;
+    }
+
+    /** Records that a cache has grown, and evicts if necessary. The caller must not hold the monitor of a cache. */
+    void charge(long bytes) {
+        if (charged.addAndGet(bytes) > maxBytes) {
+            trim();
+        }
+    }
+
+    private synchronized void trim() {
+        long chargedBefore = charged.get();
+        if (chargedBefore <= maxBytes) {
+            return;
+        }
+        List<NearCache> live = new ArrayList<>(caches);
+        long step = maxBytes / TRIM_DIVISOR;
+        long total = totalOf(live);
+        while (total > maxBytes - step) {
+            Collections.max(live, Comparator.comparingLong(NearCache::bytes))
+                    .evictBytes(Math.min(step, total - (maxBytes - step)));
+            total = totalOf(live);
+        }
+        charged.addAndGet(total - chargedBefore);
+    }
+
+    private static long totalOf(List<NearCache> live) {
+        return live.stream().mapToLong(NearCache::bytes).sum();
+    }
+}
