@@ -222,8 +222,7 @@ public final class MembershipStore {
                     StorageErrorType.CORRUPTION,
                     "this node's metadata entry '" + new String(key, StandardCharsets.US_ASCII)
                             + "' cannot be read: " + e.getMessage()
-                            + ". Check the disk, and keep the directory: it may have the only copy of some data."
-                            + " `whorl plan remove` shows what replacing this node would lose",
+                            + ". " + StorageException.REPLACE_NODE,
                     e);
         }
     }
