@@ -23,11 +23,13 @@ final class RequestRouter {
     private final NodeContext context;
     private final ShardGroup shards;
     private final ChangeSubmitter changes;
+    private final ConnectionWait connectionWait;
 
-    RequestRouter(NodeContext context, ShardGroup shards, ChangeSubmitter changes) {
+    RequestRouter(NodeContext context, ShardGroup shards, ChangeSubmitter changes, ConnectionWait connectionWait) {
         this.context = context;
         this.shards = shards;
         this.changes = changes;
+        this.connectionWait = connectionWait;
     }
 
     /** See {@link io.whorl.core.request.Gateway#submit}. */
@@ -92,6 +94,13 @@ final class RequestRouter {
         if (context.hasEnded()) {
             counted.onFailure(RequestFailures.closed(Outcome.NOT_APPLIED));
             return;
+        }
+        if (connectionWait.isAnyArriving(state.ring().preferenceList(partition))) {
+            counted = connectionWait.retrying(
+                    counted,
+                    options.timeoutNanos(),
+                    remaining ->
+                            route(context.newestState(), bucket, request, options.withTimeout(remaining), callback));
         }
         shard.inbox.submit(
                 new PendingRequest<>(bucket, partition, request, options, counted),

@@ -1,0 +1,130 @@
+package io.whorl.core.node;
+
+import io.whorl.api.Outcome;
+import io.whorl.core.message.Callback;
+import io.whorl.core.message.Failure;
+import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.runtime.ConnectionTable;
+import io.whorl.core.runtime.NodeContext;
+import io.whorl.core.runtime.Outbox;
+import io.whorl.core.spi.Lane;
+import io.whorl.core.spi.Transport;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongConsumer;
+
+/**
+ * Repeats a request that finds too few nodes while one of its nodes is about to become reachable. That is a node to
+ * which this node is making its first connection, or one that has just connected and is still marked dead. Both last
+ * only a limited time, so a request to a cluster that lacks nodes still fails at once. Callable on any thread.
+ */
+final class ConnectionWait {
+    /** How long the failure detector may take to find that a node which has connected is alive. */
+    private static final long REVIVAL_NANOS = 2_000_000_000L;
+
+    private static final long RETRY_DELAY_NANOS = 20_000_000L;
+
+    private final NodeContext context;
+    private final ConnectionTable connections;
+    private final Outbox outbox;
+    private final Lane lane;
+    /** Used on the cluster lane. */
+    private final List<Attempt<?>> waiting = new ArrayList<>();
+
+    ConnectionWait(NodeContext context, ConnectionTable connections, Outbox outbox) {
+        this.context = context;
+        this.connections = connections;
+        this.outbox = outbox;
+        this.lane = context.ports().cluster();
+        context.lifecycle()
+                .register((kind, detail, stopped) -> lane.execute(() -> {
+                    retryAll();
+                    stopped.run();
+                }));
+    }
+
+    /** Returns true if one of the nodes is about to become reachable. Allocates nothing. */
+    boolean isAnyArriving(List<NodeId> nodes) {
+        long now = lane.nanoTime();
+        if (!outbox.isStarting() && !connections.hasConnectionSince(now - REVIVAL_NANOS)) {
+            return false;
+        }
+        for (int i = 0; i < nodes.size(); i++) {
+            NodeId node = nodes.get(i);
+            if (!outbox.isReachable(node)
+                    && (connections.hasConnectionSince(node, now - REVIVAL_NANOS) || isDialing(node))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean isDialing(NodeId node) {
+        Optional<Transport> transport = context.ports().transport();
+        return outbox.isExpected(node)
+                && transport.isPresent()
+                && transport.get().isConnecting(node);
+    }
+
+    /**
+     * Returns a callback that passes the outcome on to the caller, unless the request has found too few nodes and has
+     * time for another attempt.
+     *
+     * @param retry submits the request again, with the remaining timeout in nanoseconds
+     */
+    <R> Callback<R> retrying(Callback<R> caller, long timeoutNanos, LongConsumer retry) {
+        return new Attempt<>(caller, lane.nanoTime() + timeoutNanos, retry);
+    }
+
+    private void enqueue(Attempt<?> attempt) {
+        waiting.add(attempt);
+        if (context.hasEnded()) {
+            retryAll();
+        } else if (waiting.size() == 1) {
+            lane.schedule(RETRY_DELAY_NANOS, this::retryAll);
+        }
+    }
+
+    /** Submits the waiting requests again. After the node has ended, that fails them. */
+    private void retryAll() {
+        List<Attempt<?>> due = List.copyOf(waiting);
+        waiting.clear();
+        due.forEach(attempt -> attempt.retry.accept(Math.max(1, attempt.deadline - lane.nanoTime())));
+    }
+
+    private final class Attempt<R> implements Callback<R> {
+        private final Callback<R> caller;
+        private final long deadline;
+        private final LongConsumer retry;
+
+        Attempt(Callback<R> caller, long deadline, LongConsumer retry) {
+            this.caller = caller;
+            this.deadline = deadline;
+            this.retry = retry;
+        }
+
+        @Override
+        public void onSuccess(R result) {
+            caller.onSuccess(result);
+        }
+
+        @Override
+        public void onFailure(Failure failure) {
+            if (failure.kind() == FailureType.QUORUM_UNAVAILABLE
+                    && failure.outcome() == Outcome.NOT_APPLIED
+                    && deadline - lane.nanoTime() > 2 * RETRY_DELAY_NANOS
+                    && !context.hasEnded()) {
+                lane.execute(() -> enqueue(this));
+            } else {
+                caller.onFailure(failure);
+            }
+        }
+
+        @Override
+        public boolean isAwaited() {
+            return caller.isAwaited();
+        }
+    }
+}
