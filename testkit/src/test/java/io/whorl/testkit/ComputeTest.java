@@ -11,9 +11,11 @@ import io.whorl.api.Codec;
 import io.whorl.api.UnresolvedSiblingsException;
 import io.whorl.api.Versioned;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -48,6 +50,22 @@ class ComputeTest {
             assertThat(stock.get("book")).contains(1L);
             assertThat(handle.compute("book", left -> Optional.empty())).isEmpty();
             assertThat(stock.get("book")).isEmpty();
+        }
+    }
+
+    @Test
+    void a_compute_of_an_existing_value_does_not_undo_a_concurrent_delete() {
+        for (int round = 0; round < 200; round++) {
+            String key = "raced-" + round;
+            stock.put(key, 1L);
+            List<CompletableFuture<?>> calls = new ArrayList<>();
+            for (Bucket<String, Long> handle : handles) {
+                calls.add(handle.async().compute(key, left -> left.map(n -> n + 1)));
+            }
+            calls.add(handles.get(round % handles.size()).async().delete(key));
+            calls.forEach(CompletableFuture::join);
+
+            assertThat(stock.get(key)).as(key).isEmpty();
         }
     }
 

@@ -64,6 +64,7 @@ public final class ShardContext implements ReplicaContext {
     private final ReachabilityChecks checks = new ReachabilityChecks(this);
     private final List<NodeId> selfOnly;
     private final SiblingThrottle siblingThrottle = new SiblingThrottle();
+    private final UpdateFences updateFences = new UpdateFences(this::now);
 
     private ClusterState state;
     private KeySlotsCache slots;
@@ -98,6 +99,11 @@ public final class ShardContext implements ReplicaContext {
     /** Returns what the shard knows about the responsiveness of other nodes. */
     public PeerHealth peers() {
         return peers;
+    }
+
+    /** Returns what orders the shard's updates with the deletes of other nodes. */
+    public UpdateFences updateFences() {
+        return updateFences;
     }
 
     // ---- time

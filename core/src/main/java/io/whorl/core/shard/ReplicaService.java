@@ -341,7 +341,7 @@ public final class ReplicaService {
 
         @Override
         public void change() {
-            mergeResult = replica.receive(message);
+            mergeResult = shard.updateFences().onMerged(replica, message, replica.receive(message));
         }
 
         @Override
@@ -372,7 +372,7 @@ public final class ReplicaService {
             for (ReplicaMessage.KeyedRecord entry : message.entries()) {
                 incoming.add(new IncomingRecord(entry.key(), entry.record().fill(message.bases()), entry.dots()));
             }
-            mergeResult = replica.receiveBatch(incoming);
+            mergeResult = shard.updateFences().onMerged(replica, message, replica.receiveBatch(incoming));
         }
 
         @Override

@@ -120,6 +120,11 @@ public final class BatchPut extends WriteStep {
     }
 
     @Override
+    public boolean deletesAll() {
+        return !isFollowUp() && writes.stream().anyMatch(keyed -> keyed.write().isDelete());
+    }
+
+    @Override
     public void onAcknowledgement(ReplicaMessage acknowledgement) {
         if (acknowledgement instanceof ReplicaMessage.AcknowledgeAll report) {
             for (ReplicaMessage.KeyedRecord entry : report.entries()) {

@@ -24,6 +24,11 @@ sealed interface LocalWrite permits WriteStep, FallbackPut {
      */
     List<NodeId> storeAgain(WritePlan plan, WritePayload payload);
 
+    /** Returns true if the write removes every value of a key, including those that its coordinator lacks. */
+    default boolean deletesAll() {
+        return false;
+    }
+
     /** Receives an acknowledgement that arrives before the write is decided. It may carry a replica's report. */
     default void onAcknowledgement(ReplicaMessage acknowledgement) {}
 

@@ -5,6 +5,7 @@ import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
+import io.whorl.core.coordinate.UpdateFences;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.coordinate.write.WritePayload.RecordPayload;
 import io.whorl.core.coordinate.write.WritePlan.WriteMode;
@@ -51,6 +52,9 @@ public final class ReplicaPut extends WriteStep {
      * then.
      */
     private Optional<Record> conflict = Optional.empty();
+
+    /** Whether the write is an update of a value that a delete is about to remove. Nothing is written then. */
+    private boolean isFenced;
 
     private Optional<LocalWriteResult> written = Optional.empty();
     private long timestamp;
@@ -128,9 +132,28 @@ public final class ReplicaPut extends WriteStep {
             return;
         }
         conflict = write.read() == null ? Optional.empty() : replica.changedSince(params.key(), write);
-        written = conflict.isPresent()
-                ? Optional.empty()
-                : replica.writeWithin(params.key(), write, minTimestamp, shard.maxRecordBytes());
+        if (conflict.isPresent()) {
+            return;
+        }
+        if (write.read() == null || write.read().isEmpty() || write.isDelete()) {
+            written = replica.writeWithin(params.key(), write, minTimestamp, shard.maxRecordBytes());
+        } else {
+            updateExistingValue();
+        }
+    }
+
+    private void updateExistingValue() {
+        UpdateFences fences = shard.updateFences();
+        Record before = replica.current(params.key());
+        isFenced = fences.blocks(replica, params.key(), before, write);
+        PlantedBugs bugs = shard.bugs();
+        if (bugs.has(PlantedBug.UPDATE_NOT_FENCED)) {
+            isFenced = false;
+        }
+        if (!isFenced) {
+            written = replica.writeWithin(params.key(), write, minTimestamp, shard.maxRecordBytes());
+            written.ifPresent(stored -> fences.onUpdated(replica, params.key(), before, write, timestampOf(stored)));
+        }
     }
 
     @Override
@@ -139,6 +162,10 @@ public final class ReplicaPut extends WriteStep {
             onConflict(conflict.get());
         } else if (written.isPresent()) {
             onWritten(written.get());
+        } else if (isFenced) {
+            // The caller retries after a pause.
+            replication.reject(RequestFailures.rejected(
+                    params.writeQuorum(shard), "the update", 1, "a delete of the key is in progress"));
         } else {
             replication.reject(
                     RequestFailures.tooLarge(replica.bytesAfter(params.key(), write), shard.maxRecordBytes()));
@@ -179,6 +206,11 @@ public final class ReplicaPut extends WriteStep {
             }
         }
         return minTimestamp;
+    }
+
+    @Override
+    public boolean deletesAll() {
+        return write.isDelete() && write.replacesAll();
     }
 
     @Override

@@ -51,7 +51,8 @@ import java.util.Optional;
  * </pre>
  *
  * <p>The caller is notified as soon as the tally is decided. The rest continues in the background unless the shard is
- * busy, so a hint is also stored for a replica node whose acknowledgement the caller did not need.
+ * busy, so a hint is also stored for a replica node whose acknowledgement the caller did not need. A delete without a
+ * context first {@linkplain #awaitsUpdateCoordinator waits for the coordinator of updates}, until that node is overdue.
  *
  * <p>Why it is safe:
  *
@@ -302,6 +303,7 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
             // The epoch with the new slots is on its way. No further node is asked until it arrives.
             phase = ReplicationPhase.AWAITING_EPOCH;
             cancelOverdueTimer();
+            decide(); // A delete that has its quorum may have been waiting for this node.
         } else if (rejection.reason() == RejectionReason.OVERLOADED && mayRetry(from)) {
             retryLater(from);
             sendToFallbacks();
@@ -334,10 +336,12 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
 
     /**
      * Starts the timer after which the nodes that have been asked so far are overdue, if a fallback node could replace
-     * them.
+     * them or the write waits for more than its quorum.
      */
     private void startOverdueTimer() {
-        if (overdueTimer != null || phase != ReplicationPhase.REPLICATING || !plan.hasUnusedFallbacks()) {
+        if (overdueTimer != null
+                || phase != ReplicationPhase.REPLICATING
+                || !(plan.hasUnusedFallbacks() || awaitsUpdateCoordinator())) {
             return;
         }
         List<NodeId> awaited = tally.awaited();
@@ -458,7 +462,9 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
     /** Notifies the caller if the tally is decided, and finishes if there is nothing left to wait for. */
     private void decide() {
         QuorumVerdict verdict = completion.isCallerNotified() ? QuorumVerdict.WAITING : plan.verdict(tally);
-        if (verdict == QuorumVerdict.SATISFIED) {
+        if (verdict == QuorumVerdict.SATISFIED && awaitsUpdateCoordinator()) {
+            startOverdueTimer();
+        } else if (verdict == QuorumVerdict.SATISFIED) {
             onQuorum();
         } else if (verdict == QuorumVerdict.IMPOSSIBLE && phase != ReplicationPhase.AWAITING_EPOCH) {
             completion.fail(plan.quorumFailure(tally, lastRejection));
@@ -472,6 +478,22 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
             shard.meters().add(Counter.BACKGROUND_REPLICATIONS_SHED);
             finish(false);
         }
+    }
+
+    /**
+     * Returns true if a delete lacks the report of the node that coordinates the key's updates; see
+     * {@link io.whorl.core.coordinate.UpdateFences}. The wait never fails the delete: it ends when that node is overdue,
+     * and does not begin in the second half of the timeout.
+     */
+    private boolean awaitsUpdateCoordinator() {
+        return localWrite.deletesAll()
+                && phase == ReplicationPhase.REPLICATING
+                && !completion.isCallerNotified()
+                && params.remainingNanos(shard) > shard.now() - startedAt
+                && plan.updateCoordinator()
+                        .filter(node ->
+                                !node.equals(shard.self()) && tally.awaited().contains(node))
+                        .isPresent();
     }
 
     private void onQuorum() {

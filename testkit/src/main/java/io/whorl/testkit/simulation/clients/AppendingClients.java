@@ -42,7 +42,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 /**
  * Clients that append ids to one key with read-modify-write updates. Even under faults, an update's value must contain
  * all ids of the values that it replaces. In a healthy cluster, each acknowledged id must appear exactly once and there
- * must be no siblings, however many clients append concurrently.
+ * must be no siblings, however many clients append concurrently. Updates must not undo a delete then either, which
+ * {@link UpdateRace} checks.
  */
 public final class AppendingClients {
     private static final byte[] FAULT_PHASE_KEY = "ids".getBytes(StandardCharsets.UTF_8);
@@ -50,6 +51,7 @@ public final class AppendingClients {
     private static final String SEPARATOR = ",";
     private static final int HEALED_CLIENTS_PER_HOST = 2;
     private static final int HEALED_APPENDS_PER_CLIENT = 3;
+    private static final int RACES_PER_BUCKET = 8;
 
     /** The think time of these clients, as a multiple of the usual one. */
     private static final int THINK_TIME_FACTOR = 8;
@@ -62,6 +64,7 @@ public final class AppendingClients {
     private final ViolationLog violations;
     private final List<BucketDefinition> buckets;
     private final ClientScheduler clients;
+    private final SplitMixRandom random;
     private int lastId;
 
     /** @param buckets the workload's buckets; the caller may fill the list later */
@@ -80,6 +83,7 @@ public final class AppendingClients {
         this.outcomes = outcomes;
         this.violations = violations;
         this.buckets = buckets;
+        this.random = random;
         this.clients =
                 new ClientScheduler(kernel, history.hostRegistry(), THINK_TIME_FACTOR * options.thinkTime(), random);
     }
@@ -113,8 +117,23 @@ public final class AppendingClients {
                     () -> runningClients.get() == 0, kernel.now() + 4 * HEALED_APPENDS_PER_CLIENT * options.timeout());
             kernel.runUntil(kernel.now() + Kernel.SECOND);
             requireAllIds(bucket, acknowledged);
+            raceWithDeletes(bucket);
         }
         return violations.isEmpty();
+    }
+
+    private void raceWithDeletes(BucketDefinition bucket) {
+        CheckedCalls calls = new CheckedCalls(kernel, history, outcomes, options.timeout());
+        List<UpdateRace> races = new ArrayList<>();
+        for (int i = 0; i < RACES_PER_BUCKET; i++) {
+            String key = "updated-" + i;
+            SplitMixRandom raceRandom = random.fork(bucket.name() + "/" + key);
+            ScriptedCalls script = new ScriptedCalls(calls, bucket, key.getBytes(StandardCharsets.UTF_8), raceRandom);
+            UpdateRace race = new UpdateRace(script, raceRandom);
+            script.atAnyHost(host -> race.begin(host, options.latency()));
+            races.add(race);
+        }
+        kernel.runUntil(() -> races.stream().allMatch(UpdateRace::isOver), kernel.now() + 4 * options.timeout());
     }
 
     private void appendAfterHealing(
