@@ -19,7 +19,8 @@ public interface Counters<K> {
     BucketOptions options();
 
     /**
-     * Adds to a counter. A counter starts at 0, and overflows like a {@code long}.
+     * Adds to a counter. A counter starts at 0, and overflows like a {@code long}. If neither the handle nor the bucket
+     * has a time to live, the add leaves the counter's expiry as it is.
      *
      * @param delta the amount to add, which may be negative
      * @throws WhorlException if too few nodes acknowledge in time; {@link WhorlException#outcome} indicates whether the

@@ -137,7 +137,8 @@ public final class HintStore {
             LOG.warn(
                     "The hints stored for node {}, or for all nodes together ({} bytes), have reached their size"
                             + " limit. Further hints are rejected, and writes need other fallback nodes until the node"
-                            + " is back. Bring it back, or raise hintBytesPerTarget or hintBytes",
+                            + " is back. Bring it back, or raise hintBytesPerTarget or hintBytes (without a data"
+                            + " directory, maxInMemoryBytes)",
                     target,
                     budget.bytes());
         }
@@ -203,7 +204,7 @@ public final class HintStore {
             CounterAdd counterAdd =
                     CounterAdd.unconfirmed(existing, subtotal, Subtotal.FALLBACK, write, timestamp, now);
             Record next = existing.put(
-                    counterAdd.replaced(), dot, counterAdd.value(), counterAdd.timestamp(), write.expiry());
+                    counterAdd.replaced(), dot, counterAdd.value(), counterAdd.timestamp(), counterAdd.expiry());
             return new PlannedWrite(next, counterAdd.replaced());
         });
         if (outcome instanceof FallbackWriteStored result) {

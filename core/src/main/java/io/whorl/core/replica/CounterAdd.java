@@ -19,8 +19,9 @@ import java.util.List;
  * @param value the new subtotal
  * @param timestamp higher than the timestamps of all siblings, regardless of their writers' clocks, so that the last
  *     add decides the expiry
+ * @param expiry the add's own expiry, or that of the counter if the add has none
  */
-public record CounterAdd(DotSet replaced, byte[] value, long timestamp) {
+public record CounterAdd(DotSet replaced, byte[] value, long timestamp, long expiry) {
 
     /**
      * Returns the add of a coordinator that has read the counter from a quorum. The add merges the coordinator's
@@ -49,8 +50,7 @@ public record CounterAdd(DotSet replaced, byte[] value, long timestamp) {
             replaced.add(sibling.dot());
             sum += counted.contains(sibling) ? Subtotal.of(sibling).sum() : 0;
         }
-        return new CounterAdd(
-                replaced.build(), new Subtotal(origin, sum).toBytes(), timestampAbove(current, timestamp));
+        return of(replaced.build(), new Subtotal(origin, sum), counted, write, timestampAbove(current, timestamp), now);
     }
 
     /**
@@ -75,7 +75,23 @@ public record CounterAdd(DotSet replaced, byte[] value, long timestamp) {
         Subtotal subtotal =
                 new Subtotal(restart == 0 ? origin : CounterRestart.origin(restart), carried + write.delta());
         DotSet replaced = continued == null ? DotSet.empty() : DotSet.of(continued.dot());
-        return new CounterAdd(replaced, subtotal.toBytes(), timestampAbove(current, timestamp));
+        return of(replaced, subtotal, counted, write, timestampAbove(current, timestamp), now);
+    }
+
+    /**
+     * An add without an expiry repeats that of the counter. It then takes the lowest possible timestamp, so that it does
+     * not override the expiry of an add that its coordinator has missed.
+     */
+    private static CounterAdd of(
+            DotSet replaced, Subtotal subtotal, List<Sibling> counted, Mutation write, long timestamp, long now) {
+        if (write.isPermanent(now)) {
+            return new CounterAdd(replaced, subtotal.toBytes(), timestamp, 0);
+        }
+        if (write.expiry() != 0 || counted.isEmpty() || counted.get(0).expiry() == 0) {
+            return new CounterAdd(replaced, subtotal.toBytes(), timestamp, write.expiry());
+        }
+        Sibling newest = counted.get(0);
+        return new CounterAdd(replaced, subtotal.toBytes(), newest.timestamp() + 1, newest.expiry());
     }
 
     private static long timestampAbove(Record record, long timestamp) {

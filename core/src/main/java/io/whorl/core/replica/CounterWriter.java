@@ -58,7 +58,7 @@ final class CounterWriter {
         }
 
         Dot dot = dots.next();
-        Record next = filled.put(replaced, dot, counterAdd.value(), counterAdd.timestamp(), write.expiry());
+        Record next = filled.put(replaced, dot, counterAdd.value(), counterAdd.timestamp(), counterAdd.expiry());
         DotSet newSeen = store.seen().add(dot);
         store.log().add(dot, key, batch);
         Record stripped = store.store(key, stored, next, newSeen, batch);

@@ -60,6 +60,46 @@ class CounterAddTest {
         }
     }
 
+    private long addWithExpiry(WorldNode node, long delta, long millis) {
+        long expiry = node.node.clock().upper() + millis;
+        RecordingCallback<WriteResult> answer = node.write(visits, "k", Mutation.addition(delta, expiry), 0);
+        world.until(answer::isDone);
+        assertThat(answer.failure).isNull();
+        return expiry;
+    }
+
+    @Test
+    void an_add_without_a_time_to_live_keeps_the_expiry_whichever_node_coordinates_it() {
+        start(3, BucketOptions.builder());
+        long end = addWithExpiry(nodes.get(0), 5, TTL_MILLIS);
+        nodes.forEach(node -> add(node, -1));
+
+        assertTotal(2);
+        assertThat(read(nodes.get(0), 3).siblings().get(0).expiry()).isEqualTo(end);
+        world.run(TTL_MILLIS + 1_000);
+        assertTotal(0);
+    }
+
+    @Test
+    void an_add_without_a_time_to_live_does_not_bring_back_an_expiry_that_has_been_extended() {
+        start(5, BucketOptions.builder());
+        List<WorldNode> replicaNodes = TestPreferenceList.replicaNodes(nodes, visits, "k");
+        WorldNode cutOff = replicaNodes.get(2);
+        addWithExpiry(replicaNodes.get(0), 1, TTL_MILLIS);
+        world.run(100);
+        world.cut(cutOff, replicaNodes.get(0));
+        world.cut(cutOff, replicaNodes.get(1));
+        world.loses = message -> message.to() == cutOff && message.is(ReplicaMessage.Replicate.class);
+
+        long extended = addWithExpiry(replicaNodes.get(0), 10, 100 * TTL_MILLIS);
+        add(cutOff, 100);
+        world.heal();
+        world.run(2 * TTL_MILLIS);
+
+        assertTotal(111);
+        assertThat(read(cutOff, 3).siblings().get(0).expiry()).isEqualTo(extended);
+    }
+
     @Test
     void concurrent_adds_on_different_nodes_all_count() {
         start(3, BucketOptions.builder());
