@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -162,19 +163,104 @@ class ConcurrentUpdatesTest {
         assertThat(visits.fetch("home").values()).containsExactly((long) calls.get());
     }
 
+    /** Starts an update whose function runs until the latch is opened. */
+    private Future<Long> stuckUpdate(boolean async, CountDownLatch end) {
+        CountDownLatch begun = new CountDownLatch(1);
+        Function<Optional<Long>, Long> function = n -> {
+            begun.countDown();
+            await(end);
+            return n.orElse(0L) + 1;
+        };
+        Future<Long> update =
+                async ? visits.async().update("home", function) : threads.submit(() -> visits.update("home", function));
+        await(begun);
+        return update;
+    }
+
+    private static void await(CountDownLatch latch) {
+        assertThat(catchThrowable(() -> assertThat(latch.await(TIMEOUT_SECONDS, TimeUnit.SECONDS))
+                        .isTrue()))
+                .isNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void updates_wait_for_a_slow_function_until_their_own_timeout(boolean async) throws Exception {
+        CountDownLatch end = new CountDownLatch(1);
+        Future<Long> stuck = stuckUpdate(async, end);
+        Future<Long> patient = threads.submit(() -> visits.update("home", n -> n.orElseThrow() * 10));
+        Bucket<String, Long> hasty = visits.timeout(Duration.ofMillis(300));
+        AtomicInteger calls = new AtomicInteger();
+        Function<Optional<Long>, Long> function = n -> (long) calls.incrementAndGet();
+
+        CompletableFuture<Long> future = hasty.async().update("home", function);
+        ReplicasFailedException failure =
+                catchThrowableOfType(ReplicasFailedException.class, () -> hasty.update("home", function));
+
+        assertThat(failure).hasMessageContaining("queued ahead of it");
+        assertThat(failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
+        assertThat(catchThrowable(future::join)).hasMessageContaining("queued ahead of it");
+        assertThat(calls).hasValue(0);
+        end.countDown();
+        assertThat(stuck.get()).isEqualTo(1);
+        assertThat(patient.get()).isEqualTo(10);
+    }
+
     @Test
-    void functions_that_wait_for_each_other_are_all_called() throws Exception {
-        CountDownLatch all = new CountDownLatch(12);
-        inThreads(
-                12,
-                () -> visits.update("home", n -> {
-                    all.countDown();
-                    assertThat(catchThrowable(() -> assertThat(all.await(TIMEOUT_SECONDS, TimeUnit.SECONDS))
-                                    .isTrue()))
-                            .isNull();
-                    return n.orElse(0L) + 1;
-                }));
-        assertThat(visits.fetch("home").values()).containsExactly(12L);
+    void a_slow_function_holds_up_neither_a_touch_nor_a_computeIfAbsent() throws Exception {
+        CountDownLatch end = new CountDownLatch(1);
+        Future<Long> stuck = stuckUpdate(false, end);
+
+        assertThat(visits.touch("home", Duration.ofHours(1))).isFalse();
+        assertThat(visits.async().computeIfAbsent("home", key -> 5L).join()).isEqualTo(5);
+        end.countDown();
+        assertThat(stuck.get()).isEqualTo(6);
+    }
+
+    @Test
+    void a_function_may_update_its_own_key() {
+        assertThat(visits.update("home", n -> n.orElseGet(() -> visits.update("home", inner -> 10L)) + 1))
+                .isEqualTo(11);
+    }
+
+    @Test
+    void functions_that_update_each_others_keys_do_not_deadlock() throws Exception {
+        CountDownLatch both = new CountDownLatch(2);
+        List<Future<Long>> updates = new ArrayList<>();
+        for (List<String> keys : List.of(List.of("home", "shop"), List.of("shop", "home"))) {
+            AtomicInteger calls = new AtomicInteger();
+            updates.add(threads.submit(() -> visits.update(keys.get(0), n -> {
+                if (calls.incrementAndGet() == 1) {
+                    both.countDown();
+                    await(both);
+                    visits.update(keys.get(1), other -> other.orElse(0L) + 10);
+                }
+                return n.orElse(0L) + 1;
+            })));
+        }
+        for (Future<Long> update : updates) {
+            update.get();
+        }
+        assertThat(visits.getAll(List.of("home", "shop"))).isEqualTo(Map.of("home", 11L, "shop", 11L));
+    }
+
+    @Test
+    void a_blocking_update_may_occupy_the_executor_that_an_earlier_update_needs() throws Exception {
+        ExecutorService executor = Executors.newSingleThreadExecutor();
+        try (Whorl other = Whorl.builder()
+                .requestTimeout(Duration.ofSeconds(TIMEOUT_SECONDS))
+                .callbackExecutor(executor)
+                .start()) {
+            Bucket<String, Long> numbers = other.bucket("numbers", Codec.utf8(), Codec.int64());
+            Future<CompletableFuture<Long>> earlier = executor.submit(() -> {
+                CompletableFuture<Long> future = numbers.async().update("n", n -> n.orElse(0L) + 1);
+                numbers.update("n", n -> n.orElse(0L) + 10);
+                return future;
+            });
+            assertThat(earlier.get().join()).isEqualTo(11);
+        } finally {
+            executor.shutdown();
+        }
     }
 
     @Test
@@ -197,26 +283,15 @@ class ConcurrentUpdatesTest {
     @Test
     void a_queued_update_can_be_interrupted_and_then_writes_nothing() throws Exception {
         CountDownLatch end = new CountDownLatch(1);
-        CountDownLatch begun = new CountDownLatch(4);
-        List<Future<?>> slow = new ArrayList<>();
-        for (int i = 0; i < 4; i++) {
-            slow.add(threads.submit(() -> visits.update("home", n -> {
-                begun.countDown();
-                assertThat(catchThrowable(end::await)).isNull();
-                return n.orElse(0L) + 1;
-            })));
-        }
-        assertThat(begun.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
+        Future<Long> stuck = stuckUpdate(false, end);
         Thread.currentThread().interrupt();
         RequestInterruptedException thrown = catchThrowableOfType(
                 RequestInterruptedException.class, () -> visits.update("home", n -> n.orElse(0L) + 1));
         assertThat(Thread.interrupted()).isTrue();
-        assertThat(thrown).isNotNull();
+        assertThat(thrown.outcome()).isEqualTo(Outcome.NOT_APPLIED);
         end.countDown();
-        for (Future<?> future : slow) {
-            future.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        }
-        assertThat(visits.fetch("home").values()).containsExactly(4L);
+        stuck.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        assertThat(visits.fetch("home").values()).containsExactly(1L);
     }
 
     @Test

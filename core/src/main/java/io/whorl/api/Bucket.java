@@ -119,17 +119,24 @@ public interface Bucket<K, V> {
      *
      * <p>The function may be called several times, so it should have no side effects. Each call receives its own
      * decoded copy of the value. If the function throws, the update fails with that exception and nothing is written.
-     * The function must not return null; use {@link #compute} to remove a key. Updates of the same key on the same node
-     * run one at a time. The time spent in the first call of the function does not count toward the write timeout.
+     * The function must not return null; use {@link #compute} to remove a key. The time spent in the first call of
+     * the function does not count toward the write timeout.
+     *
+     * <p>Updates of the same key on the same node or client run one at a time, however long a function takes. An update
+     * that does not get its turn within the write timeout fails, and is not applied. A function may itself call a blocking
+     * update, but must not wait for an update of its key in another thread or in a future.
+     *
+     * <p>An update does not undo a concurrent {@link #delete(Object)}: either the delete removes the update's result, or
+     * the function is called again for an absent key. A put is not serialized with updates: if the two race, either may
+     * win, or both remain as siblings.
      *
      * <p>During a network partition, or while a replica is moving, two updates can both succeed and leave siblings; in
-     * a last-write-wins bucket the later one wins. A put or delete without a context is not serialized with updates: if
-     * it races with an update, either may win.
+     * a last-write-wins bucket the later one wins. An update can then also survive a concurrent delete.
      *
      * @return the value that was written
      * @throws UnresolvedSiblingsException if the key has siblings and this handle has no resolver; not applied
-     * @throws ReplicasFailedException if other writers changed the key after every read until the deadline, in which
-     *     case the update was not applied; or for the reason given in the class description
+     * @throws ReplicasFailedException if other writers changed the key after every read until the deadline, or
+     *     other updates were ahead until then, in which case the update was not applied; or for the reason given in the class description
      */
     V update(K key, Function<? super Optional<V>, ? extends V> function);
 

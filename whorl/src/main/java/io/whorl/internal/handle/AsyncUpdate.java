@@ -10,8 +10,10 @@ import io.whorl.core.request.KeyRequest.ReadRequest;
 import io.whorl.core.request.KeyRequest.WriteRequest;
 import io.whorl.internal.request.FailureTranslator;
 import io.whorl.internal.request.OpCompletion;
+import io.whorl.internal.request.RequestSender;
 import io.whorl.internal.request.UpdateQueues.UpdateTurn;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -26,9 +28,6 @@ final class AsyncUpdate<V> {
     private final UpdateRetryPolicy retryPolicy;
     private volatile UpdateTurn turn;
     private final AtomicBoolean released = new AtomicBoolean();
-    private volatile boolean isDone;
-    /** Accessed only by the calling thread. */
-    private boolean isStarting = true;
 
     AsyncUpdate(BucketView<?, ?> view, byte[] key, ReadModifyWrite<V> update, OpCompletion<V> completion) {
         this.completion = completion;
@@ -40,24 +39,25 @@ final class AsyncUpdate<V> {
 
     void start() {
         view.requests().enter();
-        Thread caller = Thread.currentThread();
-        turn = view.requests().updates().enter(view.definition().number(), key, retryPolicy.deadline(), () -> {
-            if (Thread.currentThread() == caller && isStarting) {
-                begin();
-            } else {
-                view.requests().callbacks().run(this::begin);
-            }
-        });
-        isStarting = false;
-        if (isDone) {
-            turn.end();
+        CompletableFuture<Void> granted = new CompletableFuture<>();
+        turn = view.requests()
+                .updates()
+                .enter(
+                        view.definition().number(),
+                        key,
+                        update.isExclusive(),
+                        retryPolicy.deadline(),
+                        () -> granted.complete(null));
+        if (granted.isDone()) {
+            begin();
+        } else {
+            granted.thenRun(() -> view.requests().callbacks().run(this::begin));
         }
     }
 
     private void begin() {
         step(() -> {
-            // The field is still null if the turn was granted immediately.
-            Optional<V> shared = Optional.ofNullable(turn).flatMap(update::sharedResult);
+            Optional<V> shared = update.sharedResult(turn);
             if (shared.isPresent()) {
                 succeed(shared.get());
             } else {
@@ -68,8 +68,7 @@ final class AsyncUpdate<V> {
     }
 
     private void complete() {
-        UpdateTurn currentTurn = turn;
-        succeed(currentTurn == null ? update.result() : update.shareResult(currentTurn));
+        succeed(update.shareResult(turn));
     }
 
     private void succeed(V value) {
@@ -82,24 +81,37 @@ final class AsyncUpdate<V> {
         completion.fail(thrown);
     }
 
-    /**
-     * Lets the next queued update start. This update can end before {@code turn} is assigned, in which case
-     * {@link #start} ends the turn.
-     */
+    /** Lets the next queued update start. */
     private void release() {
         if (released.compareAndSet(false, true)) {
             view.requests().leave();
         }
-        isDone = true;
-        UpdateTurn currentTurn = turn;
-        if (currentTurn != null) {
-            currentTurn.end();
-        }
+        turn.end();
+    }
+
+    /** Sends a request, and invokes the callback on the callback executor. */
+    private <T> void send(RequestSender<T> sender, Callback<T> callback) {
+        Callback<T> onExecutor = view.requests().callbacks().on(callback);
+        turn.requestSent();
+        // The turn is notified directly, because the callback executor may be blocked by an update that waits for it.
+        view.requests().sendDirect(sender, new Callback<>() {
+            @Override
+            public void onSuccess(T result) {
+                turn.requestEnded();
+                onExecutor.onSuccess(result);
+            }
+
+            @Override
+            public void onFailure(Failure failure) {
+                turn.requestEnded();
+                onExecutor.onFailure(failure);
+            }
+        });
     }
 
     private void fetch() {
         long nanos = retryPolicy.atMost(view.readNanos());
-        view.requests().sendWithin(view.sender(new ReadRequest(key), view.reading(nanos)), new Callback<>() {
+        send(view.sender(new ReadRequest(key), view.reading(nanos)), new Callback<>() {
             @Override
             public void onSuccess(ReadResult result) {
                 step(() -> {
@@ -129,33 +141,30 @@ final class AsyncUpdate<V> {
     }
 
     private void put() {
-        Optional<Mutation> next = update.next();
+        Optional<Mutation> next = update.next(turn);
         if (next.isEmpty()) {
             complete();
             return;
         }
         Mutation write = next.get();
-        view.requests()
-                .sendWithin(
-                        view.sender(new WriteRequest(key, write), view.writing(retryPolicy.remainingNanos())),
-                        new Callback<>() {
-                            @Override
-                            public void onSuccess(WriteResult result) {
-                                step(() -> {
-                                    if (update.onWriteResult(result)) {
-                                        complete();
-                                    } else {
-                                        proceed();
-                                    }
-                                });
-                            }
+        send(view.sender(new WriteRequest(key, write), view.writing(retryPolicy.remainingNanos())), new Callback<>() {
+            @Override
+            public void onSuccess(WriteResult result) {
+                step(() -> {
+                    if (update.onWriteResult(result)) {
+                        complete();
+                    } else {
+                        proceed();
+                    }
+                });
+            }
 
-                            @Override
-                            public void onFailure(Failure failure) {
-                                update.onWriteFailure();
-                                step(() -> retryOrFail(FailureTranslator.forCaller(failure)));
-                            }
-                        });
+            @Override
+            public void onFailure(Failure failure) {
+                update.onWriteFailure();
+                step(() -> retryOrFail(FailureTranslator.forCaller(failure)));
+            }
+        });
     }
 
     private void retryOrFail(RuntimeException failure) {

@@ -59,6 +59,11 @@ final class ExpiryUpdate extends ReadModifyWrite<Boolean> {
     }
 
     @Override
+    boolean isPartlyApplied() {
+        return !touchedTimestamps.isEmpty();
+    }
+
+    @Override
     Boolean result() {
         return !touchedTimestamps.isEmpty();
     }

@@ -57,6 +57,11 @@ final class FunctionUpdate<V, R> extends ReadModifyWrite<R> {
                 Function.identity());
     }
 
+    @Override
+    boolean isExclusive() {
+        return true;
+    }
+
     /**
      * Without a resolver, siblings fail the update. A write that removes one of them may be in flight, so the key is
      * first read a second time.

@@ -1,5 +1,7 @@
 package io.whorl.internal.handle;
 
+import io.whorl.api.Outcome;
+import io.whorl.api.RequestInterruptedException;
 import io.whorl.internal.request.OpCompletion;
 import io.whorl.internal.request.PreparedOp;
 import java.util.Optional;
@@ -11,7 +13,15 @@ import java.util.Optional;
 record GetOrElseOp<V>(PreparedOp<Optional<V>> get, PreparedOp<V> ifAbsent) implements PreparedOp<V> {
     @Override
     public V await() {
-        return get.await().orElseGet(ifAbsent::await);
+        Optional<V> value;
+        try {
+            value = get.await();
+        } catch (RequestInterruptedException e) {
+            throw new RequestInterruptedException(
+                    Outcome.NOT_APPLIED,
+                    "computeIfAbsent: the calling thread was interrupted before anything was written");
+        }
+        return value.orElseGet(ifAbsent::await);
     }
 
     @Override

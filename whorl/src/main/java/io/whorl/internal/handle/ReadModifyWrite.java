@@ -2,6 +2,7 @@ package io.whorl.internal.handle;
 
 import io.whorl.api.Outcome;
 import io.whorl.api.ReplicasFailedException;
+import io.whorl.api.RequestInterruptedException;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Mutation;
@@ -43,6 +44,16 @@ abstract class ReadModifyWrite<R> {
     /** Returns false if the key should be read once more instead of using this result. */
     boolean accepts(ReadResult result) {
         return true;
+    }
+
+    /** Returns true if the call promises that its function runs alone; see {@code UpdateQueues}. */
+    boolean isExclusive() {
+        return false;
+    }
+
+    /** Returns true if a write of this call has been applied, although the call is not complete. */
+    boolean isPartlyApplied() {
+        return false;
     }
 
     /** Returns a value that is equal for calls that can share one result. */
@@ -99,9 +110,9 @@ abstract class ReadModifyWrite<R> {
      *
      * @throws ReplicasFailedException if the key had changed, and there is no time for another attempt
      */
-    final Optional<Mutation> next() {
+    final Optional<Mutation> next(UpdateTurn turn) {
         long calledAt = System.nanoTime();
-        Optional<Mutation> write = writeAfter(lastRead);
+        Optional<Mutation> write = turn.callFunction(() -> writeAfter(lastRead));
         retryPolicy.onFunctionReturned(calledAt);
         if (write.isPresent()) {
             requireTimeForRetry();
@@ -145,6 +156,18 @@ abstract class ReadModifyWrite<R> {
             throw nothingWritten("others had changed the key " + conflicts + (conflicts == 1 ? " time" : " times")
                     + ", each time after it was read for this " + name);
         }
+    }
+
+    /**
+     * Returns the exception for a call that was interrupted while none of its writes was in flight. A read that continues
+     * in the background has no effect on the outcome.
+     */
+    final RequestInterruptedException interrupted() {
+        return isPartlyApplied()
+                ? new RequestInterruptedException(
+                        Outcome.UNKNOWN, name + ": the calling thread was interrupted after some siblings were written")
+                : new RequestInterruptedException(
+                        Outcome.NOT_APPLIED, name + ": the calling thread was interrupted before anything was written");
     }
 
     private ReplicasFailedException nothingWritten(String reason) {

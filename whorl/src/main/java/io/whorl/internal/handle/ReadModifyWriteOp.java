@@ -1,5 +1,7 @@
 package io.whorl.internal.handle;
 
+import io.whorl.api.Outcome;
+import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.WhorlException;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Mutation;
@@ -50,6 +52,7 @@ final class ReadModifyWriteOp<R> implements PreparedOp<R> {
                 .enter(
                         view.definition().number(),
                         key,
+                        update.isExclusive(),
                         update.retryPolicy().deadline(),
                         () -> UpdateQueues.wake(caller));
         try {
@@ -59,14 +62,14 @@ final class ReadModifyWriteOp<R> implements PreparedOp<R> {
                 return shared.get();
             }
             update.begin();
-            readAndWrite();
+            readAndWrite(turn);
             return update.shareResult(turn);
         } finally {
             turn.end();
         }
     }
 
-    private void readAndWrite() {
+    private void readAndWrite(UpdateTurn turn) {
         UpdateRetryPolicy retryPolicy = update.retryPolicy();
         while (true) {
             try {
@@ -75,6 +78,8 @@ final class ReadModifyWriteOp<R> implements PreparedOp<R> {
                     update.onReadResult(view.requests()
                             .awaitWithin(update.name(), nanos, view.sender(new ReadRequest(key), view.reading(nanos))));
                 }
+            } catch (RequestInterruptedException e) {
+                throw update.interrupted();
             } catch (WhorlException e) {
                 if (!retryPolicy.isRetrying() || !retryPolicy.mayRetry(e)) {
                     throw e;
@@ -82,7 +87,7 @@ final class ReadModifyWriteOp<R> implements PreparedOp<R> {
                 retryPolicy.sleep();
                 continue;
             }
-            Optional<Mutation> write = update.next();
+            Optional<Mutation> write = update.next(turn);
             if (write.isEmpty()) {
                 return;
             }
@@ -94,6 +99,8 @@ final class ReadModifyWriteOp<R> implements PreparedOp<R> {
                                 update.name(),
                                 nanos,
                                 view.sender(new WriteRequest(key, write.get()), view.writing(nanos)));
+            } catch (RequestInterruptedException e) {
+                throw e.outcome() == Outcome.NOT_APPLIED ? update.interrupted() : e;
             } catch (WhorlException e) {
                 if (!retryPolicy.mayRetry(e)) {
                     throw e;

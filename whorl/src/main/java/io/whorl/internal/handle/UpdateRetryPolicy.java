@@ -4,7 +4,6 @@ import io.whorl.api.Outcome;
 import io.whorl.api.OverloadedException;
 import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.ReplicasFailedException;
-import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.WhorlException;
 import java.util.concurrent.locks.LockSupport;
 
@@ -98,16 +97,11 @@ final class UpdateRetryPolicy {
         return current;
     }
 
-    /** Sleeps for {@link #nextBackoff}. */
+    /** Sleeps for {@link #nextBackoff}. An interrupt ends the sleep, and fails the next request. */
     void sleep() {
         long end = System.nanoTime() + nextBackoff();
-        while (end - System.nanoTime() > 0) {
+        while (end - System.nanoTime() > 0 && !Thread.currentThread().isInterrupted()) {
             LockSupport.parkNanos(this, end - System.nanoTime());
-            if (Thread.interrupted()) {
-                Thread.currentThread().interrupt();
-                throw new RequestInterruptedException(
-                        "update: the calling thread was interrupted between two attempts");
-            }
         }
     }
 }

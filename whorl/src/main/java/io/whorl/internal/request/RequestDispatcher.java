@@ -108,7 +108,7 @@ public final class RequestDispatcher {
     private static void requireNoInterrupt(String name) {
         if (Thread.currentThread().isInterrupted()) {
             throw new RequestInterruptedException(
-                    name + ": the calling thread was interrupted before anything was sent");
+                    Outcome.NOT_APPLIED, name + ": the calling thread was interrupted before anything was sent");
         }
     }
 
@@ -161,12 +161,6 @@ public final class RequestDispatcher {
     /** Sends a request, and invokes the callback on the callback executor. */
     public <T> void send(RequestSender<T> sender, Callback<T> callback) {
         enter();
-        dispatch(sender, callbacks.on(callback));
-    }
-
-    /** Like {@link #send}, for a request of a call that is already {@linkplain #enter admitted}. */
-    public <T> void sendWithin(RequestSender<T> sender, Callback<T> callback) {
-        inFlight.enterWithin();
         dispatch(sender, callbacks.on(callback));
     }
 

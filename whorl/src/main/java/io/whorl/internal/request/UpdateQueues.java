@@ -1,15 +1,22 @@
 package io.whorl.internal.request;
 
+import io.whorl.api.Outcome;
+import io.whorl.api.ReplicasFailedException;
 import io.whorl.api.RequestInterruptedException;
 import io.whorl.core.store.ByteKey;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * Serializes the updates of each key on this node, in order of arrival.
@@ -18,17 +25,32 @@ import java.util.concurrent.locks.LockSupport;
  * concurrent callers would make n² attempts, and callers on the coordinating node would always beat the others. With
  * one update in flight per node, every node gets its share, and the key changes just as fast.
  *
- * <p>A slow function, or one that itself updates the same key, must not block the queue. So whenever no update of the
- * key has finished for a while, the next one starts anyway. Time that an update spends
- * {@linkplain UpdateTurn#requestSent waiting for the cluster} does not count toward this.
+ * <p>An update waits for the one before it however slow that is, but only until its own deadline. It overtakes only
+ * where waiting would be a deadlock:
  *
- * <p>Equal touches that are queued together {@linkplain UpdateTurn#sharedResult share one write}.
+ * <ul>
+ *   <li>Its caller is a function for which the key waits, directly or through other keys. That function cannot continue
+ *       until the update returns.
+ *   <li>Its caller blocks, and an asynchronous update has stalled while it waits for the callback executor. The caller
+ *       may be occupying that executor. {@link UpdateTurn#callFunction} keeps the two functions apart.
+ * </ul>
+ *
+ * <p>A touch and a {@code computeIfAbsent} queue only to avoid conflicts. Their turns are not <em>exclusive</em>: once
+ * the queue has stalled, they overtake and are overtaken. Equal touches that are queued together
+ * {@linkplain UpdateTurn#sharedResult share one write}.
  */
 public final class UpdateQueues {
-    /** If no update has finished for this long, the next one starts anyway. */
+    /** A queue has stalled if it has made no progress for this long. */
     private static final long STALL_TIMEOUT_NANOS = 50_000_000L;
 
+    /** How often an update that was overtaken checks whether it may call its function. */
+    private static final long FUNCTION_CHECK_NANOS = 1_000_000L;
+
     private final Map<QueueKey, KeyQueue> queues = new HashMap<>();
+
+    /** The queue for which each blocked thread waits. Guarded by {@link #queues}. */
+    private final Map<Thread, KeyQueue> awaitedQueues = new HashMap<>();
+
     private final RequestDispatcher requests;
 
     UpdateQueues(RequestDispatcher requests) {
@@ -45,8 +67,11 @@ public final class UpdateQueues {
     private static final class KeyQueue {
         private final QueueKey key;
         private final Queue<UpdateTurn> waiting = new ArrayDeque<>();
-        private int running;
-        private int requestsInFlight;
+        private final List<UpdateTurn> running = new ArrayList<>(1);
+
+        /** The threads that are in a function of this key. All but the last wait for an update that they have called. */
+        private final Deque<Thread> inFunction = new ArrayDeque<>(1);
+
         private long progressAt = System.nanoTime();
         private boolean watched;
         private long entered;
@@ -56,13 +81,24 @@ public final class UpdateQueues {
             this.key = name;
         }
 
-        /** Removes the first waiting turn, and marks it as running. */
-        UpdateTurn next() {
-            UpdateTurn next = waiting.remove();
-            next.isWaiting = false;
-            running++;
-            return next;
+        /** Marks a waiting turn as running. */
+        void start(UpdateTurn turn) {
+            waiting.remove(turn);
+            running.add(turn);
+            turn.isWaiting = false;
+            progressAt = System.nanoTime();
         }
+
+        /** Returns true if the queue has stalled, and no running turn excludes this waiting one. */
+        boolean mayOvertake(UpdateTurn turn) {
+            return System.nanoTime() - progressAt >= STALL_TIMEOUT_NANOS
+                    && running.stream().noneMatch(other -> other.excludes(turn));
+        }
+    }
+
+    /** Joins the queue of a key with an exclusive turn. */
+    public UpdateTurn enter(long bucket, byte[] key, long deadline, Runnable onGranted) {
+        return enter(bucket, key, true, deadline, onGranted);
     }
 
     /**
@@ -72,19 +108,19 @@ public final class UpdateQueues {
      *     update can fail
      * @param onGranted called when the turn is granted: immediately, or later on a thread that must not block
      */
-    public UpdateTurn enter(long bucket, byte[] key, long deadline, Runnable onGranted) {
+    public UpdateTurn enter(long bucket, byte[] key, boolean isExclusive, long deadline, Runnable onGranted) {
         UpdateTurn turn;
         boolean granted;
         boolean startsChecks;
         synchronized (queues) {
             KeyQueue queue = queues.computeIfAbsent(new QueueKey(bucket, new ByteKey(key)), KeyQueue::new);
-            turn = new UpdateTurn(queue, deadline, onGranted);
+            turn = new UpdateTurn(queue, isExclusive, deadline, onGranted);
             queue.waiting.add(turn);
-            granted = queue.running == 0;
+            granted = queue.running.isEmpty();
             startsChecks = !granted && !queue.watched;
             queue.watched |= startsChecks;
             if (granted) {
-                queue.next();
+                queue.start(turn);
             }
         }
         if (granted) {
@@ -106,10 +142,8 @@ public final class UpdateQueues {
         synchronized (queues) {
             long now = System.nanoTime();
             for (UpdateTurn turn : List.copyOf(queue.waiting)) {
-                if (closed || turn.deadline - now <= 0) {
-                    queue.waiting.remove(turn);
-                    queue.running++;
-                    turn.isWaiting = false;
+                if (closed || turn.deadline - now <= 0 || queue.mayOvertake(turn)) {
+                    queue.start(turn);
                     due.add(turn);
                 }
             }
@@ -118,26 +152,19 @@ public final class UpdateQueues {
         }
         due.forEach(UpdateTurn::grant);
         if (!empty) {
-            advanceIfStalled(queue);
             scheduleCheck(queue);
         }
     }
 
-    /** Grants the first waiting turn if the queue has made no progress for a while. */
-    private void advanceIfStalled(KeyQueue queue) {
-        UpdateTurn first = null;
-        synchronized (queues) {
-            long now = System.nanoTime();
-            if (!queue.waiting.isEmpty()
-                    && queue.requestsInFlight == 0
-                    && now - queue.progressAt >= STALL_TIMEOUT_NANOS) {
-                first = queue.next();
-                queue.progressAt = now;
-            }
+    /** Returns true if the function that a queue waits for is the calling thread, or is itself waiting for that thread. */
+    private boolean waitsForCaller(KeyQueue queue) {
+        Set<Thread> visited = new HashSet<>();
+        Thread thread = queue.inFunction.peekLast();
+        while (thread != null && thread != Thread.currentThread() && visited.add(thread)) {
+            KeyQueue awaited = awaitedQueues.get(thread);
+            thread = awaited == null ? null : awaited.inFunction.peekLast();
         }
-        if (first != null) {
-            first.grant();
-        }
+        return thread == Thread.currentThread();
     }
 
     /**
@@ -153,6 +180,7 @@ public final class UpdateQueues {
     /** An update's position in the queue of its key. */
     public final class UpdateTurn {
         private final KeyQueue queue;
+        private final boolean isExclusive;
         private final long deadline;
         private final Runnable onGranted;
         private final long number;
@@ -161,8 +189,15 @@ public final class UpdateQueues {
         private boolean isWaiting = true;
         private boolean ended;
 
-        private UpdateTurn(KeyQueue queue, long deadline, Runnable onGranted) {
+        /** Whether the update runs on its caller's thread, and not on the callback executor. */
+        private volatile boolean isBlocking;
+
+        /** Whether a request is in flight or the function is running. */
+        private boolean isBusy;
+
+        private UpdateTurn(KeyQueue queue, boolean isExclusive, long deadline, Runnable onGranted) {
             this.queue = queue;
+            this.isExclusive = isExclusive;
             this.deadline = deadline;
             this.onGranted = onGranted;
             this.number = ++queue.entered;
@@ -173,39 +208,111 @@ public final class UpdateQueues {
             onGranted.run();
         }
 
+        private boolean excludes(UpdateTurn waiting) {
+            boolean needsExecutor = !isBlocking && !isBusy;
+            return isExclusive && waiting.isExclusive && !(needsExecutor && waiting.isBlocking);
+        }
+
         /** Blocks until the turn is granted or the deadline has passed. The turn's callback must wake this thread. */
         public void await() {
-            while (!granted && deadline - System.nanoTime() > 0) {
-                LockSupport.parkNanos(this, STALL_TIMEOUT_NANOS);
-                if (!granted && Thread.interrupted()) {
-                    Thread.currentThread().interrupt();
-                    throw new RequestInterruptedException(
-                            "update: the calling thread was interrupted before anything was sent");
+            isBlocking = true;
+            if (!granted) {
+                blockUntil(this::tryStart, STALL_TIMEOUT_NANOS);
+            }
+        }
+
+        /** The periodic check is not enough: it runs on the callback executor, which may be occupied. */
+        private boolean tryStart() {
+            if (isWaiting && (queue.mayOvertake(this) || waitsForCaller(queue))) {
+                queue.start(this);
+            }
+            return !isWaiting;
+        }
+
+        /**
+         * Calls the application's function, once no other function of the key is running.
+         *
+         * @throws ReplicasFailedException if another function was running until the deadline
+         */
+        public <T> T callFunction(Supplier<T> function) {
+            if (!isExclusive) {
+                return function.get();
+            }
+            if (!blockUntil(this::tryEnterFunction, FUNCTION_CHECK_NANOS)) {
+                throw new ReplicasFailedException(
+                        Outcome.NOT_APPLIED,
+                        0,
+                        1,
+                        "nothing was written, because the function of another update of the key was running until the"
+                                + " deadline. Make the function faster, or raise the timeout");
+            }
+            try {
+                return function.get();
+            } finally {
+                synchronized (queues) {
+                    queue.inFunction.removeLastOccurrence(Thread.currentThread());
+                    becomeIdle();
                 }
-                if (!granted) {
-                    // The periodic check is not enough: it runs on the callback executor, which the slow functions may
-                    // occupy.
-                    advanceIfStalled(queue);
+            }
+        }
+
+        private boolean tryEnterFunction() {
+            isBusy = queue.inFunction.isEmpty() || waitsForCaller(queue);
+            if (isBusy) {
+                queue.inFunction.addLast(Thread.currentThread());
+            }
+            return isBusy;
+        }
+
+        /**
+         * Blocks until an attempt succeeds, and returns false if the deadline passes first.
+         *
+         * @param attempt called with the lock of the queues
+         */
+        private boolean blockUntil(BooleanSupplier attempt, long intervalNanos) {
+            Thread caller = Thread.currentThread();
+            while (true) {
+                long remainingNanos = deadline - System.nanoTime();
+                synchronized (queues) {
+                    awaitedQueues.remove(caller);
+                    if (attempt.getAsBoolean()) {
+                        return true;
+                    }
+                    if (remainingNanos <= 0) {
+                        return false;
+                    }
+                    if (caller.isInterrupted()) {
+                        throw new RequestInterruptedException(
+                                Outcome.NOT_APPLIED,
+                                "the calling thread was interrupted while it waited for other updates of the key;"
+                                        + " nothing was written");
+                    }
+                    awaitedQueues.put(caller, queue);
                 }
+                LockSupport.parkNanos(this, Math.min(intervalNanos, remainingNanos));
             }
         }
 
         /**
          * Keeps the next update waiting until {@link #requestEnded}. A slow cluster is no reason to start an update
-         * that would only conflict.
+         * that would only conflict. A blocking update need not call this method.
          */
         public void requestSent() {
             synchronized (queues) {
-                queue.requestsInFlight++;
+                isBusy = true;
             }
         }
 
         /** Must follow each {@link #requestSent}; callable on any thread. */
         public void requestEnded() {
             synchronized (queues) {
-                queue.requestsInFlight--;
-                queue.progressAt = System.nanoTime();
+                becomeIdle();
             }
+        }
+
+        private void becomeIdle() {
+            isBusy = false;
+            queue.progressAt = System.nanoTime();
         }
 
         /**
@@ -243,12 +350,13 @@ public final class UpdateQueues {
                 if (isWaiting) {
                     queue.waiting.remove(this);
                 } else {
-                    queue.running--;
+                    queue.running.remove(this);
                     queue.progressAt = System.nanoTime();
                 }
-                if (queue.running == 0 && !queue.waiting.isEmpty()) {
-                    next = queue.next();
-                } else if (queue.running == 0) {
+                if (queue.running.isEmpty() && !queue.waiting.isEmpty()) {
+                    next = queue.waiting.element();
+                    queue.start(next);
+                } else if (queue.running.isEmpty()) {
                     queues.remove(queue.key);
                 }
             }

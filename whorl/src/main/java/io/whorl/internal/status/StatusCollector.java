@@ -1,6 +1,7 @@
 package io.whorl.internal.status;
 
 import io.whorl.api.NodeStatus;
+import io.whorl.api.Outcome;
 import io.whorl.api.RequestInterruptedException;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
@@ -76,7 +77,8 @@ public final class StatusCollector {
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new RequestInterruptedException("status: the calling thread was interrupted while it waited");
+                throw new RequestInterruptedException(
+                        Outcome.NOT_APPLIED, "status: the calling thread was interrupted while it waited");
             }
         }
         return of(reports);
