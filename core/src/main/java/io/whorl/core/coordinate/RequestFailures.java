@@ -116,11 +116,11 @@ public final class RequestFailures {
                 Outcome.NOT_APPLIED,
                 reachable,
                 required,
-                "a touch or a delete without a verified context needs " + required + " of the key's replicas, but only "
+                "a delete or a touch needs " + required + " of the key's replicas, but only "
                         + reachable
                         + " can be reached; nothing was done. Fallback nodes cannot take their place, because"
-                        + " they do not know the stored value. Bring nodes back online, or fetch the key and delete it"
-                        + " with its context");
+                        + " they do not know the stored value. Bring nodes back online. A Bucket of an embedded node can also"
+                        + " fetch the key and delete it with its context");
     }
 
     /** A delete or a touch has been stored, but too few of the acknowledgements came from replicas. */

@@ -1,6 +1,5 @@
 package io.whorl.internal.handle;
 
-import io.whorl.api.AsyncBucket;
 import io.whorl.api.AsyncScan;
 import io.whorl.api.AsyncSets;
 import io.whorl.api.CompositeKey;
@@ -10,54 +9,40 @@ import java.util.Collection;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /** The asynchronous handle of a bucket of sets. */
 final class AsyncSetsHandle<K, E> implements AsyncSets<K, E> {
     private final SetsHandle<K, E> sets;
-    private final AsyncBucket<CompositeKey<K, E>, byte[]> bucket;
+    private final SetOps<K, E> ops;
 
-    AsyncSetsHandle(SetsHandle<K, E> sets, AsyncBucket<CompositeKey<K, E>, byte[]> bucket) {
+    AsyncSetsHandle(SetsHandle<K, E> sets, SetOps<K, E> ops) {
         this.sets = sets;
-        this.bucket = bucket;
+        this.ops = ops;
     }
 
     @Override
     public CompletableFuture<Void> add(K key, E element) {
-        return map(bucket.put(SetsHandle.member(key, element), SetsHandle.NOTHING), context -> null);
+        return ops.add(key, element).start();
     }
 
     @Override
     public CompletableFuture<Void> addAll(K key, Collection<? extends E> elements) {
-        return sets.addAllOp(key, elements).start();
+        return ops.addAll(key, elements).start();
     }
 
     @Override
     public CompletableFuture<Void> remove(K key, E element) {
-        return map(bucket.delete(SetsHandle.member(key, element)), context -> null);
+        return ops.remove(key, element).start();
     }
 
     @Override
     public CompletableFuture<Void> clear(K key) {
-        return sets.clearOp(key).start();
+        return ops.clear(key).start();
     }
 
     @Override
     public CompletableFuture<Boolean> contains(K key, E element) {
-        return map(bucket.get(SetsHandle.member(key, element)), value -> value.isPresent());
-    }
-
-    /** Like {@code thenApply}, but fails with the original exception instead of wrapping it. */
-    private static <T, R> CompletableFuture<R> map(CompletableFuture<T> source, Function<T, R> result) {
-        CompletableFuture<R> next = new CompletableFuture<>();
-        source.whenComplete((value, thrown) -> {
-            if (thrown == null) {
-                next.complete(result.apply(value));
-            } else {
-                next.completeExceptionally(thrown);
-            }
-        });
-        return next;
+        return ops.contains(key, element).start();
     }
 
     @Override
@@ -67,7 +52,7 @@ final class AsyncSetsHandle<K, E> implements AsyncSets<K, E> {
 
     @Override
     public CompletableFuture<Void> forEach(K key, Consumer<? super E> action) {
-        Objects.requireNonNull(action, "each");
+        Objects.requireNonNull(action, "action");
         CompletableFuture<Void> done = new CompletableFuture<>();
         fetchPage(scan(key), action, done);
         return done;
@@ -98,7 +83,7 @@ final class AsyncSetsHandle<K, E> implements AsyncSets<K, E> {
     }
 
     private AsyncScan<CompositeKey<K, E>, byte[]> scan(K key) {
-        return bucket.scan().prefix(SetsHandle.wholeSet(key));
+        return ops.scan(key).async();
     }
 
     @Override

@@ -32,9 +32,9 @@ public final class BucketHandle<K, V> implements Bucket<K, V> {
         this.ops = new BucketOps<>(view);
     }
 
-    /** Returns the operations, for a handle that is built on this one. */
-    BucketOps<K, V> ops() {
-        return ops;
+    /** Returns the state, for a handle that is built on this one. */
+    BucketView<K, V> bucketView() {
+        return view;
     }
 
     @Override

@@ -80,6 +80,22 @@ public record BucketView<K, V>(
                 cache);
     }
 
+    /** Returns a view whose messages speak of sets and their elements. */
+    BucketView<K, V> ofSets() {
+        return new BucketView<>(
+                requests,
+                cluster,
+                definition,
+                encoding.ofSets(),
+                resolver,
+                reading,
+                writing,
+                keepsExpiry,
+                defaultTimeoutNanos,
+                nearCaches,
+                cache);
+    }
+
     BucketView<K, V> with(ReadOptions other) {
         return withOptions(other, writing, keepsExpiry);
     }

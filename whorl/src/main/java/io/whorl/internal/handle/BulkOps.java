@@ -187,13 +187,14 @@ final class BulkOps<K, V> {
 
     private PartialFailureException failure(
             String verb, Outcome outcome, Map<K, WhorlException> failures, Map<K, V> values) {
+        String noun = view.encoding().keyNoun();
         return new PartialFailureException(
                 outcome,
                 failures,
                 values,
-                failures.size() + (failures.size() == 1 ? " key" : " keys") + " of bucket '"
+                failures.size() + " " + noun + (failures.size() == 1 ? "" : "s") + " of bucket '"
                         + view.definition().name() + "' could not be " + verb
-                        + "; all others were. failures() has the reason for each key. The first is: "
+                        + "; all others were. failures() has the reason for each " + noun + ". The first is: "
                         + failures.values().iterator().next().getMessage());
     }
 }

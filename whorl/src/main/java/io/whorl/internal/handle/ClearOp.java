@@ -124,7 +124,7 @@ final class ClearOp implements PreparedOp<Void> {
                         Outcome.UNKNOWN,
                         Map.of(bucket, cause),
                         Map.of(),
-                        "clear may have deleted only some keys of bucket '" + bucket
+                        "clear may have deleted only some " + view.encoding().keyNoun() + "s of bucket '" + bucket
                                 + "'; call it again to delete the rest. The reason is: " + cause.getMessage())
                 : cause;
     }

@@ -20,17 +20,40 @@ import java.util.Objects;
  * replicas are still written to and repaired, with the same bytes. So the output of a codec is copied immediately, and
  * a codec receives only copies. The built-in text and number codecs are exempt, since they allocate a new array each
  * time and retain none.
+ *
+ * @param holdsSets whether a key is that of a set together with an element. Messages then speak of those, because the
+ *     caller has used no composite key
  */
-public record Encoding<K, V>(Codec<K> keys, Codec<V> values, int maxValueSize) {
+public record Encoding<K, V>(Codec<K> keys, Codec<V> values, int maxValueSize, boolean holdsSets) {
     /** The maximum size of a key, in bytes. */
     public static final int MAX_KEY_SIZE = 64 << 10;
 
     /** The maximum length of a key or a token in a message. */
     private static final int MAX_QUOTED_CHARS = 300;
 
-    /** Rejects a key codec that is not deterministic. */
+    /** Rejects a key codec that is not deterministic, and replaces any other with its variant for keys. */
     public Encoding {
         requireDeterministic(keys);
+        keys = keys.forKeys();
+    }
+
+    /** Creates the encoding of a handle that is not one of sets. */
+    public Encoding(Codec<K> keys, Codec<V> values, int maxValueSize) {
+        this(keys, values, maxValueSize, false);
+    }
+
+    /** Returns the same encoding for a handle of sets. */
+    public Encoding<K, V> ofSets() {
+        return new Encoding<>(keys, values, maxValueSize, true);
+    }
+
+    /** Returns what the caller knows a stored key as: "key" or "element". */
+    public String keyNoun() {
+        return holdsSets ? "element" : "key";
+    }
+
+    private String keyRole() {
+        return holdsSets ? "key or element" : "key";
     }
 
     /** Rejects a key codec that is not deterministic, because its keys could never be found again. */
@@ -44,7 +67,7 @@ public record Encoding<K, V>(Codec<K> keys, Codec<V> values, int maxValueSize) {
     }
 
     public byte[] key(K key) {
-        byte[] bytes = encode(keys, Objects.requireNonNull(key, "key"), "key");
+        byte[] bytes = encode(keys, Objects.requireNonNull(key, "key"), keyRole());
         if (bytes.length == 0) {
             throw new IllegalArgumentException("the key has no bytes; a key has 1 to " + MAX_KEY_SIZE);
         }
@@ -52,11 +75,16 @@ public record Encoding<K, V>(Codec<K> keys, Codec<V> values, int maxValueSize) {
             throw new KeyTooLargeException(
                     bytes.length,
                     MAX_KEY_SIZE,
-                    "the key has " + bytes.length + " bytes; a key has 1 to " + MAX_KEY_SIZE);
+                    holdsSets
+                            ? "the element and the key of its set need " + bytes.length
+                                    + " bytes together; the limit is " + MAX_KEY_SIZE
+                            : "the key has " + bytes.length + " bytes; a key has 1 to " + MAX_KEY_SIZE);
         }
         if (keys.isComposite() && bytes.length == 2 + ((bytes[0] & 0xff) << 8 | (bytes[1] & 0xff))) {
             throw new IllegalArgumentException(
-                    "the key has no sort part, so it is only a prefix of other keys; add a sort part");
+                    holdsSets
+                            ? "the element is empty; an element of a set must have at least one byte"
+                            : "the key has no sort part, or an empty one, so it is only a prefix of other keys; give it a sort part of at least one byte");
         }
         return defensiveCopy(keys, bytes);
     }
@@ -79,7 +107,7 @@ public record Encoding<K, V>(Codec<K> keys, Codec<V> values, int maxValueSize) {
 
     /** Encodes a key prefix, which unlike a key may be empty. */
     public byte[] prefix(K keyPrefix) {
-        return defensiveCopy(keys, encode(keys, Objects.requireNonNull(keyPrefix, "beginning"), "key"));
+        return defensiveCopy(keys, encode(keys, Objects.requireNonNull(keyPrefix, "key"), "key"));
     }
 
     /** Decodes a stored key. */
@@ -89,11 +117,16 @@ public record Encoding<K, V>(Codec<K> keys, Codec<V> values, int maxValueSize) {
             key = keys.decode(defensiveCopy(keys, bytes));
         } catch (RuntimeException e) {
             throw new CodecException(
-                    Outcome.NOT_APPLIED, "the key codec could not decode a key of " + bytes.length + " bytes", e);
+                    Outcome.NOT_APPLIED,
+                    "the " + keyRole() + " codec could not decode " + (holdsSets ? "an element" : "a key") + " of "
+                            + bytes.length + " bytes",
+                    e);
         }
         if (key == null) {
             throw new CodecException(
-                    Outcome.NOT_APPLIED, "the key codec decoded " + bytes.length + " bytes as null", null);
+                    Outcome.NOT_APPLIED,
+                    "the " + keyRole() + " codec decoded " + bytes.length + " bytes as null",
+                    null);
         }
         return key;
     }
@@ -133,6 +166,13 @@ public record Encoding<K, V>(Codec<K> keys, Codec<V> values, int maxValueSize) {
      * @param failure what decoding the entry has thrown
      */
     public CodecException undecodableEntry(String bucket, byte[] key, String token, CodecException failure) {
+        if (holdsSets) {
+            return new CodecException(
+                    "listing a set of bucket '" + bucket + "' stopped at " + describeKey(key) + ": "
+                            + failure.getMessage() + ". Open the sets with the codecs that wrote them",
+                    failure.getCause(),
+                    token);
+        }
         return new CodecException(
                 "the scan of bucket '" + bucket + "' stopped at key " + describeKey(key) + ": " + failure.getMessage()
                         + ". To skip this key, pass this exception's resumeToken() to Scan.after"

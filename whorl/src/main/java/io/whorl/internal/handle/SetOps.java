@@ -1,0 +1,77 @@
+package io.whorl.internal.handle;
+
+import io.whorl.api.CompositeKey;
+import io.whorl.api.RequestKind;
+import io.whorl.core.message.Mutation;
+import io.whorl.core.request.KeyRequest.ReadRequest;
+import io.whorl.core.request.KeyRequest.WriteRequest;
+import io.whorl.internal.request.Op;
+import io.whorl.internal.request.PreparedOp;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * The operations of a bucket of sets, for its blocking and its asynchronous handle. Each element is a composite key with
+ * an empty value.
+ */
+final class SetOps<K, E> {
+    private static final byte[] NOTHING = new byte[0];
+
+    private final BucketView<CompositeKey<K, E>, byte[]> view;
+
+    SetOps(BucketView<CompositeKey<K, E>, byte[]> view) {
+        this.view = view;
+    }
+
+    Op<Void> add(K key, E element) {
+        return Op.counted(view.requests(), RequestKind.PUT, () -> write("add", key, element, view.put(NOTHING)));
+    }
+
+    Op<Void> addAll(K key, Collection<? extends E> elements) {
+        Objects.requireNonNull(key, "key");
+        Map<CompositeKey<K, E>, byte[]> entries = new LinkedHashMap<>();
+        Objects.requireNonNull(elements, "elements").forEach(element -> entries.put(member(key, element), NOTHING));
+        return new BucketOps<>(view).putAll(entries);
+    }
+
+    Op<Void> remove(K key, E element) {
+        return Op.counted(view.requests(), RequestKind.DELETE, () -> write("remove", key, element, view.delete()));
+    }
+
+    Op<Void> clear(K key) {
+        return new BucketOps<>(view).clear(wholeSet(key));
+    }
+
+    Op<Boolean> contains(K key, E element) {
+        return Op.counted(
+                view.requests(),
+                RequestKind.GET,
+                () -> view.readOp(
+                        "contains",
+                        new ReadRequest(encode(key, element)),
+                        result -> !result.siblings().isEmpty()));
+    }
+
+    /** Returns a scan over the elements of a set. */
+    ScanHandle<CompositeKey<K, E>, byte[]> scan(K key) {
+        return ScanHandle.of(view).prefix(wholeSet(key));
+    }
+
+    private PreparedOp<Void> write(String name, K key, E element, Mutation write) {
+        return view.writeOp(name, new WriteRequest(encode(key, element), write), result -> null);
+    }
+
+    private byte[] encode(K key, E element) {
+        return view.encoding().key(member(key, element));
+    }
+
+    private CompositeKey<K, E> member(K key, E element) {
+        return CompositeKey.of(Objects.requireNonNull(key, "key"), Objects.requireNonNull(element, "element"));
+    }
+
+    private CompositeKey<K, E> wholeSet(K key) {
+        return CompositeKey.of(Objects.requireNonNull(key, "key"));
+    }
+}
