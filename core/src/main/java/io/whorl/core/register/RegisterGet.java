@@ -10,7 +10,7 @@ import io.whorl.core.message.consensus.Term;
 /**
  * Coordinates a read of a register, on any node. If a majority of the replicas has the same record, that record is the
  * result. Otherwise a change is in flight or has failed, and the read is passed to the partition's writer, which makes
- * a majority agree.
+ * a majority agree. The read does not wait for a replica that is known to be down.
  */
 final class RegisterGet {
     private final RegisterContext context;
@@ -56,7 +56,7 @@ final class RegisterGet {
                 return true;
             }
         }
-        if (poll.allResponded() || poll.retries() > 0) {
+        if (poll.allResponded() || poll.isMajority() && !poll.expectsMoreResponses() || poll.retries() > 0) {
             askWriter();
             return true;
         }
@@ -73,7 +73,7 @@ final class RegisterGet {
                 && !record.isRemoved()
                 && poll.age(record).committedNanos() == 0
                 && poll.retries() == 0
-                && poll.outstanding().stream().anyMatch(context::isResponsive);
+                && poll.expectsMoreResponses();
     }
 
     private void askWriter() {

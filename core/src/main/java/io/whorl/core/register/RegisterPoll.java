@@ -161,6 +161,11 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
         return nodes;
     }
 
+    /** Returns true if an {@linkplain #outstanding outstanding} replica is not known to be down or unresponsive. */
+    boolean expectsMoreResponses() {
+        return outstanding().stream().anyMatch(context::isResponsive);
+    }
+
     boolean allResponded() {
         return responses.size() == replicaNodes.size();
     }

@@ -88,6 +88,25 @@ class RegisterServiceTest {
     }
 
     @Test
+    void a_get_of_a_missed_change_does_not_wait_for_a_replica_that_is_down() {
+        WorldNode behind = sentRequests(RegisterReplicaAction.STORE).get(0).to();
+        world.loses = message -> message.to() == behind && message.is(RegisterReplicaRequest.class);
+        change(RegisterOperationType.REPLACE);
+        nodes.stream().filter(node -> node != behind).findFirst().orElseThrow().close();
+        world.run(2_000);
+        world.loses = message -> false;
+
+        long startedAt = world.now();
+        RecordingCallback<RegisterResult> answer = new RecordingCallback<>();
+        RegisterOperation get = new RegisterOperation(KEY, RegisterOperationType.GET, 0, 1, null, false);
+        behind.node.submit(bucket, new RegisterRequest(get), CoordinatorOptions.of(0, 5_000_000_000L), answer);
+        world.until(answer::isDone);
+
+        assertThat(answer.result.version()).isEqualTo(version);
+        assertThat(world.now() - startedAt).as("virtual time").isLessThan(100 * TestWorld.MILLISECOND);
+    }
+
+    @Test
     void a_get_that_needs_the_age_waits_for_another_replica_when_one_reports_none() {
         world.holds = message -> message.is(RegisterReplicaResponse.class);
         RecordingCallback<RegisterResult> answer = new RecordingCallback<>();
