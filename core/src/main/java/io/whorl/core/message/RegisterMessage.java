@@ -197,6 +197,8 @@ public sealed interface RegisterMessage extends Message {
      * @param value the current value; null if there is none, and if the change was applied
      * @param detail the reason for a rejection, otherwise empty
      * @param age how long the register has had the value
+     * @param unappliedAfter for {@code STANDS}, a version after which no change of the register was made by this
+     *     operation. It equals {@code version} if the writer knows nothing about the earlier changes
      */
     record RegisterWriterResponse(
             long request,
@@ -205,8 +207,21 @@ public sealed interface RegisterMessage extends Message {
             long version,
             byte[] value,
             String detail,
-            RegisterAge age)
+            RegisterAge age,
+            long unappliedAfter)
             implements RegisterMessage {
+        /** Creates a response that says nothing about the register's earlier changes. */
+        public RegisterWriterResponse(
+                long request,
+                ReplicaId replica,
+                RegisterWriterStatus reply,
+                long version,
+                byte[] value,
+                String detail,
+                RegisterAge age) {
+            this(request, replica, reply, version, value, detail, age, version);
+        }
+
         /** Creates a response without a value. */
         public RegisterWriterResponse(
                 long request, ReplicaId replica, RegisterWriterStatus reply, long version, String detail) {

@@ -24,7 +24,8 @@ import java.util.function.Predicate;
  *
  * <p>However many attempts are in flight, the operation's condition holds at most once. But one attempt can get the
  * response that the register has changed when it was another attempt of the same operation that changed it. Such a
- * response therefore proves that the operation was not applied only if there was no other attempt.
+ * response therefore proves that the operation was not applied only if there was no other attempt, or if the writer knows
+ * every change that another attempt could have made; see {@link RecentChanges}.
  */
 final class RegisterChange implements RegisterRequestTable.ResponseListener {
     /**
@@ -209,7 +210,7 @@ final class RegisterChange implements RegisterRequestTable.ResponseListener {
         boolean isCertain = onlyAttempt
                 || command.type() == RegisterOperationType.SETTLE
                 || command.type() == RegisterOperationType.GET
-                || isPut && response.value() != null && response.version() <= command.expected();
+                || response.unappliedAfter() <= command.lowerBound();
         PlantedBugs bugs = context.bugs();
         if (bugs.has(PlantedBug.REFUSED_RETRY_REPORTED)) {
             isCertain = true;

@@ -14,6 +14,7 @@ import io.whorl.core.ring.ReplicaId;
  * @param value the new value; null for none
  * @param maybeSent whether any node or client may have sent the operation before. If so, a rejection does not prove
  *     that the operation never took effect
+ * @param after see {@link RegisterOperation}
  * @param deadlineNanos the deadline, in the lane's monotonic time
  */
 public record RegisterCommand(
@@ -24,9 +25,28 @@ public record RegisterCommand(
         long operationId,
         byte[] value,
         boolean maybeSent,
+        long after,
         long deadlineNanos) {
 
+    /** Creates a command about whose earlier attempts only {@code expected} is known. */
+    public RegisterCommand(
+            ReplicaId replicaId,
+            byte[] key,
+            RegisterOperationType type,
+            long expected,
+            long operationId,
+            byte[] value,
+            boolean maybeSent,
+            long deadlineNanos) {
+        this(replicaId, key, type, expected, operationId, value, maybeSent, 0, deadlineNanos);
+    }
+
+    /** Returns a version that is lower than that of any change which an attempt of this operation can make. */
+    long lowerBound() {
+        return Math.max(expected, after);
+    }
+
     RegisterCommand withExpected(long version) {
-        return new RegisterCommand(replicaId, key, type, version, operationId, value, maybeSent, deadlineNanos);
+        return new RegisterCommand(replicaId, key, type, version, operationId, value, maybeSent, after, deadlineNanos);
     }
 }

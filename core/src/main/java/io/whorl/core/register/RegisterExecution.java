@@ -9,6 +9,7 @@ import io.whorl.core.message.RegisterMessage.RegisterWriterStatus;
 import io.whorl.core.message.consensus.RegisterAge;
 import io.whorl.core.message.consensus.RegisterRecord;
 import io.whorl.core.store.ByteKey;
+import java.util.OptionalLong;
 
 /**
  * Executes a caller's operation on a register, on the partition's writer.
@@ -36,8 +37,9 @@ final class RegisterExecution implements WriterTask {
          * @param version the register's version
          * @param value the register's current value; null if it has none, or if the change was applied
          * @param age how long the register has had that value
+         * @param unappliedAfter a version after which no change of the register was made by this operation
          */
-        void onCompleted(RegisterWriterStatus reply, long version, byte[] value, RegisterAge age);
+        void onCompleted(RegisterWriterStatus reply, long version, byte[] value, RegisterAge age, long unappliedAfter);
     }
 
     /** @param deadline the lane's time after which the execution does not start */
@@ -81,7 +83,7 @@ final class RegisterExecution implements WriterTask {
             }
         }
         if (known != null && conditionHolds(known)) {
-            change();
+            change(known);
         } else {
             writer.poll(RegisterReplicaAction.READ, request.key(), null, this::onRead);
         }
@@ -99,8 +101,9 @@ final class RegisterExecution implements WriterTask {
         RegisterRecord newest = poll.newest();
         writer.cache(key, newest);
         age = poll.age(newest);
-        if (conditionHolds(TermWriter.KnownVersion.of(newest))) {
-            change();
+        TermWriter.KnownVersion known = TermWriter.KnownVersion.of(newest);
+        if (conditionHolds(known)) {
+            change(known);
         } else if (poll.isMajority(newest)) {
             respondWith(newest);
         } else {
@@ -133,8 +136,9 @@ final class RegisterExecution implements WriterTask {
         return writer.lastChange(known) <= request.expected();
     }
 
-    private void change() {
+    private void change(TermWriter.KnownVersion previous) {
         changing = true;
+        long previousVersion = writer.lastChange(previous);
         RegisterRecord record =
                 new RegisterRecord(writer.term(), writer.nextVersion(), request.operation(), request.value());
         writer.poll(RegisterReplicaAction.STORE, request.key(), record, poll -> {
@@ -142,6 +146,7 @@ final class RegisterExecution implements WriterTask {
                 return false;
             }
             writer.cache(key, record);
+            writer.recentChanges().add(request.key(), request.operation(), previousVersion, record.version());
             end(RegisterWriterStatus.APPLIED, record.version(), null);
             return true;
         });
@@ -168,17 +173,29 @@ final class RegisterExecution implements WriterTask {
     }
 
     private void respondWith(RegisterRecord current) {
-        if (current == null) {
-            end(RegisterWriterStatus.STANDS, writer.purgedVersion(), null);
-        } else if (current.operation() == request.operation() && request.type() != RegisterOperationType.GET) {
-            end(RegisterWriterStatus.APPLIED, current.version(), null);
+        long version = current == null ? writer.purgedVersion() : current.version();
+        byte[] value = current == null ? null : current.value();
+        if (request.type() == RegisterOperationType.GET) {
+            end(RegisterWriterStatus.STANDS, version, value);
+            return;
+        }
+        RecentChanges recent = writer.recentChanges();
+        OptionalLong applied = current != null && current.operation() == request.operation()
+                ? OptionalLong.of(version)
+                : recent.versionOf(request.key(), request.operation());
+        if (applied.isPresent()) {
+            end(RegisterWriterStatus.APPLIED, applied.getAsLong(), null);
         } else {
-            end(RegisterWriterStatus.STANDS, current.version(), current.value());
+            end(RegisterWriterStatus.STANDS, version, value, recent.completeAfter(request.key(), version));
         }
     }
 
     private void end(RegisterWriterStatus reply, long version, byte[] value) {
-        listener.onCompleted(reply, version, value, value == null ? RegisterAge.UNKNOWN : age);
+        end(reply, version, value, version);
+    }
+
+    private void end(RegisterWriterStatus reply, long version, byte[] value, long unappliedAfter) {
+        listener.onCompleted(reply, version, value, value == null ? RegisterAge.UNKNOWN : age, unappliedAfter);
         writer.onTaskDone(this);
     }
 
@@ -186,6 +203,6 @@ final class RegisterExecution implements WriterTask {
     public void abandon() {
         RegisterWriterStatus notApplied =
                 writer.isMajorityLost() ? RegisterWriterStatus.UNABLE : RegisterWriterStatus.REFUSED;
-        listener.onCompleted(changing ? RegisterWriterStatus.LOST : notApplied, 0, null, RegisterAge.UNKNOWN);
+        listener.onCompleted(changing ? RegisterWriterStatus.LOST : notApplied, 0, null, RegisterAge.UNKNOWN, 0);
     }
 }

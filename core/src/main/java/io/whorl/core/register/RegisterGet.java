@@ -49,10 +49,7 @@ final class RegisterGet {
                     return false;
                 }
                 ended = true;
-                callback.onSuccess(
-                        record == null
-                                ? new RegisterResult(false, poll.purgedVersion(), null)
-                                : new RegisterResult(false, record.version(), record.value(), poll.age(record)));
+                callback.onSuccess(result(poll, record));
                 return true;
             }
         }
@@ -61,6 +58,15 @@ final class RegisterGet {
             return true;
         }
         return false;
+    }
+
+    private RegisterResult result(RegisterPoll poll, RegisterRecord record) {
+        if (record != null && !record.isRemoved()) {
+            return new RegisterResult(false, record.version(), record.value(), poll.age(record));
+        }
+        long lastChange = record == null ? poll.purgedVersion() : record.version();
+        boolean needsBound = command.expected() == RegisterOperation.NEEDS_BOUND;
+        return new RegisterResult(false, needsBound ? Math.max(lastChange, poll.reachedVersion()) : lastChange, null);
     }
 
     /**

@@ -13,11 +13,31 @@ import io.whorl.core.ring.ReplicaId;
  * @param operationId the caller's id for the operation; not 0
  * @param value the new value; null for none
  * @param maybeSent whether the operation may have been sent before
+ * @param after a version that is lower than that of any change which an attempt of this operation can make; 0 if unknown
  */
 public record RegisterOperation(
-        byte[] key, RegisterOperationType type, long expected, long operationId, byte[] value, boolean maybeSent) {
+        byte[] key,
+        RegisterOperationType type,
+        long expected,
+        long operationId,
+        byte[] value,
+        boolean maybeSent,
+        long after) {
     /** The {@code expected} of a get that needs the register's age. Older releases ignore it. */
     public static final long NEEDS_AGE = 1;
+
+    /**
+     * The {@code expected} of a get whose version becomes the {@code after} of an operation. If the register has no value,
+     * that version should be as high as possible, so that purging the tombstones of earlier removals does not look like
+     * a later change. Older releases ignore it.
+     */
+    public static final long NEEDS_BOUND = 2;
+
+    /** Creates an operation about whose earlier attempts only {@code expected} is known. */
+    public RegisterOperation(
+            byte[] key, RegisterOperationType type, long expected, long operationId, byte[] value, boolean maybeSent) {
+        this(key, type, expected, operationId, value, maybeSent, 0);
+    }
 
     /** Returns this get, marked to ask further nodes if the first ones run a release that reports no age. */
     public RegisterOperation needingAge() {
@@ -31,11 +51,11 @@ public record RegisterOperation(
 
     /** Returns this operation, marked as one that may have been sent before. */
     public RegisterOperation asRetry() {
-        return new RegisterOperation(key, type, expected, operationId, value, true);
+        return new RegisterOperation(key, type, expected, operationId, value, true, after);
     }
 
     /** Returns the command that executes this operation in the given partition. */
     public RegisterCommand toCommand(ReplicaId id, long deadlineNanos) {
-        return new RegisterCommand(id, key, type, expected, operationId, value, maybeSent, deadlineNanos);
+        return new RegisterCommand(id, key, type, expected, operationId, value, maybeSent, after, deadlineNanos);
     }
 }

@@ -342,7 +342,7 @@ final class RegisterPartition {
                 writer,
                 request,
                 operation.deadline(),
-                (reply, version, value, age) -> context.respond(
+                (reply, version, value, age, unappliedAfter) -> context.respond(
                         operation.from(),
                         operation.incarnation(),
                         new RegisterWriterResponse(
@@ -356,7 +356,8 @@ final class RegisterPartition {
                                     case UNABLE -> majorityLostMessage(id);
                                     default -> "";
                                 },
-                                age))));
+                                age,
+                                unappliedAfter))));
     }
 
     static String majorityLostMessage(ReplicaId id) {

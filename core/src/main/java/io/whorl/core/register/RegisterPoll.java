@@ -213,6 +213,16 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
         return slots.isMajority(replica -> responses.containsKey(replica) || mayRespond.test(replica));
     }
 
+    /** Returns the highest version that a majority has reached, so that every later change gets a higher one. */
+    long reachedVersion() {
+        return responses.values().stream()
+                .mapToLong(RegisterReplicaResponse::highestVersion)
+                .filter(version -> isMajorityOf(replica ->
+                        responses.containsKey(replica) && responses.get(replica).highestVersion() >= version))
+                .max()
+                .orElse(0);
+    }
+
     /** Returns the highest version of a purged tombstone in any response. */
     long purgedVersion() {
         return responses.values().stream()

@@ -51,6 +51,7 @@ final class TermWriter {
             return size() > MAX_CACHED_VERSIONS;
         }
     };
+    private final RecentChanges recentChanges = new RecentChanges();
     private long nextVersion;
     private long purgedVersion;
     private long highestRound;
@@ -173,6 +174,10 @@ final class TermWriter {
     void cache(ByteKey key, RegisterRecord record) {
         versionCache.put(key, KnownVersion.of(record));
         hasTombstones |= record != null && record.isRemoved() && record.term().equals(term);
+    }
+
+    RecentChanges recentChanges() {
+        return recentChanges;
     }
 
     /** Records that a tombstone is purged. From then on the register is treated as if it had never existed. */

@@ -86,6 +86,9 @@ final class RegisterMessageCodec {
         if (m.value() != null) {
             response.setValue(FieldCodec.bytes(m.value()));
         }
+        if (m.unappliedAfter() != m.version()) {
+            response.setUnappliedAfter(m.unappliedAfter());
+        }
         return response;
     }
 
@@ -217,7 +220,8 @@ final class RegisterMessageCodec {
                 number(m.getVersion(), "a version"),
                 value(m.hasValue(), m.getValue()),
                 m.getDetail(),
-                new RegisterAge(number(m.getStoredNanos(), "a time"), number(m.getCommittedNanos(), "a time")));
+                new RegisterAge(number(m.getStoredNanos(), "a time"), number(m.getCommittedNanos(), "a time")),
+                number(m.hasUnappliedAfter() ? m.getUnappliedAfter() : m.getVersion(), "a version"));
     }
 
     private static Term term(RegisterWire.Term term) {

@@ -29,7 +29,14 @@ final class DiagnosticTexts {
             stripper(
                     RegisterWriterResponse.class,
                     m -> new RegisterWriterResponse(
-                            m.request(), m.replica(), m.reply(), m.version(), m.value(), "", m.age())),
+                            m.request(),
+                            m.replica(),
+                            m.reply(),
+                            m.version(),
+                            m.value(),
+                            "",
+                            m.age(),
+                            m.unappliedAfter())),
             stripper(ChangeFailed.class, m -> new ChangeFailed(m.request(), strip(m.failure()))),
             stripper(RecoveryRejected.class, m -> new RecoveryRejected(m.request(), "")),
             stripper(ClusterMessage.JoinRejected.class, m -> new ClusterMessage.JoinRejected("")),
