@@ -1,5 +1,6 @@
 package io.whorl.internal.register;
 
+import io.whorl.api.Outcome;
 import io.whorl.api.RequestInterruptedException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -37,7 +38,8 @@ final class LocalLockTurns {
             return isFirst;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new RequestInterruptedException("waiting for a lock: the calling thread was interrupted");
+            throw new RequestInterruptedException(
+                    Outcome.NOT_APPLIED, "waiting for a lock: the calling thread was interrupted");
         } finally {
             if (!isFirst) {
                 forget(lock);

@@ -316,7 +316,9 @@ final class LockAcquisition {
         long nanos = 1 + ThreadLocalRandom.current().nextLong(maxNanos);
         LockSupport.parkNanos(this, Math.min(nanos, remainingNanos));
         if (Thread.currentThread().isInterrupted()) {
-            throw new RequestInterruptedException("waiting for a lock: the calling thread was interrupted");
+            throw new RequestInterruptedException(
+                    mayOwn ? Outcome.UNKNOWN : Outcome.NOT_APPLIED,
+                    "waiting for a lock: the calling thread was interrupted");
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.whorl.internal.register;
 
+import io.whorl.api.BucketMismatchException;
 import io.whorl.api.Change;
 import io.whorl.api.Held;
 import io.whorl.api.Lock;
@@ -13,6 +14,7 @@ import io.whorl.internal.request.RequestDispatcher;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /** An acquired lock, which renews its own lease. {@link LockLease} tracks how long it is held. */
@@ -107,7 +109,7 @@ final class LockHandle implements Lock {
                 .start()
                 .thenApply(result -> ops.toHeld(get, result))
                 .whenComplete((current, failure) -> {
-                    if (failure != null || isOwnedElseLose(current)) {
+                    if (failure == null ? isOwnedElseLose(current) : isTemporaryElseLose(failure)) {
                         checkLater();
                     }
                 });
@@ -125,6 +127,16 @@ final class LockHandle implements Lock {
             lose();
         }
         return false;
+    }
+
+    /** Returns true if a later request may succeed. Otherwise the lock's bucket or cluster is gone, and the lock ends. */
+    private boolean isTemporaryElseLose(Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        if (cause instanceof BucketMismatchException) {
+            lose();
+            return false;
+        }
+        return true;
     }
 
     private void renewLater() {
@@ -181,10 +193,10 @@ final class LockHandle implements Lock {
             return;
         }
         renewal.whenComplete((change, failure) -> {
-            if (failure != null) {
-                reread();
-            } else {
+            if (failure == null) {
                 onRegisterRead(change.current(), change.applied() ? sent : 0, change.applied());
+            } else if (isTemporaryElseLose(failure)) {
+                reread();
             }
         });
     }
@@ -229,10 +241,10 @@ final class LockHandle implements Lock {
     /** Reads the register to find out the outcome of a failed renewal. */
     private void reread() {
         withLeaseTimeout().async().get(key).whenComplete((current, failure) -> {
-            if (failure != null) {
-                renewLater();
-            } else {
+            if (failure == null) {
                 onRegisterRead(current, 0, false);
+            } else if (isTemporaryElseLose(failure)) {
+                renewLater();
             }
         });
     }
