@@ -21,8 +21,8 @@ import java.util.function.Function;
  * <li>{@link OverloadedException} if no node could start the request in time
  * <li>{@link RequestTimedOutException} if the outcome of a change is unknown. The exception holds the {@link Operation}
  *     with which to retry
- * <li>{@link ReplicasFailedException} if a change was sent more than once, and either was applied and then overwritten,
- *     or will never be applied
+ * <li>{@link ReplicasFailedException} if a change may have been sent before, the register has changed since, and the
+ *     cluster cannot tell whether the change was applied and then overwritten, or will never be applied
  * </ul>
  */
 public interface Registers<K, V> {
@@ -46,6 +46,9 @@ public interface Registers<K, V> {
      * Replaces a register's value with the result of a function. If another caller changes the register first, the
      * function is called again with the new value. Updates of the same register on the same node or client run one at a
      * time.
+     *
+     * <p>With a {@linkplain #with(Operation) token}, the update takes effect at most once. If an earlier attempt was
+     * applied, the function is not called, and the result is the register's current value.
      *
      * @param function receives the current value, or empty if there is none. It must not return null, and must not
      *     block on a request to this node
@@ -82,6 +85,9 @@ public interface Registers<K, V> {
      * and encode to the same bytes. The function of {@code compute} or {@code merge} is called again if another process
      * changes the key first, as that of {@link #update} is. The map returns copies, so modifying a returned value does
      * not change the map.
+     *
+     * <p>Of the map's changes, only {@code putIfAbsent} takes a {@linkplain #with(Operation) token}. If this handle has
+     * one, the others throw {@link IllegalStateException}; use {@link #update} instead.
      */
     default ConcurrentMap<K, V> asMap() {
         throw new UnsupportedOperationException("this implementation of Registers does not support asMap");
@@ -90,6 +96,10 @@ public interface Registers<K, V> {
     /**
      * Creates an idempotency token for a future change of this register. Any process that has the token can retry the
      * change.
+     *
+     * <p>The call blocks to read the register, so that the register's earlier changes cannot be mistaken for an attempt
+     * with this token. If the register cannot be read, the call still returns a token. That token is just as safe, but
+     * even its first use may end with an unknown outcome.
      */
     Operation operation(K key);
 
@@ -98,6 +108,9 @@ public interface Registers<K, V> {
      * called with the same arguments, the change takes effect at most once. Do not use the handle for any other change.
      *
      * <p>An exception describes only the attempt that threw it: an earlier attempt may have been applied.
+     *
+     * <p>A change throws {@link IllegalArgumentException} if the token was made for another key, bucket or cluster. A
+     * bucket that was dropped and created again is another bucket. Reads ignore the token.
      */
     Registers<K, V> with(Operation operation);
 

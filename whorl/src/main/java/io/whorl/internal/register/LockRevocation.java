@@ -2,6 +2,7 @@ package io.whorl.internal.register;
 
 import io.whorl.api.Change;
 import io.whorl.api.Held;
+import io.whorl.api.Outcome;
 import io.whorl.api.RequestInterruptedException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -34,29 +35,33 @@ final class LockRevocation {
         while (current.isPresent() && !current.get().value().isRevoked()) {
             LockOwnership owner = current.get().value();
             // The change fails if the lock was renewed, or passed on, since it was read.
-            Change<LockOwnership> change =
-                    ops.replace(key, current.get().version(), owner.revoked()).await();
+            Change<LockOwnership> change = ops.changeAsStep(key, current.get().version(), owner.revoked());
             current = change.current();
             if (change.applied()) {
                 locks.find(owner).ifPresent(LockHandle::surrender);
             }
         }
-        current.ifPresent(this::removeAfterNotice);
+        try {
+            current.ifPresent(this::removeAfterNotice);
+        } catch (RequestInterruptedException e) {
+            // The revocation is stored, even if the interrupted request was never sent.
+            throw new RequestInterruptedException(
+                    Outcome.UNKNOWN,
+                    "releasing a lock by force: the calling thread was interrupted;"
+                            + " the lock becomes free within seconds all the same");
+        }
         return current.isPresent();
     }
 
+    /** An interrupt ends the pause, and the next read throws. */
     private void removeAfterNotice(Held<LockOwnership> revocation) {
         long noticeEnd = System.nanoTime() + revocation.value().leaseNanos();
         while (ops.get(key).await().equals(Optional.of(revocation))) {
             if (System.nanoTime() - noticeEnd >= 0) {
-                ops.remove(key, revocation.version()).await();
+                ops.changeAsStep(key, revocation.version(), null);
                 return;
             }
             LockSupport.parkNanos(this, POLL_NANOS);
-            if (Thread.currentThread().isInterrupted()) {
-                throw new RequestInterruptedException("releasing a lock by force: the calling thread was interrupted;"
-                        + " the lock becomes free within seconds all the same");
-            }
         }
     }
 }

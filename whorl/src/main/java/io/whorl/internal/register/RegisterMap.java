@@ -39,7 +39,7 @@ final class RegisterMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap
     private record ValueTransition<V>(V before, V after, boolean changed) {}
 
     RegisterMap(RegisterOps<K, V> ops) {
-        this.ops = ops.with(null);
+        this.ops = ops;
     }
 
     RegisterScanHandle<K, V> scan() {
@@ -150,6 +150,7 @@ final class RegisterMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap
     @Override
     public void replaceAll(BiFunction<? super K, ? super V, ? extends V> function) {
         Objects.requireNonNull(function, "function");
+        requireNoToken();
         scan().keys()
                 .forEach(key -> computeIfPresent(
                         key,
@@ -160,6 +161,7 @@ final class RegisterMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap
     /** Does not decode the values, so that a map with undecodable values can be cleared. */
     @Override
     public void clear() {
+        requireNoToken();
         scan().keys().forEach(this::removeUnread);
     }
 
@@ -169,20 +171,19 @@ final class RegisterMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap
                 .await();
         if (current.value() != null) {
             // If the removal fails, another caller has put a value since the call began, which may stay.
-            RegisterOperation removal = ops.changeRequest(RegisterOperationType.REMOVE, key, current.version(), null);
-            Op.counted(ops.requests(), RequestKind.DELETE, () -> ops.prepare(removal))
-                    .await();
+            ops.changeAsStep(key, current.version(), null);
         }
     }
 
     /** Removes the entries that match, except for those that have changed since the filter saw them. */
     boolean removeEntriesIf(Predicate<? super Map.Entry<K, V>> filter) {
+        requireNoToken();
         boolean removed = false;
         for (Iterator<Map.Entry<K, Held<V>>> entries = scan().stream().iterator(); entries.hasNext(); ) {
             Map.Entry<K, Held<V>> entry = entries.next();
             Held<V> held = entry.getValue();
             removed |= filter.test(Map.entry(entry.getKey(), held.value()))
-                    && ops.remove(entry.getKey(), held.version()).await().applied();
+                    && ops.changeAsStep(entry.getKey(), held.version(), null).applied();
         }
         return removed;
     }
@@ -207,6 +208,7 @@ final class RegisterMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap
      * current value, or null if there is none. A result of null removes the key.
      */
     private ValueTransition<V> changeIf(K key, Predicate<V> condition, Function<V, ? extends V> function) {
+        requireNoToken();
         AtomicReference<ValueTransition<V>> lastAttempt = new AtomicReference<>();
         RegisterUpdate.RegisterEdit<V> edit = current -> {
             V before = current.map(Held::value).orElse(null);
@@ -229,8 +231,18 @@ final class RegisterMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap
         return Op.counted(
                         ops.requests(),
                         RequestKind.UPDATE,
-                        () -> new RegisterUpdate<>(ops, key, edit, result -> lastAttempt.get()))
+                        () -> new RegisterUpdate<>(
+                                ops, key, edit, result -> lastAttempt.get(), (failure, request) -> failure))
                 .await();
+    }
+
+    /** A retry could not return what these methods promise, such as the value that the first attempt replaced. */
+    private void requireNoToken() {
+        if (ops.repeatedOperation() != null) {
+            throw new IllegalStateException(
+                    "of the changes of a map, only putIfAbsent takes an operation token; nothing"
+                            + " was done. Use the token with update, replace or remove of Registers, or use a map without it");
+        }
     }
 
     /** Rejects a value before anything is sent. */

@@ -5,6 +5,7 @@ import io.whorl.api.Held;
 import io.whorl.api.Operation;
 import io.whorl.api.RequestKind;
 import io.whorl.api.RequestTimedOutException;
+import io.whorl.api.WhorlException;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.register.RegisterOperation;
@@ -27,6 +28,8 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The operations of a bucket of registers, shared by its blocking and its asynchronous handle and by locks.
@@ -42,6 +45,7 @@ public record RegisterOps<K, V>(
         AtomicLongArray highestVersions,
         long timeoutNanos,
         Operation repeatedOperation) {
+    private static final Logger LOG = LoggerFactory.getLogger(RegisterOps.class);
 
     /** @param operation null to create a new token for each change */
     RegisterOps<K, V> with(Operation operation) {
@@ -60,12 +64,27 @@ public record RegisterOps<K, V>(
         return KeyHash.partition(bucket.hash(key), partitions());
     }
 
+    /** Returns a token whose {@code after} is not below the version of any change that the register has had so far. */
     Operation operation(K key) {
-        return operation(encoding.key(key));
+        byte[] bytes = encoding.key(key);
+        RegisterOperation read =
+                new RegisterOperation(bytes, RegisterOperationType.GET, RegisterOperation.NEEDS_BOUND, 1, null, false);
+        try {
+            observe(read, Op.uncounted(() -> prepare(read)).await());
+        } catch (WhorlException | IllegalStateException e) {
+            // The cluster is unavailable, or this thread must not block. A lower version is safe, and the change itself
+            // reports a failure that lasts.
+            LOG.debug("A token for a register of '{}' is made without reading the register", bucket.name(), e);
+        }
+        return binding(bytes).token(newOperationId(), highestVersions.get(partition(bytes)));
     }
 
-    private Operation operation(byte[] key) {
-        return new Operation(UUID.randomUUID().getMostSignificantBits(), highestVersions.get(partition(key)));
+    private static long newOperationId() {
+        return UUID.randomUUID().getMostSignificantBits();
+    }
+
+    private OperationBinding binding(byte[] key) {
+        return OperationBinding.of(requests.node().state().orElseThrow().id().value(), bucket.number(), key);
     }
 
     Op<Optional<Held<V>>> get(K key) {
@@ -90,18 +109,48 @@ public record RegisterOps<K, V>(
     Op<Held<V>> update(K key, Function<? super Optional<V>, ? extends V> function) {
         return Op.counted(requests, RequestKind.UPDATE, () -> {
             Objects.requireNonNull(function, "function");
-            RegisterOps<K, V> fresh = with(null);
+            if (repeatedOperation != null) {
+                requireTokenForUpdate(encoding.key(key));
+            }
             RegisterEdit<V> edit =
-                    current -> Optional.of(fresh.writeRequest(key, current, function.apply(current.map(Held::value))));
-            return new RegisterUpdate<K, V, Held<V>>(fresh, key, edit, Optional::orElseThrow);
+                    current -> Optional.of(writeRequest(key, current, function.apply(current.map(Held::value))));
+            return new RegisterUpdate<K, V, Held<V>>(this, key, edit, Optional::orElseThrow, this::withRetryToken);
         });
+    }
+
+    /**
+     * An update relies on the token's version to find an earlier attempt. In a token that names no register, that version
+     * may be higher than the one that the earlier attempt got.
+     */
+    private void requireTokenForUpdate(byte[] key) {
+        binding(key).check(repeatedOperation);
+        if (repeatedOperation.register().isEmpty()) {
+            throw new IllegalArgumentException(
+                    "update cannot use an operation token that names no register, such as one"
+                            + " from an older release; nothing was done. Read the register to decide whether the update is"
+                            + " still needed, and make a new token for it with operation(key)");
+        }
     }
 
     private Op<Change<V>> changeOp(RequestKind kind, RegisterOperationType type, K key, long version, V value) {
         return Op.counted(requests, kind, () -> {
             RegisterOperation change = changeRequest(type, key, version, value);
-            return prepare(change, result -> toChange(change, result));
+            return prepare(change, result -> toChange(change, result))
+                    .mapFailure(thrown -> withRetryToken(thrown, change));
         });
+    }
+
+    /**
+     * Replaces a version, or removes it if the value is null, as one step of a call that takes no token. A timeout
+     * therefore offers none.
+     */
+    Change<V> changeAsStep(K key, long version, V value) {
+        RegisterOperationType type = value == null ? RegisterOperationType.REMOVE : RegisterOperationType.REPLACE;
+        return Op.counted(requests, value == null ? RequestKind.DELETE : RequestKind.PUT, () -> {
+                    RegisterOperation change = changeRequest(type, key, version, value);
+                    return prepare(change, result -> toChange(change, result));
+                })
+                .await();
     }
 
     RegisterOperation readRequest(K key) {
@@ -111,14 +160,28 @@ public record RegisterOps<K, V>(
     /** @param version the version to replace or remove; ignored for a {@code putIfAbsent} */
     RegisterOperation changeRequest(RegisterOperationType type, K key, long version, V value) {
         byte[] bytes = encoding.key(key);
-        Operation operation = repeatedOperation == null ? operation(bytes) : repeatedOperation;
+        boolean isPut = type == RegisterOperationType.PUT_IF_ABSENT;
+        byte[] encoded = type == RegisterOperationType.REMOVE ? null : encoding.value(value);
+        if (repeatedOperation == null) {
+            long expected = isPut ? highestVersions.get(partition(bytes)) : version;
+            return new RegisterOperation(bytes, type, expected, newOperationId(), encoded, false);
+        }
+        binding(bytes).check(repeatedOperation);
+        long after = repeatedOperation.after();
+        long trustedAfter = repeatedOperation.register().isEmpty() ? 0 : after;
         return new RegisterOperation(
-                bytes,
-                type,
-                type == RegisterOperationType.PUT_IF_ABSENT ? operation.after() : version,
-                operation.id(),
-                type == RegisterOperationType.REMOVE ? null : encoding.value(value),
-                repeatedOperation != null);
+                bytes, type, isPut ? after : version, repeatedOperation.id(), encoded, true, trustedAfter);
+    }
+
+    /**
+     * Returns a request that finds out whether an earlier attempt with this handle's token was applied; empty if there is
+     * no token, or if the register has not changed since the token was made. The request removes a version that no value
+     * has, so it changes nothing, and is reported as applied only if its operation was applied before.
+     */
+    Optional<RegisterOperation> earlierAttemptRequest(K key, long currentVersion) {
+        return repeatedOperation != null && currentVersion > repeatedOperation.after()
+                ? Optional.of(changeRequest(RegisterOperationType.REMOVE, key, 0, null))
+                : Optional.empty();
     }
 
     /** Returns the change that writes a value, on the condition that the register is still as it was read. */
@@ -145,13 +208,13 @@ public record RegisterOps<K, V>(
     }
 
     private <R> PreparedOp<R> prepare(RegisterOperation request, Function<RegisterResult, R> decode) {
-        return new SingleRequest<>(requests, "register", timeoutNanos, sender(request), decode)
-                .mapFailure(thrown -> withRetryToken(thrown, request));
+        return new SingleRequest<>(requests, "register", timeoutNanos, sender(request), decode);
     }
 
     /** Adds the idempotency token to the timeout exception of a change. Returns any other exception unchanged. */
-    RuntimeException withRetryToken(RuntimeException failure, RegisterOperation request) {
-        if (failure instanceof RequestTimedOutException e && request.type() != RegisterOperationType.GET) {
+    private RuntimeException withRetryToken(RuntimeException failure, RegisterOperation request) {
+        boolean hasToken = repeatedOperation != null || request.type() != RegisterOperationType.GET;
+        if (hasToken && failure instanceof RequestTimedOutException e) {
             return new RequestTimedOutException(
                     e.acknowledged(),
                     e.required(),
@@ -163,15 +226,18 @@ public record RegisterOps<K, V>(
 
     /** Returns the idempotency token with which a change can be retried. */
     private Operation operationOf(RegisterOperation request) {
-        return new Operation(
-                request.operationId(),
-                request.type() == RegisterOperationType.PUT_IF_ABSENT
-                        ? request.expected()
-                        : highestVersions.get(partition(request.key())));
+        if (repeatedOperation != null) {
+            return repeatedOperation;
+        }
+        return binding(request.key()).token(request.operationId(), Math.max(0, request.expected()));
+    }
+
+    private void observe(RegisterOperation request, RegisterResult result) {
+        highestVersions.accumulateAndGet(partition(request.key()), result.version(), Math::max);
     }
 
     Optional<Held<V>> toHeld(RegisterOperation request, RegisterResult result) {
-        highestVersions.accumulateAndGet(partition(request.key()), result.version(), Math::max);
+        observe(request, result);
         return result.value() == null
                 ? Optional.empty()
                 : Optional.of(new Held<>(encoding.decode(result.value()), result.version()));

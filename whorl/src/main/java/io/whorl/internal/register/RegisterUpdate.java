@@ -1,6 +1,5 @@
 package io.whorl.internal.register;
 
-import io.whorl.api.Change;
 import io.whorl.api.Held;
 import io.whorl.api.Outcome;
 import io.whorl.api.ReplicasFailedException;
@@ -17,7 +16,7 @@ import io.whorl.internal.request.UpdateQueues;
 import io.whorl.internal.request.UpdateQueues.UpdateTurn;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
@@ -27,16 +26,30 @@ import java.util.function.Function;
  * <p>Updates of one register on a node or client take turns in {@code UpdateQueues}, so only different processes
  * conflict.
  *
+ * <p>With a token, all writes of all attempts have the token's id, and each is conditional on a version up to which the
+ * operation is known not to have been applied. So at most one of them succeeds. If the register has changed since the
+ * token was made, the update first asks the writer whether one of those changes was its own.
+ *
  * @param <R> the result of the update
  */
 final class RegisterUpdate<K, V, R> implements PreparedOp<R> {
     private final RegisterOps<K, V> ops;
     private final RequestDispatcher requests;
+    private final K key;
     private final RegisterOperation read;
     private final RegisterEdit<V> edit;
     private final Function<Optional<Held<V>>, R> toResult;
+    private final BiFunction<RuntimeException, RegisterOperation, RuntimeException> toFailure;
     private final long deadline;
     private volatile UpdateTurn turn;
+
+    /** The state of the register in the last response. */
+    private Optional<Held<V>> current = Optional.empty();
+
+    /** The request that asks for an earlier attempt; null unless one was needed. */
+    private RegisterOperation inquiry;
+
+    private boolean appliedEarlier;
 
     /** Decides what an attempt writes. */
     interface RegisterEdit<V> {
@@ -44,14 +57,55 @@ final class RegisterUpdate<K, V, R> implements PreparedOp<R> {
         Optional<RegisterOperation> change(Optional<Held<V>> current);
     }
 
-    /** @param toResult receives the state of the register after the update */
-    RegisterUpdate(RegisterOps<K, V> ops, K key, RegisterEdit<V> edit, Function<Optional<Held<V>>, R> toResult) {
+    /**
+     * @param toResult receives the state of the register after the update
+     * @param toFailure receives the exception of a request, with that request
+     */
+    RegisterUpdate(
+            RegisterOps<K, V> ops,
+            K key,
+            RegisterEdit<V> edit,
+            Function<Optional<Held<V>>, R> toResult,
+            BiFunction<RuntimeException, RegisterOperation, RuntimeException> toFailure) {
+        this.key = key;
+        this.toFailure = toFailure;
         this.ops = ops;
         this.requests = ops.requests();
         this.edit = edit;
         this.toResult = toResult;
         this.read = ops.readRequest(key);
         this.deadline = System.nanoTime() + ops.timeoutNanos();
+    }
+
+    /** Returns the request that follows a response, or empty if the update is complete. */
+    private Optional<RegisterOperation> next(RegisterOperation request, RegisterResult result) {
+        current = ops.toHeld(request, result);
+        if (appliedEarlier) {
+            if (current.isEmpty()) {
+                throw removedSinceApplied();
+            }
+            return Optional.empty();
+        }
+        if (result.applied()) {
+            appliedEarlier = request == inquiry;
+            return appliedEarlier ? Optional.of(read) : Optional.empty();
+        }
+        if (request == read) {
+            inquiry = ops.earlierAttemptRequest(key, result.version()).orElse(null);
+            if (inquiry != null) {
+                return Optional.of(inquiry);
+            }
+        }
+        return edit.change(current);
+    }
+
+    private static ReplicasFailedException removedSinceApplied() {
+        return new ReplicasFailedException(
+                Outcome.UNKNOWN,
+                0,
+                1,
+                "update: an earlier attempt with this token was applied, but the register has been removed since, so"
+                        + " there is no value to return. Do not repeat the update");
     }
 
     @Override
@@ -62,18 +116,11 @@ final class RegisterUpdate<K, V, R> implements PreparedOp<R> {
         turn = enqueue(() -> UpdateQueues.wake(caller));
         try {
             turn.await();
-            Optional<Held<V>> current = ops.toHeld(read, await(read));
-            while (true) {
-                Optional<RegisterOperation> write = edit.change(current);
-                if (write.isEmpty()) {
-                    return toResult.apply(current);
-                }
-                Change<V> change = ops.toChange(write.get(), await(write.get()));
-                if (change.applied()) {
-                    return toResult.apply(change.current());
-                }
-                current = change.current();
+            Optional<RegisterOperation> request = Optional.of(read);
+            while (request.isPresent()) {
+                request = next(request.get(), await(request.get()));
             }
+            return toResult.apply(current);
         } finally {
             turn.end();
             requests.leave();
@@ -86,7 +133,7 @@ final class RegisterUpdate<K, V, R> implements PreparedOp<R> {
         try {
             return requests.awaitWithin("update", remaining.timeoutNanos(), remaining.sender(request));
         } catch (RequestTimedOutException e) {
-            throw ops.withRetryToken(e, request);
+            throw toFailure.apply(e, request);
         } finally {
             turn.requestEnded();
         }
@@ -108,30 +155,16 @@ final class RegisterUpdate<K, V, R> implements PreparedOp<R> {
                 completion.fail(thrown);
             }
         });
-        turnGranted.thenRun(() -> requests.callbacks().run(() -> step(outcome, () -> read(outcome))));
+        turnGranted.thenRun(() -> requests.callbacks().run(() -> step(outcome, () -> send(read, outcome))));
     }
 
-    private void read(CompletableFuture<R> outcome) {
-        send(read, outcome, result -> attempt(ops.toHeld(read, result), outcome));
+    private void proceed(RegisterOperation request, RegisterResult result, CompletableFuture<R> outcome) {
+        next(request, result)
+                .ifPresentOrElse(
+                        following -> send(following, outcome), () -> outcome.complete(toResult.apply(current)));
     }
 
-    private void attempt(Optional<Held<V>> current, CompletableFuture<R> outcome) {
-        Optional<RegisterOperation> write = edit.change(current);
-        if (write.isEmpty()) {
-            outcome.complete(toResult.apply(current));
-            return;
-        }
-        send(write.get(), outcome, result -> {
-            Change<V> change = ops.toChange(write.get(), result);
-            if (change.applied()) {
-                outcome.complete(toResult.apply(change.current()));
-            } else {
-                attempt(change.current(), outcome);
-            }
-        });
-    }
-
-    private void send(RegisterOperation request, CompletableFuture<?> outcome, Consumer<RegisterResult> next) {
+    private void send(RegisterOperation request, CompletableFuture<R> outcome) {
         RegisterOps<K, V> remaining = remaining();
         turn.requestSent();
         // The turn is notified directly, because the callback executor may be blocked by an update that waits for it.
@@ -139,7 +172,7 @@ final class RegisterUpdate<K, V, R> implements PreparedOp<R> {
             @Override
             public void onSuccess(RegisterResult result) {
                 turn.requestEnded();
-                requests.callbacks().run(() -> step(outcome, () -> next.accept(result)));
+                requests.callbacks().run(() -> step(outcome, () -> proceed(request, result, outcome)));
             }
 
             @Override
@@ -147,7 +180,7 @@ final class RegisterUpdate<K, V, R> implements PreparedOp<R> {
                 turn.requestEnded();
                 requests.callbacks()
                         .run(() -> outcome.completeExceptionally(
-                                ops.withRetryToken(FailureTranslator.forCaller(failure), request)));
+                                toFailure.apply(FailureTranslator.forCaller(failure), request)));
             }
         });
     }
