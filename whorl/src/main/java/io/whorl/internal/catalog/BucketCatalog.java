@@ -6,6 +6,7 @@ import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
 import io.whorl.api.Counters;
 import io.whorl.api.Locks;
+import io.whorl.api.Outcome;
 import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.ReadOptions;
 import io.whorl.api.RequestInterruptedException;
@@ -119,9 +120,11 @@ public final class BucketCatalog {
                     + ", or use another name");
         }
         if (definition.options().partitionKeys() != keys.isComposite()) {
-            throw new BucketMismatchException("bucket '" + name + "' was created for keys of "
-                    + (keys.isComposite() ? "one part, but the codec has two" : "two parts, but the codec has one")
-                    + ": open it with a matching codec, or use another name");
+            throw new BucketMismatchException("bucket '" + name + "' was created for "
+                    + (keys.isComposite()
+                            ? "plain keys, not for sets or composite keys: open it with a key codec of one part"
+                            : "sets or composite keys: open it with sets(..) or with Codec.composite")
+                    + ", or use another name");
         }
         return new BucketView<>(
                 requests,
@@ -211,7 +214,7 @@ public final class BucketCatalog {
                 if (Thread.interrupted()) {
                     Thread.currentThread().interrupt();
                     throw new RequestInterruptedException(
-                            "opening bucket '" + name + "': the calling thread was interrupted");
+                            Outcome.NOT_APPLIED, "opening bucket '" + name + "': the calling thread was interrupted");
                 }
                 existing = findLocally(name);
             }
@@ -231,7 +234,8 @@ public final class BucketCatalog {
                     1, 0, "this node does not belong to a cluster yet; wait for ready() before opening buckets");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new RequestInterruptedException("the calling thread was interrupted while the node was starting");
+            throw new RequestInterruptedException(
+                    Outcome.NOT_APPLIED, "the calling thread was interrupted while the node was starting");
         } catch (ExecutionException e) {
             WhorlException closed = requests.closedException();
             closed.addSuppressed(e.getCause());
