@@ -96,7 +96,7 @@ final class RegisterUpdate<K, V, R> implements PreparedOp<R> {
                 return Optional.of(inquiry);
             }
         }
-        return edit.change(current);
+        return turn.callFunction(() -> edit.change(current));
     }
 
     private static ReplicasFailedException removedSinceApplied() {
@@ -129,13 +129,10 @@ final class RegisterUpdate<K, V, R> implements PreparedOp<R> {
 
     private RegisterResult await(RegisterOperation request) {
         RegisterOps<K, V> remaining = remaining();
-        turn.requestSent();
         try {
             return requests.awaitWithin("update", remaining.timeoutNanos(), remaining.sender(request));
         } catch (RequestTimedOutException e) {
             throw toFailure.apply(e, request);
-        } finally {
-            turn.requestEnded();
         }
     }
 
