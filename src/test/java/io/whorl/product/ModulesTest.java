@@ -105,7 +105,7 @@ class ModulesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            backup  | io.whorl.backup.Export.of(node).bucket("carts", Path.of(arguments[0]))
+            backup  | io.whorl.backup.Export.of(node).bucket("carts", Path.of(arguments[0] + ".jsonl"))
             console | io.whorl.console.Console.start(node, "127.0.0.1", 0).close()
             json    | io.whorl.json.JsonCodec.of(Order.class).encode(new Order(Optional.of(Instant.EPOCH)))
             testkit | io.whorl.testkit.TestCluster.start(1).close()
