@@ -20,6 +20,8 @@ import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests buckets with {@code maxBytes} as an application uses them. */
 class BoundedBucketTest {
@@ -78,6 +80,23 @@ class BoundedBucketTest {
             pages.delete(3L);
             pages.put(7L, VALUE);
             assertThat(keys(pages)).containsExactly(0L, 4L, 5L, 6L, 7L);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Conflicts.class)
+    void expired_values_go_before_older_ones_that_are_alive(Conflicts conflicts) {
+        try (TestCluster cluster = TestCluster.start(1)) {
+            cluster.node(0).createBucket("pages", bounded(40).toBuilder().conflicts(conflicts).build());
+            Bucket<Long, byte[]> pages = pages(cluster.node(0));
+            fill(pages, 0, 5);
+            fill(pages.expireAfter(Duration.ofDays(1)), 5, 10);
+            fill(pages.expireAfter(Duration.ofSeconds(1)), 10, 40);
+            cluster.advance(Duration.ofSeconds(2));
+            fill(pages, 40, 60);
+
+            await().atMost(TIMEOUT).until(() -> evictions(cluster.node(0)) >= 20);
+            assertThat(keys(pages)).hasSize(30);
         }
     }
 

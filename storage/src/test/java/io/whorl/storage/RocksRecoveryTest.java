@@ -140,6 +140,7 @@ class RocksRecoveryTest {
 
         assertThat(process.waitFor()).as(output).isZero();
         assertThat(output).contains("no space is left for " + disk).contains("Free some");
+        assertThat(output).contains("has space while full: false");
         assertThat(output).doesNotContain("lost").endsWith("ended with FULL after some batches\n");
     }
 

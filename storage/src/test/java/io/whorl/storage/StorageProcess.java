@@ -156,6 +156,7 @@ public final class StorageProcess {
                     out.println(e.getMessage());
                 }
             }
+            out.println("has space while full: " + engine.hasSpace());
             for (int number = 1; number <= applied; number++) {
                 if (engine.get(Space.RECORDS, key(number)) == null) {
                     out.println("lost while full: " + number);
