@@ -49,19 +49,23 @@ class FullMemoryConvergenceTest {
             for (long round = 1; round <= ROUNDS; round++) {
                 sessions.putAll(entries(1, round));
             }
-            assertThat(cluster.node(0).metrics().counters().get("dot_log_overflows")).isPositive();
+            assertThat(cluster.node(0).metrics().counters().get("dot_log_overflows"))
+                    .isPositive();
 
             cluster.heal();
             await().atMost(Duration.ofMinutes(2))
                     .untilAsserted(() -> assertThat(onLastNode.scan().stream())
-                            .containsExactlyInAnyOrderElementsOf(entries(1, ROUNDS).entrySet()));
+                            .containsExactlyInAnyOrderElementsOf(
+                                    entries(1, ROUNDS).entrySet()));
         }
     }
 
     @Test
     void a_cache_gives_way_on_every_replica_node() {
         try (MessageCountingCluster cluster = start()) {
-            cluster.node(0).createBucket("pages", BucketOptions.builder().maxBytes(64L << 20).build());
+            cluster.node(0)
+                    .createBucket(
+                            "pages", BucketOptions.builder().maxBytes(64L << 20).build());
             Bucket<Long, Long> pages = bucket(cluster, 0, "pages").expireAfter(Duration.ofHours(1));
             Bucket<Long, Long> orders = bucket(cluster, 1, "orders");
             for (long round = 0; round < ROUNDS; round++) {

@@ -87,7 +87,10 @@ class BoundedBucketTest {
     @EnumSource(Conflicts.class)
     void expired_values_go_before_older_ones_that_are_alive(Conflicts conflicts) {
         try (TestCluster cluster = TestCluster.start(1)) {
-            cluster.node(0).createBucket("pages", bounded(40).toBuilder().conflicts(conflicts).build());
+            cluster.node(0)
+                    .createBucket(
+                            "pages",
+                            bounded(40).toBuilder().conflicts(conflicts).build());
             Bucket<Long, byte[]> pages = pages(cluster.node(0));
             fill(pages, 0, 5);
             fill(pages.expireAfter(Duration.ofDays(1)), 5, 10);

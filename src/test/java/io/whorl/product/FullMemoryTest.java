@@ -107,10 +107,14 @@ class FullMemoryTest {
             Counters<String> views = node.counters("views", Codec.utf8());
             views.add("a", 1);
             Registers<String, byte[]> seats = node.registers("seats", Codec.utf8(), Codec.bytes());
-            long version = seats.putIfAbsent("1A", new byte[1]).current().orElseThrow().version();
-            Lock lock = node.locks("jobs").tryAcquire("held", Duration.ofHours(1)).orElseThrow();
+            long version =
+                    seats.putIfAbsent("1A", new byte[1]).current().orElseThrow().version();
+            Lock lock =
+                    node.locks("jobs").tryAcquire("held", Duration.ofHours(1)).orElseThrow();
             Registers<String, byte[]> storedLocks = node.registers("jobs", Codec.utf8(), Codec.bytes());
-            node.createBucket("pages", BucketOptions.builder().keepChanges(Duration.ofHours(1)).build());
+            node.createBucket(
+                    "pages",
+                    BucketOptions.builder().keepChanges(Duration.ofHours(1)).build());
             Bucket<Long, byte[]> pages = bucket(node, "pages");
             fill(pages, 10_000);
 
@@ -132,7 +136,9 @@ class FullMemoryTest {
     @Tag("slow")
     void kept_changes_and_the_expiries_of_replaced_values_do_not_fill_a_node() {
         try (Whorl node = start(1)) {
-            node.createBucket("sessions", BucketOptions.builder().keepChanges(Duration.ofHours(1)).build());
+            node.createBucket(
+                    "sessions",
+                    BucketOptions.builder().keepChanges(Duration.ofHours(1)).build());
             Bucket<Long, byte[]> sessions = bucket(node, "sessions");
             for (int minutes = 1; minutes <= 300; minutes++) {
                 sessions.expireAfter(Duration.ofMinutes(60 + minutes)).putAll(entries(0, 100, 8));
@@ -149,7 +155,8 @@ class FullMemoryTest {
         try (Whorl node = start(lanes)) {
             List<Bucket<Long, byte[]>> caches = new ArrayList<>();
             for (String name : List.of("small", "first", "second")) {
-                node.createBucket(name, BucketOptions.builder().maxBytes(64L << 20).build());
+                node.createBucket(
+                        name, BucketOptions.builder().maxBytes(64L << 20).build());
                 caches.add(bucket(node, name).expireAfter(Duration.ofHours(1)));
             }
             caches.get(0).putAll(entries(0, 10, 8));
@@ -172,7 +179,12 @@ class FullMemoryTest {
     }
 
     private static Whorl start(int lanes) {
-        return Whorl.builder().partitions(8).lanes(lanes).requestTimeout(Duration.ofMinutes(1)).maxInMemoryBytes(LIMIT).start();
+        return Whorl.builder()
+                .partitions(8)
+                .lanes(lanes)
+                .requestTimeout(Duration.ofMinutes(1))
+                .maxInMemoryBytes(LIMIT)
+                .start();
     }
 
     private static Bucket<Long, byte[]> bucket(Whorl node, String name) {
@@ -180,7 +192,9 @@ class FullMemoryTest {
     }
 
     private static Map<Long, byte[]> entries(long firstKey, int count, int valueSize) {
-        return LongStream.range(firstKey, firstKey + count).boxed().collect(Collectors.toMap(key -> key, key -> new byte[valueSize]));
+        return LongStream.range(firstKey, firstKey + count)
+                .boxed()
+                .collect(Collectors.toMap(key -> key, key -> new byte[valueSize]));
     }
 
     @Test

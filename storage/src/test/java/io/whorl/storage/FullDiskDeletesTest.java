@@ -8,7 +8,7 @@ import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.version.Actor;
-import io.whorl.core.version.Actor.ActorRole;
+import io.whorl.core.version.ActorRole;
 import io.whorl.core.version.ChecksumEnvelope;
 import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;

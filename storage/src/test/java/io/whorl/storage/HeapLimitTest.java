@@ -91,7 +91,9 @@ class HeapLimitTest {
         assertThat(engine.maxLogEntries()).isEqualTo(Long.MAX_VALUE);
 
         engine.apply(put(Space.RECORDS, 1, 3_000));
-        assertThat(engine.maxLogEntries()).as("1/16 of the limit, at 88 bytes each").isEqualTo(5);
+        assertThat(engine.maxLogEntries())
+                .as("1/16 of the limit, at 88 bytes each")
+                .isEqualTo(5);
         assertThat(engine.bytesToEvict()).isNegative();
     }
 

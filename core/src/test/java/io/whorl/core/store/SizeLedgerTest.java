@@ -12,7 +12,7 @@ import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.store.SizeLedger.ListedKey;
 import io.whorl.core.testing.TestStorage;
 import io.whorl.core.version.Actor;
-import io.whorl.core.version.Actor.ActorRole;
+import io.whorl.core.version.ActorRole;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.RetiredIncarnations;
 import java.util.ArrayList;
@@ -32,7 +32,8 @@ class SizeLedgerTest {
     private void open(Conflicts conflicts) {
         replica = Replica.open(
                 new ReplicaId(1, 0),
-                new BucketDefinition(1, "b", BucketOptions.builder().conflicts(conflicts).build()),
+                new BucketDefinition(
+                        1, "b", BucketOptions.builder().conflicts(conflicts).build()),
                 new TestStorage(),
                 new Actor(1, 0, ActorRole.REPLICA),
                 RetiredIncarnations.none(),
