@@ -212,7 +212,7 @@ final class MessageCountingCluster implements AutoCloseable {
         private StorageEngine storage(Config config) {
             return config.find(HostOptions.DATA_DIRECTORY)
                     .map(directory -> config.get(HostOptions.MEMORY).storage(directory))
-                    .orElseGet(() -> new HeapStorageEngine().limitTo(HostOptions.heapLimit(config)));
+                    .orElseGet(() -> new HeapStorageEngine().limitTo(HostOptions.heapLimit(options.apply(config))));
         }
 
         /** Shortens the intervals. They affect only how long the test waits for a round. */

@@ -29,6 +29,9 @@ final class BucketShare implements SizeLedger.SizeAccount {
     /** The same for the evictions that a lane makes by itself, for which a write may be waiting. */
     private static final int MAX_KEYS_PER_STEP = 1_024;
 
+    /** What a key may take on the heap beyond its size in the ledger, with its entry in the expiry index. */
+    private static final int HEAP_BYTES_PER_KEY = 200;
+
     private static final int SURVEY_PAGE_BYTES = 256 << 10;
     private static final long RECOUNT_DELAY_NANOS = 1_000_000_000L;
 
@@ -296,11 +299,18 @@ final class BucketShare implements SizeLedger.SizeAccount {
     }
 
     /**
-     * Takes one step to evict up to about the given size, whatever the bound: a page of a survey, or an eviction.
-     * Returns false if this lane has nothing to evict.
+     * Takes one step to free up to about the given amount of heap, whatever the bound: a page of a survey, or an
+     * eviction. Returns false if this lane has nothing to evict.
      */
-    boolean giveWay(long bytes) {
-        return surveyPage() || evictOldest(bytes) > 0;
+    boolean giveWay(long heapBytes) {
+        double countedBytes = usage.bytes();
+        double fraction = countedBytes / Math.max(1, countedBytes + HEAP_BYTES_PER_KEY * usage.keys());
+        return surveyPage() || evictOldest(Math.max(1, (long) (heapBytes * fraction))) > 0;
+    }
+
+    /** Returns true if this lane has much less of the bucket than the average lane. */
+    boolean isBelowAverage(int lanes) {
+        return 4 * laneBytes() * lanes < 3 * nodeBytes();
     }
 
     /** Evicts some of this lane's oldest keys without a round, up to about the given size. Returns their size. */

@@ -123,10 +123,12 @@ public final class Evictor implements ReplicaRegistry.ReplicaObserver {
     }
 
     /**
-     * Takes one step to evict up to about the given size from the node's largest bounded bucket, so that a small cache
-     * is not displaced by a large one. Returns false if this lane has nothing to evict from any bucket.
+     * Takes one step to free up to about the given amount of heap from the node's largest bounded bucket, so that a
+     * small cache is not displaced by a large one. Returns false if this lane has nothing to evict.
+     *
+     * @param urgent if false, a lane that has evicted more than the others leaves the rest to them, whose keys are older
      */
-    boolean giveWay(long bytes) {
+    boolean giveWay(long bytes, boolean urgent) {
         // Other lanes change the sizes meanwhile, so each is read once.
         record SizedShare(BucketShare share, long nodeBytes) {}
         List<SizedShare> largestFirst = shares.values().stream()
@@ -135,6 +137,9 @@ public final class Evictor implements ReplicaRegistry.ReplicaObserver {
                 .sorted(Comparator.comparingLong(SizedShare::nodeBytes).reversed())
                 .toList();
         for (SizedShare sized : largestFirst) {
+            if (!urgent && sized.share.isBelowAverage(usages.lanes())) {
+                return false;
+            }
             if (sized.share.giveWay(bytes)) {
                 return true;
             }

@@ -67,7 +67,7 @@ public final class MemoryReclaimer {
         if (!awake.get() && awake.compareAndSet(false, true)) {
             shard.execute(() -> {
                 awake.set(false);
-                if (step()) {
+                if (step(false)) {
                     wake();
                 }
             });
@@ -78,17 +78,17 @@ public final class MemoryReclaimer {
     public void reclaimIfCritical() {
         boolean progress = true;
         while (progress && reserve.isCritical() && !shard.requests().isStopped()) {
-            progress = step();
+            progress = step(true);
         }
     }
 
     /** Returns false if this lane has nothing to free, or need not. */
-    private boolean step() {
+    private boolean step(boolean urgent) {
         if (cutLogs()) {
             return true;
         }
         long bytes = reserve.bytesToEvict();
-        if (bytes <= 0 || !evictor.giveWay(Math.max(1, bytes / lanes))) {
+        if (bytes <= 0 || !evictor.giveWay(bytes / lanes, urgent)) {
             return false;
         }
         // The memory is free only when the eviction is stored. If the engine rejects it, another would fail as well.
