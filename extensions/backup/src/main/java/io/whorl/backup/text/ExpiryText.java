@@ -26,10 +26,8 @@ final class ExpiryText {
     /** The end of the year 9999. A larger number is probably in milliseconds. */
     private static final double MAX_SECONDS = 253_402_300_800.0;
 
-    /** Numbers of five to eight digits are how spreadsheets count days, and how people abbreviate dates. */
-    private static final double MIN_DATE_NUMBER = 10_000;
-
-    private static final double MAX_DATE_NUMBER = 99_999_999;
+    /** March 1973. A smaller number is a lifetime, a spreadsheet's count of days, or a date without separators. */
+    private static final double MIN_SECONDS = 100_000_000;
 
     private ExpiryText() {}
 
@@ -56,7 +54,7 @@ final class ExpiryText {
         if (seconds > MAX_SECONDS) {
             throw invalid(original, ", and looks like milliseconds");
         }
-        if (seconds >= MIN_DATE_NUMBER && seconds <= MAX_DATE_NUMBER) {
+        if (seconds < MIN_SECONDS) {
             throw invalid(original, ", and looks like a duration or a date that was saved as a number");
         }
         return new BigDecimal(text).movePointRight(3).longValue();

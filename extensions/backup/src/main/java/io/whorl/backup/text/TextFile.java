@@ -1,7 +1,6 @@
 package io.whorl.backup.text;
 
 import java.io.EOFException;
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PushbackInputStream;
@@ -11,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.Optional;
-import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 
 /**
@@ -63,7 +61,7 @@ public final class TextFile implements AutoCloseable {
         PushbackInputStream in = new PushbackInputStream(raw, MAGIC_BYTES);
         try {
             if (magic(in).startsWith("1f8b")) {
-                in = new PushbackInputStream(decompress(in), MAGIC_BYTES);
+                in = new PushbackInputStream(new GzipReader(in), MAGIC_BYTES);
             }
             return new Utf8Transcoder(in, encoding(magic(in)));
         } catch (ZipException | EOFException e) {
@@ -80,18 +78,6 @@ public final class TextFile implements AutoCloseable {
         byte[] first = in.readNBytes(MAGIC_BYTES);
         in.unread(first);
         return HexFormat.of().formatHex(first);
-    }
-
-    private static InputStream decompress(InputStream in) throws IOException {
-        // A gzip file can have several members. The JDK reads the next one only if bytes are available, so it would
-        // silently drop the rest of a pipe.
-        InputStream alwaysAvailable = new FilterInputStream(in) {
-            @Override
-            public int available() {
-                return 1;
-            }
-        };
-        return new GZIPInputStream(alwaysAvailable, 1 << 14);
     }
 
     private Charset encoding(String magic) {

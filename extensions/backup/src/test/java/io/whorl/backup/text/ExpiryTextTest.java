@@ -36,7 +36,19 @@ class ExpiryTextTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"01/02/2030", "2030-02-30", "20300131", "47514", "1896048000000", "-1", "1.9E+09"})
+    @ValueSource(
+            strings = {
+                "01/02/2030",
+                "2030-02-30",
+                "20300131",
+                "47514",
+                "3600",
+                "900.5",
+                "0",
+                "1896048000000",
+                "-1",
+                "1.9E+09"
+            })
     void rejects_what_is_invalid_or_ambiguous(String text) {
         assertThatThrownBy(() -> ExpiryText.parse(text.getBytes(UTF_8)))
                 .hasMessageContaining("'" + text + "' is not a valid expiry");
