@@ -1,6 +1,7 @@
 package io.whorl.cli.backup;
 
 import io.whorl.WhorlClient;
+import io.whorl.api.StartFailedException;
 import io.whorl.api.WhorlException;
 import io.whorl.backup.BackupException;
 import io.whorl.backup.Mirror;
@@ -10,6 +11,7 @@ import io.whorl.backup.RunningMirror;
 import io.whorl.cli.command.ClusterCommand;
 import io.whorl.cli.command.CommandFailedException;
 import io.whorl.cli.command.ExitCodeHandler;
+import io.whorl.cli.command.ExitCodeHandler.CommandRejectedException;
 import io.whorl.cli.command.ShellWording;
 import io.whorl.cli.command.SpareOptions;
 import io.whorl.cli.command.StopSignal;
@@ -22,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -39,6 +42,7 @@ import picocli.CommandLine.Option;
         })
 public final class MirrorCommand extends ClusterCommand {
     private static final long POLL_MILLIS = 250;
+    private static final Pattern SOURCE_OPTION = Pattern.compile("(?<![\\w-])--(cluster|tls|members)(?![\\w-])");
 
     @Mixin
     private SpareOptions spare;
@@ -88,7 +92,7 @@ public final class MirrorCommand extends ClusterCommand {
         for (String name : buckets) {
             mirror = mirror.bucket(name);
         }
-        try (WhorlClient target = spare.connect(givenTimeout().orElse(DEFAULT_TIMEOUT));
+        try (WhorlClient target = connectToSpare();
                 StopSignal signal = StopSignal.install();
                 RunningMirror running = mirror.to(target)) {
             hasStarted = true;
@@ -103,6 +107,21 @@ public final class MirrorCommand extends ClusterCommand {
             }
         }
         return 0;
+    }
+
+    /** The library's message knows only one cluster, and its advice would name the options of the source. */
+    private WhorlClient connectToSpare() {
+        try {
+            return spare.connect(givenTimeout().orElse(DEFAULT_TIMEOUT));
+        } catch (StartFailedException e) {
+            throw new CommandFailedException(ExitCodeHandler.UNAVAILABLE, "in the spare, " + withSpareOptions(e));
+        } catch (CommandRejectedException e) {
+            throw new CommandRejectedException(withSpareOptions(e));
+        }
+    }
+
+    private static String withSpareOptions(RuntimeException failure) {
+        return SOURCE_OPTION.matcher(ShellWording.of(failure.getMessage())).replaceAll("--to-$1");
     }
 
     /** Prints a bucket's status when its state changes, and at every interval. */
