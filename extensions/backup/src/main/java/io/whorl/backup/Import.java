@@ -43,7 +43,8 @@ public final class Import {
             Optional<Path> file,
             Optional<InputStream> stream,
             Optional<Charset> charset,
-            Optional<TextFormat> format) {}
+            Optional<TextFormat> format,
+            char separator) {}
 
     private Import(ImportInput input, ColumnChoice columns, boolean keepsExisting, Consumer<Progress> listener) {
         this.input = input;
@@ -69,7 +70,8 @@ public final class Import {
     }
 
     private static Import from(String name, Optional<Path> file, Optional<InputStream> stream) {
-        ImportInput input = new ImportInput(name, file, stream, Optional.empty(), Optional.empty());
+        char separator = file.map(TextFormat::separatorOf).orElse(",").charAt(0);
+        ImportInput input = new ImportInput(name, file, stream, Optional.empty(), Optional.empty(), separator);
         return new Import(input, ColumnChoice.NONE, false, progress -> {});
     }
 
@@ -126,17 +128,32 @@ public final class Import {
 
     /** Returns a copy of this import that reads the given encoding, such as {@code windows-1252}. */
     public Import charset(Charset encoding) {
-        return with(Optional.of(encoding), input.format());
+        return with(Optional.of(encoding), input.format(), input.separator());
     }
 
     /** Returns a copy of this import that uses the given format, regardless of the file's extension. */
     public Import format(TextFormat textFormat) {
-        return with(input.charset(), Optional.of(textFormat));
+        return with(input.charset(), Optional.of(textFormat), input.separator());
     }
 
-    private Import with(Optional<Charset> charset, Optional<TextFormat> format) {
+    /**
+     * Returns a copy of this import that expects the given separator between the cells of a table. This matters if the
+     * header does not reveal the separator, as in a table of one column. Default: a tab for the extension {@code .tsv},
+     * otherwise a comma.
+     *
+     * @throws IllegalArgumentException if the separator is not a comma, a semicolon, a tab or {@code |}
+     */
+    public Import separator(char separator) {
+        if (",;\t|".indexOf(separator) < 0) {
+            throw new IllegalArgumentException(
+                    "the separator must be a comma, a semicolon, a tab or |, but was '" + separator + "'");
+        }
+        return with(input.charset(), input.format(), separator);
+    }
+
+    private Import with(Optional<Charset> charset, Optional<TextFormat> format, char separator) {
         return new Import(
-                new ImportInput(input.name(), input.file(), input.stream(), charset, format),
+                new ImportInput(input.name(), input.file(), input.stream(), charset, format, separator),
                 columns,
                 keepsExisting,
                 listener);
@@ -177,7 +194,7 @@ public final class Import {
                         ? TextFile.of(input.stream().orElse(pipe), input.charset())
                         : TextFile.of(input.file().orElseThrow(), input.charset())) {
             boolean isJson = format.isPresent() ? format.get() == TextFormat.JSON_LINES : text.looksLikeJson();
-            return new ImportJob(input.name(), text, isJson, options, columns)
+            return new ImportJob(input.name(), text, isJson, input.separator(), options, columns)
                     .run(cluster, bucket, keepsExisting, listener);
         } catch (InvalidTextException e) {
             throw new BackupException(input.name() + ", " + e.getMessage(), e);

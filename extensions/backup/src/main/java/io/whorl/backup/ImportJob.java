@@ -36,6 +36,7 @@ final class ImportJob {
     private final String name;
     private final TextFile file;
     private final boolean isJson;
+    private final char separator;
     private final BucketOptions options;
     private final ColumnChoice columns;
 
@@ -60,10 +61,11 @@ final class ImportJob {
     /** Identifies a key by two unrelated hashes, because the keys themselves may not fit in the heap. */
     private record KeyFingerprint(long hash, int secondHash) {}
 
-    ImportJob(String name, TextFile file, boolean isJson, BucketOptions options, ColumnChoice columns) {
+    ImportJob(String name, TextFile file, boolean isJson, char separator, BucketOptions options, ColumnChoice columns) {
         this.name = name;
         this.file = file;
         this.isJson = isJson;
+        this.separator = separator;
         this.options = options;
         this.columns = columns;
     }
@@ -153,7 +155,7 @@ final class ImportJob {
 
     private void write(List<BackupEntry> entries, BucketWriter writer, boolean keepsExisting, InstantSource clock) {
         List<BackupEntry> live = entries.stream()
-                .map(entry -> options.counters() ? entry.withoutExpiry() : entry)
+                .map(entry -> options.counters() ? asCounter(entry) : entry)
                 .filter(entry -> !entry.hasExpired(clock))
                 .toList();
         int count = live.isEmpty() ? 0 : writer.write(live);
@@ -163,11 +165,18 @@ final class ImportJob {
         expired += entries.size() - count - keptCount;
     }
 
+    /** A counter takes its bucket's expiry, unless the file says that it has none. */
+    private static BackupEntry asCounter(BackupEntry entry) {
+        return entry.withExpiry(
+                entry.expiry() == 0 ? BackupEntry.PERMANENT_COUNTER : BackupEntry.BUCKET_DEFAULT_EXPIRY);
+    }
+
     /** Passes every entry to the visitor, and returns the number of entries. */
     private long read(EntryVisitor visitor) throws IOException {
         long count = 0;
-        try (EntryReader entries =
-                isJson ? EntryReader.ofJson(file, options, columns) : EntryReader.ofCsv(file, options, columns)) {
+        try (EntryReader entries = isJson
+                ? EntryReader.ofJson(file, options, columns)
+                : EntryReader.ofCsv(file, separator, options, columns)) {
             for (ParsedEntry next = entries.next(); next != null; next = entries.next()) {
                 visitor.visit(next);
                 count++;
@@ -196,7 +205,7 @@ final class ImportJob {
         }
         if (firstCounterExpiryLine > 0) {
             LOG.warn(
-                    "The import of {} ignored 'expires', first on line {}: counters always use their bucket's expiry",
+                    "The import of {} ignored 'expires', first on line {}: counters use their bucket's expiry, or 'never'",
                     name,
                     firstCounterExpiryLine);
         }

@@ -319,4 +319,16 @@ class TableImportTest {
         assertThat(users.get("7")).contains("{\"id\":\"7\",\"name\":\"Ann\"}");
         assertThat(emails.get("7")).contains("ann@example.org");
     }
+
+    @Test
+    void a_table_of_one_column_is_split_only_at_the_expected_separator(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("people.tsv"), "name\nLee, Ann\n");
+
+        Import.from(file).key("name").into(node, name);
+        of("name\nRoy, Bob\n").separator(';').key("name").into(node, name);
+
+        assertThat(bucket.scan().keys()).containsExactlyInAnyOrder("Lee, Ann", "Roy, Bob");
+        assertThatThrownBy(() -> of("").separator('x'))
+                .hasMessageContaining("must be a comma, a semicolon, a tab or |");
+    }
 }

@@ -137,4 +137,14 @@ class ImportCommandTest {
 
         assertThat(whorl.out("get", "tags", "ann").lines()).containsExactly("blue", "red");
     }
+
+    @Test
+    void the_format_tsv_leaves_the_commas_of_a_single_column_alone() throws IOException {
+        Bucket<String, String> people = node.bucket("people", Codec.utf8(), Codec.utf8());
+        Path file = Files.writeString(directory.resolve("people.txt"), "name\nLee, Ann\n");
+
+        whorl.out("import", "people", file.toString(), "--key", "name", "--format", "tsv");
+
+        assertThat(people.scan().keys()).containsExactly("Lee, Ann");
+    }
 }

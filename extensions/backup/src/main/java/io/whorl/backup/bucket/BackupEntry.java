@@ -15,6 +15,13 @@ import java.util.List;
  */
 public record BackupEntry(byte[] key, long expiry, List<byte[]> values) {
     public static final long BUCKET_DEFAULT_EXPIRY = -1;
+
+    /**
+     * The expiry of a counter that has none: the end of the year 9999. A counter with 0 gets its bucket's expiry,
+     * because the oldest backups have 0 for every counter.
+     */
+    public static final long PERMANENT_COUNTER = 253_402_300_799_000L;
+
     /**
      * The maximum total size of a key's siblings that a put accepts. A key can exceed it if it was written on both
      * sides of a network partition.
@@ -28,9 +35,9 @@ public record BackupEntry(byte[] key, long expiry, List<byte[]> values) {
         return expiry > 0 && expiry <= clock.millis();
     }
 
-    /** Returns this entry without an expiry of its own. */
-    public BackupEntry withoutExpiry() {
-        return new BackupEntry(key, 0, values);
+    /** Returns this entry with another expiry. */
+    public BackupEntry withExpiry(long other) {
+        return new BackupEntry(key, other, values);
     }
 
     /** Formats the key for a message: as text if it is printable UTF-8, and in hexadecimal otherwise. */

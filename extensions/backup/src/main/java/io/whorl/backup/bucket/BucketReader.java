@@ -75,7 +75,7 @@ public final class BucketReader {
 
     private static BackupEntry fromCounter(Map.Entry<ByteBuffer, Versioned<Long>> entry) {
         Versioned<Long> counter = entry.getValue();
-        long expiry = counter.expiry().map(Instant::toEpochMilli).orElse(0L);
+        long expiry = counter.expiry().map(Instant::toEpochMilli).orElse(BackupEntry.PERMANENT_COUNTER);
         return new BackupEntry(
                 entry.getKey().array(),
                 expiry,

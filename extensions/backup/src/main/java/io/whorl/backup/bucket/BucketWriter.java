@@ -12,16 +12,17 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 
 /** Writes entries to a bucket of a running cluster. */
 public interface BucketWriter {
-    /** The time to live that stands for "never" in a bucket whose values expire by default. */
+    /** The time to live that a node takes for "never", for a counter and in a bucket whose values expire by default. */
     Duration MAX_TIME_TO_LIVE = Duration.ofDays(36_500);
 
     /** Writes the entries, and returns how many of them were not skipped. */
@@ -39,6 +40,8 @@ public interface BucketWriter {
     record ValueBucketWriter(
             Bucket<ByteBuffer, byte[]> bucket, BucketOptions options, boolean keepsExisting, InstantSource clock)
             implements BucketWriter {
+        private static final int MAX_READS_IN_FLIGHT = 128;
+
         @Override
         public int write(List<BackupEntry> entries) {
             Set<ByteBuffer> kept = keepsExisting ? existingKeys(entries) : Set.of();
@@ -87,18 +90,24 @@ public interface BucketWriter {
             };
         }
 
+        /** Reads no values, because those that the keys have now can be much larger than the entries. */
         private Set<ByteBuffer> existingKeys(List<BackupEntry> entries) {
-            List<ByteBuffer> keys =
-                    entries.stream().map(entry -> ByteBuffer.wrap(entry.key())).toList();
-            try {
-                return bucket.getAll(keys).keySet();
-            } catch (PartialFailureException e) {
-                return keys.stream()
-                        .filter(key -> e.failures().containsKey(key)
-                                ? !RequestRetrier.retry(() -> bucket.fetch(key)).isAbsent()
-                                : e.values().containsKey(key))
-                        .collect(Collectors.toSet());
+            Set<ByteBuffer> existing = new HashSet<>();
+            for (int from = 0; from < entries.size(); from += MAX_READS_IN_FLIGHT) {
+                Map<ByteBuffer, CompletableFuture<Optional<Boolean>>> reads = new LinkedHashMap<>();
+                for (BackupEntry entry : entries.subList(from, Math.min(entries.size(), from + MAX_READS_IN_FLIGHT))) {
+                    ByteBuffer key = ByteBuffer.wrap(entry.key());
+                    reads.put(
+                            key,
+                            bucket.async().containsKey(key).handle((exists, failure) -> Optional.ofNullable(exists)));
+                }
+                reads.forEach((key, read) -> {
+                    if (read.join().orElseGet(() -> RequestRetrier.retry(() -> bucket.containsKey(key)))) {
+                        existing.add(key);
+                    }
+                });
             }
+            return existing;
         }
 
         /**

@@ -19,7 +19,8 @@ import java.util.stream.IntStream;
 
 /**
  * The header of a CSV file: the first row that names the key's column, and in an export also the value's. The dialect is
- * the one that yields this row, so the data rows have no influence on it.
+ * the one that yields this row, so the data rows have no influence on it. If several do, as for a single column, the
+ * separator that the caller expects is chosen.
  *
  * @param above the rows above the header, which are skipped as a title
  */
@@ -38,7 +39,8 @@ record CsvHeader(Dialect dialect, List<CsvRow> above, CsvRow row) {
      *
      * @throws InvalidTextException if there is none; the message lists the columns that the file seems to have
      */
-    static CsvHeader find(TextFile file, BucketOptions options, ColumnChoice columns) throws IOException {
+    static CsvHeader find(TextFile file, char expected, BucketOptions options, ColumnChoice columns)
+            throws IOException {
         byte[] sample;
         try (InputStream in = file.open()) {
             sample = in.readNBytes(SAMPLE_BYTES);
@@ -48,7 +50,8 @@ record CsvHeader(Dialect dialect, List<CsvRow> above, CsvRow row) {
         List<CsvHeader> matches = new ArrayList<>();
         List<CsvHeader> guesses = new ArrayList<>();
         List<MalformedRowException> failures = new ArrayList<>();
-        for (char separator : (isDeclared ? declared.group(1) : SEPARATORS).toCharArray()) {
+        String separators = expected + SEPARATORS.replace(String.valueOf(expected), "");
+        for (char separator : (isDeclared ? declared.group(1) : separators).toCharArray()) {
             // The padded dialect comes first, because only it recognizes a quote after a space.
             for (boolean padded : new boolean[] {true, false}) {
                 Dialect dialect = new Dialect(separator, padded);

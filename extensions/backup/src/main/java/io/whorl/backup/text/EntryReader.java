@@ -13,9 +13,10 @@ public interface EntryReader extends AutoCloseable {
      */
     record ParsedEntry(BackupEntry entry, long line) {}
 
-    /** Returns a reader of CSV with any separator. */
-    static EntryReader ofCsv(TextFile file, BucketOptions options, ColumnChoice columns) throws IOException {
-        CsvHeader header = CsvHeader.find(file, options, columns);
+    /** Returns a reader of CSV with any separator. The expected one applies if the header fits several. */
+    static EntryReader ofCsv(TextFile file, char expectedSeparator, BucketOptions options, ColumnChoice columns)
+            throws IOException {
+        CsvHeader header = CsvHeader.find(file, expectedSeparator, options, columns);
         return columns.isTable()
                 ? new CsvTableReader(file, header, options, columns)
                 : new CsvExportReader(file, header, options, columns);

@@ -56,7 +56,7 @@ public record TextLayout(boolean composite, boolean counters, boolean base64, bo
                 options.partitionKeys(),
                 options.counters(),
                 base64,
-                options.expireAfter().isPresent() && !options.counters());
+                options.expireAfter().isPresent());
     }
 
     /**
@@ -78,14 +78,19 @@ public record TextLayout(boolean composite, boolean counters, boolean base64, bo
         for (byte[] value : entry.values()) {
             values.add(counters ? Codec.int64().decode(value).toString() : toText(value, entry));
         }
-        String expires = entry.expiry() == 0 || counters
-                ? expiring ? ExpiryText.NEVER : ""
-                : Instant.ofEpochMilli(entry.expiry()).toString();
+        String expires = expiryText(entry.expiry());
         if (!composite) {
             return new TextEntry(null, toText(entry.key(), entry), values, expires);
         }
         CompositeKey<byte[], byte[]> key = COMPOSITE_CODEC.decode(entry.key());
         return new TextEntry(toText(key.partition(), entry), toText(key.sort().orElseThrow(), entry), values, expires);
+    }
+
+    private String expiryText(long expiry) {
+        if (expiry == (counters ? BackupEntry.PERMANENT_COUNTER : 0)) {
+            return expiring ? ExpiryText.NEVER : "";
+        }
+        return counters ? "" : Instant.ofEpochMilli(expiry).toString();
     }
 
     private String toText(byte[] bytes, BackupEntry entry) {

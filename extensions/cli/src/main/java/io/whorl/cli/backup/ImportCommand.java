@@ -123,7 +123,9 @@ public final class ImportCommand extends ClusterCommand {
         source = ignoreExpires ? source.ignoreExpires() : source;
         source = keepExisting ? source.keepExisting() : source;
         source = charset != null ? source.charset(charset) : source;
-        return format != null ? source.format(format.textFormat) : source;
+        return format != null
+                ? source.format(format.textFormat).separator(format == FormatName.TSV ? '\t' : ',')
+                : source;
     }
 
     private static String leftOut(long keys, String adjective) {
