@@ -205,6 +205,7 @@ public final class Backup {
                 saved.add(save(directory, i, bucket, full, workers, keys));
             }
         }
+        planner.recordLostData(plan);
         BackupManifest manifest =
                 new BackupManifest(plan.begun(), Instant.now(), plan.hintsHeld(), saved, plan.since());
         manifest.write(directory, BackupManifest.FINISHED);

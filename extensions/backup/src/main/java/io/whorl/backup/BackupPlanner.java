@@ -1,11 +1,13 @@
 package io.whorl.backup;
 
 import io.whorl.BucketOperations;
-import io.whorl.ClusterMember;
 import io.whorl.NodeOperations;
 import io.whorl.WhorlClient;
 import io.whorl.api.BucketOptions;
+import io.whorl.api.DataLoss;
+import io.whorl.api.NodeClosedException;
 import io.whorl.backup.bucket.BucketReader;
+import io.whorl.backup.bucket.ClusterNodes;
 import io.whorl.backup.bucket.RegisterReader;
 import io.whorl.backup.bucket.RequestRetrier;
 import java.io.IOException;
@@ -91,7 +93,7 @@ final class BackupPlanner {
                 begun, begun, resumes ? unfinished.get().hintsHeld() : hintsHeld(), buckets, reference);
         plan.write(directory, BackupManifest.PLAN);
         OriginFile.write(directory, ids);
-        warnOfLostData(names);
+        recordLostData(plan);
         return plan;
     }
 
@@ -231,31 +233,36 @@ final class BackupPlanner {
     }
 
     /**
-     * Warns if the cluster has lost data. This backup would otherwise look as good as older ones that still contain the
-     * lost keys.
+     * Records and logs the losses that the cluster reports. This backup would otherwise look as good as older ones that
+     * still contain the lost keys.
      */
-    private void warnOfLostData(Set<String> names) {
-        nodes().stream().findFirst().stream()
-                .flatMap(node -> RequestRetrier.retry(node::status).lost().stream())
-                .filter(loss -> names.contains(loss.bucket()))
-                .forEach(loss ->
-                        LOG.warn("The backup lacks data that the cluster has lost; keep the older backups. {}", loss));
+    void recordLostData(BackupManifest plan) throws IOException {
+        List<DataLoss> losses = RequestRetrier.retry(this::reportedLosses).stream()
+                .filter(loss -> names(plan).contains(loss.bucket()))
+                .toList();
+        for (DataLoss loss : losses) {
+            if (LossFile.add(directory, loss)) {
+                LOG.warn("The backup lacks data that the cluster has lost; keep the older backups. {}", loss);
+            }
+        }
+    }
+
+    /** Asks all members, because one that joined after a loss may not know of it. */
+    private List<DataLoss> reportedLosses() {
+        List<DataLoss> losses = new ArrayList<>();
+        for (NodeOperations node : ClusterNodes.of(cluster)) {
+            try {
+                losses.addAll(node.status().lost());
+            } catch (NodeClosedException e) {
+                LOG.debug("A member has stopped before it reported its losses: {}", e.getMessage());
+            }
+        }
+        return losses;
     }
 
     private long hintsHeld() {
-        return nodes().stream()
+        return ClusterNodes.of(cluster).stream()
                 .mapToLong(node -> node.metrics().gauges().getOrDefault("hints_held", 0L))
                 .sum();
-    }
-
-    /** Returns the local node, or all members that the client is connected to. */
-    private List<NodeOperations> nodes() {
-        if (cluster instanceof WhorlClient client) {
-            return client.members().stream()
-                    .filter(ClusterMember::reachable)
-                    .map(member -> client.node(member.nodeId()))
-                    .toList();
-        }
-        return cluster instanceof NodeOperations node ? List.of(node) : List.of();
     }
 }

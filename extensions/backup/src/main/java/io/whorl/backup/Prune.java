@@ -56,7 +56,8 @@ public final class Prune {
      * not count either, because its real age is unknown.
      *
      * <p>The following are also kept: backups that a symbolic link in the directory points to, unfinished backups, full
-     * backups that a remaining backup depends on, and files that are not part of a backup.
+     * backups that a remaining backup depends on, and files that are not part of a backup. If the newest backup was
+     * made while the cluster reported a loss of data, the last intact backup from before that loss is kept too.
      *
      * @param newest the number of backups to keep, at least 1
      * @return the directories of the backups that this call deleted, oldest first
@@ -122,7 +123,7 @@ public final class Prune {
     /**
      * Verifies backups, newest first, until {@code count} intact ones are found, and returns the remaining older ones.
      */
-    private List<StoredBackup> olderThanKept(List<StoredBackup> allBackups, int count) {
+    private List<StoredBackup> olderThanKept(List<StoredBackup> allBackups, int count) throws IOException {
         List<StoredBackup> backups = new ArrayList<>(allBackups.stream()
                 .filter(candidate -> candidate.finished() && !candidate.link())
                 .filter(candidate -> !isDatedInFuture(candidate))
@@ -132,25 +133,55 @@ public final class Prune {
         }
         // Copies of one backup count once.
         Set<String> intact = new HashSet<>();
+        Set<String> unrecovered = new HashSet<>();
         while (!backups.isEmpty() && intact.size() < count) {
             StoredBackup backup = backups.remove(backups.size() - 1);
-            try {
-                Backup.verify(backup.directory());
-                intact.add(backup.manifest().id());
-            } catch (BackupException e) {
-                LOG.warn("Prune does not count {}, which cannot be restored: {}", backup.directory(), e.getMessage());
-            } catch (UncheckedIOException e) {
-                // Another prune that keeps fewer backups may be deleting this one.
-                if (!(e.getCause() instanceof NoSuchFileException)) {
-                    throw e;
+            if (isIntact(backup)) {
+                Set<String> losses = LossFile.read(backup.directory());
+                if (intact.isEmpty()) {
+                    unrecovered.addAll(losses);
                 }
+                unrecovered.retainAll(losses);
+                intact.add(backup.manifest().id());
             }
         }
         if (intact.isEmpty()) {
             throw new BackupException("none of the backups in " + parent
                     + " can be restored, so nothing was deleted; create a new full backup");
         }
+        keepLastCopies(backups, unrecovered);
         return backups;
+    }
+
+    /** Removes from {@code old}, for each loss, the newest intact backup that does not suffer from it. */
+    private static void keepLastCopies(List<StoredBackup> old, Set<String> unrecovered) throws IOException {
+        for (int i = old.size() - 1; i >= 0 && !unrecovered.isEmpty(); i--) {
+            StoredBackup backup = old.get(i);
+            Set<String> losses = LossFile.read(backup.directory());
+            if (!losses.containsAll(unrecovered) && isIntact(backup)) {
+                LOG.warn(
+                        "Prune keeps {}, because the newer backups lack data that the cluster has lost. It is kept"
+                                + " until the loss is accepted, and another backup is made",
+                        backup.directory());
+                unrecovered.retainAll(losses);
+                old.remove(i);
+            }
+        }
+    }
+
+    private static boolean isIntact(StoredBackup backup) {
+        try {
+            Backup.verify(backup.directory());
+            return true;
+        } catch (BackupException e) {
+            LOG.warn("Prune does not count {}, which cannot be restored: {}", backup.directory(), e.getMessage());
+        } catch (UncheckedIOException e) {
+            // Another prune that keeps fewer backups may be deleting this one.
+            if (!(e.getCause() instanceof NoSuchFileException)) {
+                throw e;
+            }
+        }
+        return false;
     }
 
     private static boolean isDatedInFuture(StoredBackup backup) {
@@ -227,7 +258,7 @@ public final class Prune {
             }
             deleteIfEmpty(folder);
         }
-        for (String name : List.of(RestoreLog.NAME, OriginFile.NAME, BackupManifest.PLAN, Backup.LOCK)) {
+        for (String name : List.of(RestoreLog.NAME, OriginFile.NAME, LossFile.NAME, BackupManifest.PLAN, Backup.LOCK)) {
             Files.deleteIfExists(directory.resolve(name));
         }
         boolean deleted = Files.deleteIfExists(directory.resolve(BackupManifest.FINISHED));

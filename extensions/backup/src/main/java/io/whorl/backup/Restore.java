@@ -166,6 +166,7 @@ public final class Restore {
             BackupManifest manifest = Backup.readFinishedManifest(directory);
             List<Integer> bucketIndexes = selectBuckets(manifest);
             warnOfRegisters(manifest);
+            warnOfLostData(manifest, bucketIndexes);
             Optional<FullBackup> full = FullBackup.of(directory, manifest);
             if (full.isPresent()) {
                 Backup.verify(full.get().directory());
@@ -206,6 +207,19 @@ public final class Restore {
         } catch (IOException e) {
             throw new UncheckedIOException("the restore from " + directory + " failed: " + e, e);
         }
+    }
+
+    /** A differential backup omits the lost keys like deleted ones, although its full backup may have them. */
+    private void warnOfLostData(BackupManifest manifest, List<Integer> bucketIndexes) throws IOException {
+        List<String> incomplete = LossFile.buckets(directory);
+        bucketIndexes.stream()
+                .map(index -> manifest.buckets().get(index).name())
+                .filter(incomplete::contains)
+                .forEach(name -> LOG.warn(
+                        "The backup in {} lacks keys of bucket '{}' that the cluster had lost. To get them back, also"
+                                + " restore a backup from before the loss, with keepExisting(), or --keep-existing",
+                        directory,
+                        name));
     }
 
     /** Returns the indexes of the buckets to restore. */

@@ -1,13 +1,10 @@
 package io.whorl.backup.bucket;
 
 import io.whorl.BucketOperations;
-import io.whorl.ClusterMember;
 import io.whorl.NodeOperations;
-import io.whorl.WhorlClient;
 import io.whorl.api.AccessDeniedException;
 import io.whorl.api.WhorlException;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
@@ -51,17 +48,11 @@ final class ScanThrottle {
 
     static ScanThrottle of(BucketOperations cluster) {
         return new ScanThrottle(
-                () -> node(cluster).map(ScanThrottle::operationCount).orElse(-1L), System::nanoTime);
-    }
-
-    private static Optional<NodeOperations> node(BucketOperations cluster) {
-        if (cluster instanceof WhorlClient client) {
-            return client.members().stream()
-                    .filter(ClusterMember::reachable)
-                    .findFirst()
-                    .map(member -> client.node(member.nodeId()));
-        }
-        return cluster instanceof NodeOperations node ? Optional.of(node) : Optional.empty();
+                () -> ClusterNodes.of(cluster).stream()
+                        .findFirst()
+                        .map(ScanThrottle::operationCount)
+                        .orElse(-1L),
+                System::nanoTime);
     }
 
     private static long operationCount(NodeOperations node) {
