@@ -1,6 +1,7 @@
 package io.whorl.product;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.whorl.Tls;
@@ -28,20 +29,28 @@ class MirrorAccessTest {
                 .members("node");
     }
 
+    private static Whorl source(TestAuthority authority) {
+        return Whorl.builder()
+                .partitions(4)
+                .listen("127.0.0.1", 0)
+                .tls(tls(authority, "node"))
+                .access(authority.write("access", "mirror  read  carts\n"))
+                .start();
+    }
+
+    private static WhorlClient connect(Whorl source, TestAuthority authority) {
+        return Whorl.builder()
+                .contactPoints(source.address())
+                .tls(tls(authority, "mirror"))
+                .requestTimeout(LONG)
+                .connect();
+    }
+
     @Test
     void a_mirror_that_loses_the_right_to_read_is_blocked_and_says_why(@TempDir Path directory) {
         TestAuthority authority = new TestAuthority(directory, "shop");
-        try (Whorl source = Whorl.builder()
-                        .partitions(4)
-                        .listen("127.0.0.1", 0)
-                        .tls(tls(authority, "node"))
-                        .access(authority.write("access", "mirror  read  carts\n"))
-                        .start();
-                WhorlClient client = Whorl.builder()
-                        .contactPoints(source.address())
-                        .tls(tls(authority, "mirror"))
-                        .requestTimeout(LONG)
-                        .connect();
+        try (Whorl source = source(authority);
+                WhorlClient client = connect(source, authority);
                 Whorl spare = Whorl.builder().partitions(4).requestTimeout(LONG).start()) {
             source.bucket("carts", Codec.utf8(), Codec.utf8()).put("alice", "book");
             try (RunningMirror mirror = Mirror.of(client).bucket("carts").to(spare)) {
@@ -53,6 +62,35 @@ class MirrorAccessTest {
                         .until(() -> mirror.status().get("carts"), status -> status.state() == MirrorState.BLOCKED);
                 assertThat(blocked.problem().orElseThrow())
                         .startsWith("in the source, mirror lacks the right read for bucket 'carts'");
+            }
+        }
+    }
+
+    @Test
+    void a_mirror_that_cannot_see_losses_keeps_absent_keys_until_it_may_watch(@TempDir Path directory) {
+        TestAuthority authority = new TestAuthority(directory, "shop");
+        try (Whorl source = source(authority);
+                WhorlClient client = connect(source, authority);
+                Whorl spare = Whorl.builder().partitions(4).requestTimeout(LONG).start()) {
+            source.bucket("carts", Codec.utf8(), Codec.utf8()).put("alice", "book");
+            try (RunningMirror first = Mirror.of(client).bucket("carts").to(spare)) {
+                first.awaitCurrent(LONG);
+            }
+            source.bucket("carts", Codec.utf8(), Codec.utf8()).delete("alice");
+            // The token is the last field. Without it, only a comparison finds the delete.
+            spare.registers("whorl-mirror", Codec.utf8(), Codec.utf8())
+                    .update("carts", checkpoint -> checkpoint.orElseThrow().replaceFirst("[^ ]*$", ""));
+
+            try (RunningMirror mirror = Mirror.of(client).bucket("carts").to(spare)) {
+                assertThatThrownBy(() -> mirror.awaitCurrent(LONG)).hasMessageContaining("the right watch");
+                assertThat(spare.bucket("carts", Codec.utf8(), Codec.utf8()).get("alice"))
+                        .contains("book");
+
+                authority.write("access", "mirror  read,watch  carts\n");
+
+                await().atMost(LONG).until(() -> mirror.status().get("carts").state() == MirrorState.FOLLOWING);
+                assertThat(spare.bucket("carts", Codec.utf8(), Codec.utf8()).get("alice"))
+                        .isEmpty();
             }
         }
     }

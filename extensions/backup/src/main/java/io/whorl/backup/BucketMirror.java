@@ -99,18 +99,22 @@ final class BucketMirror {
 
     /** @param deadline in the time of {@link System#nanoTime} */
     void awaitCurrent(long deadline) throws InterruptedException {
+        long calledAt = System.nanoTime();
         while (true) {
             MirrorSession running = session;
             if (running != null && running.awaitCurrent(deadline)) {
                 return;
             }
+            // An operator may just have solved the problem, so a block counts only once it has been checked again.
+            boolean isConfirmed = progress.hasFailedSince(calledAt);
+            boolean isOverdue = deadline - System.nanoTime() <= 0;
             MirrorStatus status = status();
             if (progress.isStopped()) {
                 throw new IllegalStateException("the mirror is closed");
-            } else if (status.state() == MirrorState.BLOCKED) {
+            } else if (status.state() == MirrorState.BLOCKED && (isConfirmed || isOverdue)) {
                 throw new BackupException("the mirror of bucket '" + name + "' is blocked: "
                         + status.problem().orElseThrow());
-            } else if (deadline - System.nanoTime() <= 0) {
+            } else if (isOverdue) {
                 throw new BackupException("bucket '" + name + "' of the spare is not current yet: "
                         + status.problem()
                                 .orElse(

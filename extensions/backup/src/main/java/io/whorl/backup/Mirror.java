@@ -24,6 +24,9 @@ import java.util.TreeSet;
  * <p>Values, siblings, expiries, sets, counters and deletes are mirrored. Registers and locks are not, because a copy
  * that lags behind cannot keep their promise of a single winner.
  *
+ * <p>A key that the source has lost stays in the spare, and its bucket is {@link MirrorStatus.MirrorState#BLOCKED}, until
+ * an operator {@linkplain io.whorl.NodeOperations#acceptLoss accepts the loss} or orders an {@link #overwrite}.
+ *
  * <p>The mirror keeps its position in the spare, so any process can resume it. If several mirrors run for one bucket,
  * one of them writes and the others stand by.
  */
@@ -56,7 +59,7 @@ public final class Mirror {
 
     /**
      * Returns a copy of this mirror that takes over buckets of the spare which hold other data. <b>Keys that the source
-     * lacks are removed from them.</b> The mirror copies and compares everything instead of resuming, so it also undoes
+     * lacks are removed from them, even if it has lost them.</b> The mirror copies and compares everything instead of resuming, so it also undoes
      * what others have written to a mirrored bucket. This applies only to buckets that are {@linkplain #bucket named},
      * as they are when the mirror starts, and never to a source bucket that is empty.
      */

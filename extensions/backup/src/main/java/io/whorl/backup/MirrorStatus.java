@@ -23,9 +23,9 @@ public record MirrorStatus(MirrorState state, Duration lag, long written, long r
         FOLLOWING,
         /** Another mirror writes this bucket, or did so seconds ago. This one takes over when the other stops. */
         STANDING_BY,
-        /** One of the clusters does not respond. The mirror continues when it does. */
+        /** One of the clusters, or some of the source's partitions, do not respond. The mirror continues when they do. */
         RETRYING,
-        /** The mirror leaves the spare's bucket as it is, until an operator has solved the problem. */
+        /** The spare's bucket keeps its data, and is not current, until an operator has solved the problem. */
         BLOCKED
     }
 }

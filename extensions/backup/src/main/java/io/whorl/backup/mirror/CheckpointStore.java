@@ -57,9 +57,8 @@ public final class CheckpointStore {
         return registers()
                 .update(
                         bucket,
-                        stored -> stored.filter(checkpoint -> keepsPosition
-                                        && checkpoint.connects(sourceId, spareId)
-                                        && !checkpoint.token().isEmpty())
+                        stored -> stored.filter(checkpoint -> keepsPosition && checkpoint.connects(sourceId, spareId))
+                                .map(kept -> kept.token().isEmpty() ? kept.withoutPosition() : kept)
                                 .orElseGet(() -> MirrorCheckpoint.fromBeginning(sourceId, spareId, minTurn))
                                 .ownedBy(
                                         owner,
@@ -85,7 +84,7 @@ public final class CheckpointStore {
     void reset(MirrorCheckpoint own) {
         registers().update(bucket, stored -> {
             MirrorCheckpoint current = stored.orElse(own);
-            return MirrorCheckpoint.fromBeginning(current.sourceId(), current.spareId(), current.turn());
+            return current.withoutPosition().ownedBy("", current.turn());
         });
     }
 

@@ -2,6 +2,7 @@ package io.whorl.backup.mirror;
 
 import io.whorl.api.Codec;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /**
  * What the spare remembers of the mirror of one bucket. It is stored as text: a format number and the components,
@@ -12,19 +13,49 @@ import java.nio.charset.StandardCharsets;
  * @param turn orders this checkpoint and that of the opposite direction, which the source keeps: the direction that
  *     was mirrored last has the greater turn
  * @param owner identifies the session that may save the next checkpoint; empty if none may
- * @param needsComparison whether the spare may differ from the source in keys that the stream will not deliver
+ * @param comparison whether the spare may differ from the source in keys that the stream will not deliver
  * @param token where the stream resumes; empty to start from the beginning
  */
 record MirrorCheckpoint(
-        String sourceId, String spareId, long turn, String owner, boolean needsComparison, String token) {
+        String sourceId, String spareId, long turn, String owner, DueComparison comparison, String token) {
     static final Codec<MirrorCheckpoint> CODEC = Codec.of(MirrorCheckpoint::encode, MirrorCheckpoint::decode);
 
     private static final String FORMAT = "1";
     private static final int FIELDS = 7;
 
+    /** Why a comparison is due. Older mirrors read the stored word as a boolean, and ignore its case. */
+    enum DueComparison {
+        NONE("false"),
+        AFTER_GAP("true"),
+        /** The source has lost writes without reporting it; see {@link LossGuard}. */
+        AFTER_LOST_WRITES("TRUE");
+
+        private final String word;
+
+        DueComparison(String word) {
+            this.word = word;
+        }
+
+        private static DueComparison of(String word) {
+            return Arrays.stream(values())
+                    .filter(due -> due.word.equals(word))
+                    .findFirst()
+                    .orElse(AFTER_GAP);
+        }
+    }
+
     /** Returns a checkpoint that makes the next session copy and compare everything. */
     static MirrorCheckpoint fromBeginning(String sourceId, String spareId, long turn) {
-        return new MirrorCheckpoint(sourceId, spareId, turn, "", true, "");
+        return new MirrorCheckpoint(sourceId, spareId, turn, "", DueComparison.AFTER_GAP, "");
+    }
+
+    /** Returns this checkpoint without its position, so that everything is copied and compared. */
+    MirrorCheckpoint withoutPosition() {
+        return at("", needsComparison() ? comparison : DueComparison.AFTER_GAP);
+    }
+
+    boolean needsComparison() {
+        return comparison != DueComparison.NONE;
     }
 
     boolean connects(String source, String spare) {
@@ -32,23 +63,15 @@ record MirrorCheckpoint(
     }
 
     MirrorCheckpoint ownedBy(String session, long sessionTurn) {
-        return new MirrorCheckpoint(sourceId, spareId, sessionTurn, session, needsComparison, token);
+        return new MirrorCheckpoint(sourceId, spareId, sessionTurn, session, comparison, token);
     }
 
-    MirrorCheckpoint at(String nextToken, boolean isComparisonDue) {
-        return new MirrorCheckpoint(sourceId, spareId, turn, owner, isComparisonDue, nextToken);
+    MirrorCheckpoint at(String nextToken, DueComparison due) {
+        return new MirrorCheckpoint(sourceId, spareId, turn, owner, due, nextToken);
     }
 
     private byte[] encode() {
-        return String.join(
-                        " ",
-                        FORMAT,
-                        sourceId,
-                        spareId,
-                        String.valueOf(turn),
-                        owner,
-                        String.valueOf(needsComparison),
-                        token)
+        return String.join(" ", FORMAT, sourceId, spareId, String.valueOf(turn), owner, comparison.word, token)
                 .getBytes(StandardCharsets.UTF_8);
     }
 
@@ -59,6 +82,6 @@ record MirrorCheckpoint(
                     + " delete the bucket's register in '" + CheckpointStore.CHECKPOINTS + "'");
         }
         return new MirrorCheckpoint(
-                fields[1], fields[2], Long.parseLong(fields[3]), fields[4], Boolean.parseBoolean(fields[5]), fields[6]);
+                fields[1], fields[2], Long.parseLong(fields[3]), fields[4], DueComparison.of(fields[5]), fields[6]);
     }
 }

@@ -16,6 +16,12 @@ import java.util.function.Supplier;
 
 /** Separates the failures that pass by themselves from those that need an operator, and names their cluster. */
 public final class MirrorFailures {
+    private static final String SOURCE_ADVICE =
+            ". The spare keeps its data. If the source was rebuilt, stop this mirror,"
+                    + " and mirror the data that you need back from the spare";
+    private static final String SPARE_ADVICE =
+            ". If the spare was rebuilt, start the mirror again with a new connection";
+
     private MirrorFailures() {}
 
     /** Returns true for the failures of an outage. A client reports a lost connection as a closed node. */
@@ -35,11 +41,15 @@ public final class MirrorFailures {
     /** Returns a failure as text for an operator. The text of a failed request names its cluster. */
     public static String describe(RuntimeException failure) {
         if (failure instanceof MirrorSourceException ofSource) {
-            return "in the source, " + reason(ofSource.failure());
+            return "in the source, " + reason(ofSource.failure()) + adviceFor(ofSource.failure(), SOURCE_ADVICE);
         } else if (failure instanceof WhorlException ofSpare) {
-            return "in the spare, " + reason(ofSpare);
+            return "in the spare, " + reason(ofSpare) + adviceFor(ofSpare, SPARE_ADVICE);
         }
         return isExpected(failure) ? failure.getMessage() : failure.toString();
+    }
+
+    private static String adviceFor(WhorlException failure, String afterRebuild) {
+        return failure instanceof BucketMismatchException ? afterRebuild : "";
     }
 
     /**

@@ -36,6 +36,9 @@ public final class MirrorGuard {
     /** The buckets whose overwrite has begun. From then on their checkpoints say what is left to do. */
     private final Set<String> overwritten = ConcurrentHashMap.newKeySet();
 
+    /** The buckets whose overwrite has ended. From then on a loss in the source is not passed on. */
+    private final Set<String> current = ConcurrentHashMap.newKeySet();
+
     public MirrorGuard(BucketOperations source, BucketOperations spare, boolean overwrites) {
         this.source = source;
         this.spare = spare;
@@ -165,6 +168,15 @@ public final class MirrorGuard {
 
     void onOverwriteBegun(String name) {
         overwritten.add(name);
+    }
+
+    /** Returns true if the operator has ordered to remove whatever the source lacks, and that is not done yet. */
+    boolean isOverwriting(String name, String sourceId, String spareId) {
+        return List.of(sourceId, spareId).equals(idsAtStart.get(name)) && !current.contains(name);
+    }
+
+    void onCurrent(String name) {
+        current.add(name);
     }
 
     private static void requireSameKind(String name, BucketOptions options, BucketOptions existing) {

@@ -25,6 +25,7 @@ public final class MirrorProgress {
     private volatile long currentAsOf = System.nanoTime();
 
     private volatile RuntimeException failure;
+    private volatile long failedAt;
 
     public MirrorProgress(String bucket) {
         this.bucket = bucket;
@@ -46,6 +47,7 @@ public final class MirrorProgress {
     public void onFailure(RuntimeException thrown) {
         RuntimeException previous = failure;
         failure = thrown;
+        failedAt = System.nanoTime();
         String problem = MirrorFailures.describe(thrown);
         if (MirrorFailures.isTransient(thrown)) {
             if (previous == null) {
@@ -72,6 +74,11 @@ public final class MirrorProgress {
 
     public Optional<RuntimeException> failure() {
         return Optional.ofNullable(failure);
+    }
+
+    /** Returns true if the current failure has occurred, or was confirmed, after this {@link System#nanoTime}. */
+    public boolean hasFailedSince(long nanos) {
+        return failure != null && failedAt - nanos > 0;
     }
 
     public Duration lag() {

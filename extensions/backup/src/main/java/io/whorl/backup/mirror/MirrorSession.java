@@ -5,25 +5,22 @@ import static io.whorl.backup.mirror.MirrorSourceException.fromSource;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Changes;
 import io.whorl.api.KeyEvent;
-import io.whorl.api.KeyPage;
 import io.whorl.api.Lock;
 import io.whorl.api.RequestInterruptedException;
-import io.whorl.api.Scan;
 import io.whorl.api.WhorlException;
 import io.whorl.backup.mirror.ChangeBuffer.ChangeBatch;
+import io.whorl.backup.mirror.MirrorCheckpoint.DueComparison;
+import io.whorl.backup.mirror.SpareComparison.ComparingSession;
+import io.whorl.internal.changes.FeedHealth;
 import io.whorl.internal.changes.KeyEventStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +41,10 @@ import org.slf4j.LoggerFactory;
  *       taken over, the write may have replaced a newer one. The session then resets the checkpoint, which makes the
  *       other mirror copy everything again.
  * </ol>
+ *
+ * <p>A comparison removes a key because the source lacks it, which is also what a lost key looks like. It therefore asks
+ * the {@link LossGuard} first. A reported loss ends the session, because the source may serve outdated values and
+ * restarted counters too. Other doubts only suspend the comparison.
  */
 public final class MirrorSession implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MirrorSession.class);
@@ -57,9 +58,6 @@ public final class MirrorSession implements AutoCloseable {
 
     private static final long MAX_COMPARISON_DELAY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** Bounds the memory of a comparison, which holds the values of both sides. */
-    private static final int KEYS_PER_COMPARISON = 64;
-
     private static final int MAX_UNCERTAIN_KEYS = 100_000;
 
     private final MirrorGuard guard;
@@ -69,18 +67,18 @@ public final class MirrorSession implements AutoCloseable {
     private final MirrorProgress progress;
     private final MirroredBucket<?> source;
     private final MirroredBucket<?> spare;
+    private final LossGuard losses;
+    private final SpareComparison comparison;
     private final ChangeBuffer buffer = new ChangeBuffer();
     private final KeyEventStream<?, ?> stream;
     private final long subscribedAt;
 
-    /** The keys that are due for a comparison. */
-    private final List<Predicate<ByteBuffer>> missed = new ArrayList<>();
-
-    /** The keys of failed writes. */
-    private final Set<ByteBuffer> uncertain = new LinkedHashSet<>();
+    /** Why the spare keeps keys that the source lacks, if it does. */
+    private Optional<MirrorRejectedException> keeping = Optional.empty();
 
     private MirrorCheckpoint checkpoint;
-    private long missedAt;
+    private long suspendedAt;
+    private boolean isSuspended;
     private long failedAt;
     private long checkedAt;
 
@@ -128,13 +126,21 @@ public final class MirrorSession implements AutoCloseable {
         }
         // Looks again, because an earlier mirror may have written until the claim.
         if (isEmpty && spare.isEmpty()) {
-            checkpoint = checkpoint.at("", false);
+            checkpoint = checkpoint.at("", DueComparison.NONE);
+        }
+        this.comparison = new SpareComparison(source, spare, new SessionForComparison());
+        this.losses = new LossGuard(guard.source(), name, checkpoint.comparison());
+        if (checkpoint.needsComparison()) {
+            requireNoReportedLoss();
         }
         this.stream = fromSource(() -> subscribe(source));
         this.subscribedAt = System.nanoTime();
         this.checkedAt = subscribedAt;
         if (checkpoint.needsComparison()) {
-            addMissed(key -> true);
+            comparison.addMissed(key -> true);
+        }
+        if (progress.failure().filter(MirrorRejectedException.class::isInstance).isPresent()) {
+            progress.onSuccess();
         }
     }
 
@@ -166,7 +172,7 @@ public final class MirrorSession implements AutoCloseable {
                 changes = changes.after(checkpoint.token());
             } catch (IllegalArgumentException e) {
                 LOG.warn("The mirror of bucket '{}' cannot use its checkpoint, and copies everything again", name);
-                checkpoint = checkpoint.at("", true);
+                checkpoint = checkpoint.withoutPosition();
             }
         }
         return (KeyEventStream<?, ?>) changes.subscribe(event -> {
@@ -206,27 +212,31 @@ public final class MirrorSession implements AutoCloseable {
         ChangeBatch batch = buffer.take();
         boolean isCurrent = false;
         try {
-            batch.missed().forEach(this::addMissed);
+            noteMissed(batch);
             write(batch.copies());
             // A partition's lag counts from the subscription until it has been current once.
             boolean isAwaited = !batch.waiters().isEmpty();
             boolean isLoaded = isAwaited || lag < now - subscribedAt;
-            if (!missed.isEmpty()
-                    && isLoaded
-                    && (isAwaited || lag < CAUGHT_UP_NANOS || now - missedAt > MAX_COMPARISON_DELAY_NANOS)) {
+            if (comparison.hasMissed() && (isAwaited || isLoaded && isComparisonDue(now, lag))) {
                 compareMissed();
             }
-            if (batch.token().isPresent() || checkpoint.needsComparison() && missed.isEmpty()) {
-                save(checkpoint.at(batch.token().orElse(checkpoint.token()), !missed.isEmpty()));
+            DueComparison due = comparison.hasMissed() ? losses.dueComparison() : DueComparison.NONE;
+            if (batch.token().isPresent() || due != checkpoint.comparison()) {
+                save(checkpoint.at(batch.token().orElse(checkpoint.token()), due));
             }
             if (isAwaited) {
                 requireUnchangedBuckets();
             }
-            if (isLoaded && missed.isEmpty()) {
+            Optional<RuntimeException> problem = problem();
+            if (problem.isPresent()) {
+                hasCaughtUp = false;
+                progress.onFailure(problem.get());
+            } else if (isLoaded && !comparison.hasMissed()) {
                 progress.onCurrent(now - lag);
                 progress.onSuccess();
+                guard.onCurrent(name);
                 hasCaughtUp = true;
-                isCurrent = true;
+                isCurrent = health().outage().isEmpty();
             }
         } finally {
             for (CompletableFuture<Boolean> waiter : batch.waiters()) {
@@ -236,8 +246,23 @@ public final class MirrorSession implements AutoCloseable {
         if (now - checkedAt > CHECK_INTERVAL_NANOS) {
             checkedAt = now;
             requireUnchangedBuckets();
+            lookForLossDuringOutage();
             compareUncertain(now);
         }
+    }
+
+    private FeedHealth health() {
+        return stream.feed().health();
+    }
+
+    /** Returns what keeps the spare from becoming current, although the session runs. A fail-over does not count. */
+    private Optional<RuntimeException> problem() {
+        if (keeping.isPresent()) {
+            return Optional.of(keeping.get());
+        }
+        return stream.feed().lag().toNanos() < CAUGHT_UP_NANOS
+                ? Optional.empty()
+                : health().outage().map(MirrorSourceException::new);
     }
 
     private void requireActive() {
@@ -282,6 +307,13 @@ public final class MirrorSession implements AutoCloseable {
         }
     }
 
+    private void retryCheck(Runnable check) {
+        retry(() -> {
+            check.run();
+            return check;
+        });
+    }
+
     // ---- writing
 
     private void write(List<KeyCopy> copies) {
@@ -293,7 +325,7 @@ public final class MirrorSession implements AutoCloseable {
             try {
                 spare.write(copies, stream.feed()::clusterMillis);
             } catch (WhorlException e) {
-                copies.forEach(copy -> uncertain.add(copy.key()));
+                copies.forEach(comparison::addUncertain);
                 failedAt = System.nanoTime();
                 throw e;
             }
@@ -301,7 +333,8 @@ public final class MirrorSession implements AutoCloseable {
             return copies;
         });
         progress.onWritten(copies);
-        if (progress.failure().filter(MirrorFailures::isTransient).isPresent()) {
+        if (progress.failure().filter(MirrorFailures::isTransient).isPresent()
+                && problem().isEmpty()) {
             progress.onSuccess();
         }
     }
@@ -336,63 +369,101 @@ public final class MirrorSession implements AutoCloseable {
 
     // ---- comparing
 
-    private void addMissed(Predicate<ByteBuffer> concerns) {
-        if (missed.isEmpty()) {
-            missedAt = System.nanoTime();
+    /** Runs before the batch is written, because a listing after a loss may deliver outdated values. */
+    private void noteMissed(ChangeBatch batch) {
+        boolean hasLostWrites = losses.noteLostWrites(health());
+        if (hasLostWrites) {
+            comparison.addMissed(key -> true);
         }
-        ChangeBuffer.addBounded(missed, concerns);
+        batch.missed().forEach(comparison::addMissed);
+        if (hasLostWrites || !batch.missed().isEmpty()) {
+            retryCheck(this::requireNoReportedLoss);
+        }
+    }
+
+    private boolean isComparisonDue(long now, long lag) {
+        return (!isSuspended || now - suspendedAt > CHECK_INTERVAL_NANOS)
+                && (lag < CAUGHT_UP_NANOS || now - comparison.missedAt() > MAX_COMPARISON_DELAY_NANOS);
     }
 
     /** Case 1. */
     private void compareMissed() {
         requireUnchangedBuckets();
-        Optional<String> next = Optional.empty();
-        do {
-            Scan<ByteBuffer, ?> remaining = next.isPresent() ? spare.scan().after(next.get()) : spare.scan();
-            KeyPage<ByteBuffer> page = retry(remaining::keyPage);
-            List<ByteBuffer> concerned = page.keys().stream()
-                    .filter(key -> missed.stream().anyMatch(concerns -> concerns.test(key)))
-                    .toList();
-            for (int from = 0; from < concerned.size(); from += KEYS_PER_COMPARISON) {
-                List<ByteBuffer> keys = concerned.subList(from, Math.min(concerned.size(), from + KEYS_PER_COMPARISON));
-                repair(keys, retry(() -> spare.readFromReachable(keys)));
-            }
-            next = page.next();
-        } while (next.isPresent());
-        missed.clear();
+        if (health().outage().isPresent() || !comparison.compareMissed()) {
+            isSuspended = true;
+            suspendedAt = System.nanoTime();
+            return;
+        }
+        losses.onCompared();
+        isSuspended = false;
+        keeping = Optional.empty();
     }
 
     /** Case 2. The delay lets requests that were still on their way arrive. */
     private void compareUncertain(long now) {
-        if (uncertain.size() > MAX_UNCERTAIN_KEYS) {
+        if (comparison.uncertainKeys() > MAX_UNCERTAIN_KEYS) {
             checkpoints.reset(checkpoint);
             throw new SessionEndedException("too many writes have failed to compare them one by one");
         }
-        while (!uncertain.isEmpty() && now - failedAt > CHECK_INTERVAL_NANOS) {
-            List<ByteBuffer> keys =
-                    uncertain.stream().limit(KEYS_PER_COMPARISON).toList();
-            List<KeyCopy> actual;
-            try {
-                actual = spare.readFromAll(keys);
-            } catch (WhorlException e) {
-                LOG.debug("Failed writes to bucket '{}' cannot be checked yet: {}", name, e.getMessage());
-                return;
-            }
-            keys.forEach(uncertain::remove);
-            repair(keys, actual);
+        boolean hasMore = true;
+        while (hasMore && now - failedAt > CHECK_INTERVAL_NANOS) {
+            hasMore = comparison.compareSomeUncertain();
         }
     }
 
-    /** Writes those keys whose values in the spare differ from the source's. */
-    private void repair(List<ByteBuffer> keys, List<KeyCopy> actual) {
-        List<KeyCopy> expected = retry(() -> fromSource(() -> source.readFromReachable(keys)));
-        List<KeyCopy> differing = new ArrayList<>();
-        for (int i = 0; i < keys.size(); i++) {
-            if (!expected.get(i).hasSameValues(actual.get(i))) {
-                differing.add(expected.get(i));
+    private final class SessionForComparison implements ComparingSession {
+        @Override
+        public <T> T retry(Supplier<T> request) {
+            return MirrorSession.this.retry(request);
+        }
+
+        @Override
+        public void write(List<KeyCopy> copies) {
+            MirrorSession.this.write(copies);
+        }
+
+        @Override
+        public boolean mayRemove() {
+            return isOverwriting() || isAbsenceDeletion();
+        }
+    }
+
+    // ---- losses in the source
+
+    private boolean isOverwriting() {
+        return guard.isOverwriting(name, checkpoint.sourceId(), checkpoint.spareId());
+    }
+
+    private boolean isAbsenceDeletion() {
+        retryCheck(this::requireNoReportedLoss);
+        if (losses.isUndecided(health())) {
+            return false;
+        }
+        keeping = losses.reasonToKeep(health());
+        return keeping.isEmpty();
+    }
+
+    /**
+     * Ends the session if the source reports a loss. The position is discarded: the report lasts until an operator
+     * accepts the loss, and the next session must not take the same loss for an unreported one.
+     */
+    private void requireNoReportedLoss() {
+        Optional<MirrorRejectedException> reported = isOverwriting() ? Optional.empty() : losses.reportedLoss();
+        if (reported.isPresent()) {
+            checkpoints.save(checkpoint.at("", DueComparison.AFTER_GAP));
+            throw reported.get();
+        }
+    }
+
+    /** Finds the report early, before an operator can have accepted it. The other partitions must not wait for that. */
+    private void lookForLossDuringOutage() {
+        if (losses.seesReports() && health().outage().isPresent()) {
+            try {
+                requireNoReportedLoss();
+            } catch (MirrorSourceException e) {
+                LOG.debug("The source of bucket '{}' cannot report its losses now: {}", name, e.getMessage());
             }
         }
-        write(differing);
     }
 
     // ---- for other threads

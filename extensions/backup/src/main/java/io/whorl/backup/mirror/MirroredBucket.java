@@ -5,8 +5,10 @@ import io.whorl.api.BucketOptions;
 import io.whorl.api.Changes;
 import io.whorl.api.Codec;
 import io.whorl.api.KeyEvent;
+import io.whorl.api.Page;
 import io.whorl.api.ReadOptions;
 import io.whorl.api.Scan;
+import io.whorl.api.Versioned;
 import io.whorl.api.WhorlException;
 import io.whorl.api.WriteOptions;
 import io.whorl.backup.bucket.BucketWriter;
@@ -16,6 +18,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
@@ -55,7 +58,10 @@ abstract sealed class MirroredBucket<V> permits MirroredValues, MirroredCounters
 
     abstract KeyCopy copyOf(KeyEvent.Changed<ByteBuffer, V> change);
 
-    abstract Scan<ByteBuffer, ?> scan();
+    abstract Scan<ByteBuffer, Versioned<V>> scan();
+
+    /** Returns a scanned state in the form in which {@link #read} would. */
+    abstract KeyCopy copyOf(ByteBuffer key, Versioned<V> scanned);
 
     abstract List<KeyCopy> read(List<ByteBuffer> keys, ReadOptions reading);
 
@@ -68,6 +74,24 @@ abstract sealed class MirroredBucket<V> permits MirroredValues, MirroredCounters
 
     final boolean isEmpty() {
         return scan().pageSize(1).keys().findAny().isEmpty();
+    }
+
+    /**
+     * One page of a bucket, which has at most a few megabytes.
+     *
+     * @param next the token of the next page; empty after the last
+     */
+    record CopyPage(List<KeyCopy> copies, Optional<String> next) {}
+
+    /** Reads the page after a token, or the first one. */
+    final CopyPage page(Optional<String> after) {
+        Page<ByteBuffer, Versioned<V>> page =
+                after.map(scan()::after).orElseGet(this::scan).page();
+        return new CopyPage(
+                page.entries().stream()
+                        .map(entry -> copyOf(entry.getKey(), entry.getValue()))
+                        .toList(),
+                page.next());
     }
 
     /** Reads from every replica, and fails if one does not respond. */
@@ -107,10 +131,8 @@ abstract sealed class MirroredBucket<V> permits MirroredValues, MirroredCounters
         return writing().expireAfter(Duration.ofMillis(Math.max(1, Math.min(maxMillis, millis))));
     }
 
-    final boolean takesDefaultExpiry(ValueCopy value) {
-        return value.expiry() == ValueCopy.UNCHANGED
-                || value.expiry() == ValueCopy.NEVER && options.expireAfter().isEmpty();
-    }
+    /** Returns true if a write without a time to live gives the value the right expiry. */
+    abstract boolean takesDefaultExpiry(ValueCopy value);
 
     /** Sends one request for each item, several at a time, and returns the results in the order of the items. */
     static <T, R> List<R> forAll(List<T> items, Function<T, CompletableFuture<R>> request) {

@@ -8,6 +8,7 @@ import io.whorl.api.Counters;
 import io.whorl.api.KeyEvent;
 import io.whorl.api.ReadOptions;
 import io.whorl.api.Scan;
+import io.whorl.api.Versioned;
 import io.whorl.backup.mirror.KeyCopy.ValueCopy;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -34,21 +35,31 @@ final class MirroredCounters extends MirroredBucket<Long> {
     }
 
     @Override
-    Scan<ByteBuffer, ?> scan() {
-        return counters.scan();
+    Scan<ByteBuffer, Versioned<Long>> scan() {
+        return counters.scanVersions();
     }
 
-    /** A read does not distinguish a total of 0 from an absent counter, so both are reported as absent. */
+    @Override
+    KeyCopy copyOf(ByteBuffer key, Versioned<Long> scanned) {
+        return copyOfTotal(key, scanned.values().get(0));
+    }
+
+    /** A plain add would leave the spare's counter with an expiry that the source's has lost. */
+    @Override
+    boolean takesDefaultExpiry(ValueCopy value) {
+        return value.expiry() == ValueCopy.UNCHANGED;
+    }
+
     @Override
     List<KeyCopy> read(List<ByteBuffer> keys, ReadOptions reading) {
         AsyncCounters<ByteBuffer> reader = counters.with(reading).async();
-        return forAll(
-                keys,
-                key -> reader.get(key).thenApply(total -> {
-                    ValueCopy value =
-                            new ValueCopy(ByteBuffer.wrap(Codec.int64().encode(total)), ValueCopy.UNCHANGED);
-                    return new KeyCopy(key, total == 0 ? List.of() : List.of(value));
-                }));
+        return forAll(keys, key -> reader.get(key).thenApply(total -> copyOfTotal(key, total)));
+    }
+
+    /** A read does not distinguish a total of 0 from an absent counter, so both are reported as absent. */
+    private static KeyCopy copyOfTotal(ByteBuffer key, long total) {
+        ValueCopy value = new ValueCopy(ByteBuffer.wrap(Codec.int64().encode(total)), ValueCopy.UNCHANGED);
+        return new KeyCopy(key, total == 0 ? List.of() : List.of(value));
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.whorl.api.Changes;
 import io.whorl.api.KeyEvent;
 import io.whorl.api.ReadOptions;
 import io.whorl.api.Scan;
+import io.whorl.api.Versioned;
 import io.whorl.backup.bucket.BackupEntry;
 import io.whorl.backup.bucket.RequestRetrier;
 import io.whorl.backup.mirror.KeyCopy.ValueCopy;
@@ -43,14 +44,25 @@ final class MirroredValues extends MirroredBucket<byte[]> {
     }
 
     @Override
-    Scan<ByteBuffer, ?> scan() {
-        return bucket.scan();
+    Scan<ByteBuffer, Versioned<byte[]>> scan() {
+        return bucket.scanVersions();
+    }
+
+    @Override
+    KeyCopy copyOf(ByteBuffer key, Versioned<byte[]> scanned) {
+        return KeyCopy.of(key, scanned, Function.identity());
+    }
+
+    @Override
+    boolean takesDefaultExpiry(ValueCopy value) {
+        return value.expiry() == ValueCopy.NEVER
+                && bucket.options().expireAfter().isEmpty();
     }
 
     @Override
     List<KeyCopy> read(List<ByteBuffer> keys, ReadOptions reading) {
         AsyncBucket<ByteBuffer, byte[]> reader = bucket.with(reading).async();
-        return forAll(keys, key -> reader.fetch(key).thenApply(state -> KeyCopy.of(key, state, Function.identity())));
+        return forAll(keys, key -> reader.fetch(key).thenApply(state -> copyOf(key, state)));
     }
 
     @Override

@@ -1,0 +1,126 @@
+package io.whorl.backup.mirror;
+
+import static io.whorl.backup.mirror.MirrorSourceException.fromSource;
+
+import io.whorl.BucketOperations;
+import io.whorl.NodeOperations;
+import io.whorl.api.AccessDeniedException;
+import io.whorl.api.DataLoss;
+import io.whorl.api.NodeStatus;
+import io.whorl.backup.bucket.ClusterNodes;
+import io.whorl.backup.mirror.MirrorCheckpoint.DueComparison;
+import io.whorl.internal.changes.FeedHealth;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Tells whether the source has deleted or lost the keys that a comparison finds only in the spare. A read cannot tell,
+ * so the guard uses two other signs:
+ *
+ * <ul>
+ *   <li><b>The members report a loss</b> until an operator accepts it. They do not notice the writes that a power loss
+ *       has taken, nor the loss of a bucket that was empty a moment ago. Asking them needs the right {@code watch}.
+ *   <li><b>The replicas lack writes that the stream has delivered.</b> This sign needs an earlier position, and shows
+ *       only once, so the checkpoint keeps it. Nothing can be accepted for it: it holds until the source has the keys
+ *       again, an operator orders an overwrite, or a report takes its place.
+ * </ul>
+ *
+ * Used on the thread of one session.
+ */
+final class LossGuard {
+    private final BucketOperations source;
+    private final String bucket;
+
+    /** Whether the session began without a position that covers all keys of the spare. */
+    private final boolean beganUnverified;
+
+    private boolean hasLostWrites;
+    private long notedLosses;
+    private boolean seesReports = true;
+
+    LossGuard(BucketOperations source, String bucket, DueComparison atStart) {
+        this.source = source;
+        this.bucket = bucket;
+        this.beganUnverified = atStart != DueComparison.NONE;
+        this.hasLostWrites = atStart == DueComparison.AFTER_LOST_WRITES;
+    }
+
+    /**
+     * Asks the members, and returns the reason to stop if one of them reports a loss in the bucket.
+     *
+     * @throws MirrorSourceException if a member does not respond
+     */
+    Optional<MirrorRejectedException> reportedLoss() {
+        return fromSource(this::statuses).stream()
+                .flatMap(status -> status.lost().stream()
+                        .filter(loss -> loss.bucket().equals(bucket))
+                        .map(loss -> unaccepted(status, loss)))
+                .findFirst();
+    }
+
+    private List<NodeStatus> statuses() {
+        List<NodeStatus> statuses;
+        try {
+            statuses =
+                    ClusterNodes.of(source).stream().map(NodeOperations::status).toList();
+        } catch (AccessDeniedException e) {
+            statuses = List.of();
+        }
+        seesReports = !statuses.isEmpty();
+        return statuses;
+    }
+
+    private static MirrorRejectedException unaccepted(NodeStatus reporter, DataLoss loss) {
+        return new MirrorRejectedException("the source has lost data, of which the spare may have the last copy: "
+                + loss + ". Restore what you need from a backup of the spare, and then accept the loss with acceptLoss"
+                + " on node " + reporter.nodeId() + ". The mirror then continues, and removes what the source lacks");
+    }
+
+    /** Returns false if the members could not be asked the last time. */
+    boolean seesReports() {
+        return seesReports;
+    }
+
+    /** Returns true if the stream has found lost writes since the previous call. All keys must then be compared. */
+    boolean noteLostWrites(FeedHealth stream) {
+        long losses = stream.losses();
+        boolean isNew = losses != notedLosses;
+        notedLosses = losses;
+        hasLostWrites |= isNew;
+        return isNew;
+    }
+
+    /** Returns true if the stream may be about to find lost writes, or has found some that are not noted yet. */
+    boolean isUndecided(FeedHealth stream) {
+        return stream.outage().isPresent() || stream.losses() != notedLosses;
+    }
+
+    /** Returns why absent keys must stay, although {@link #reportedLoss} has just found nothing. */
+    Optional<MirrorRejectedException> reasonToKeep(FeedHealth stream) {
+        if (!seesReports && (hasLostWrites || beganUnverified || stream.hasRolledBack())) {
+            return keeping(
+                    "The mirror cannot see whether the source has deleted or lost them, because it cannot read the"
+                            + " members' status. Grant it the right watch in the source");
+        } else if (hasLostWrites) {
+            return keeping("The source has lost writes that were already mirrored, for example in a power loss, so"
+                    + " these may be the last copies. Restore what you need from a backup of the spare");
+        }
+        return Optional.empty();
+    }
+
+    private Optional<MirrorRejectedException> keeping(String reasonAndAdvice) {
+        return Optional.of(new MirrorRejectedException("bucket '" + bucket + "' of the spare keeps keys that the"
+                + " source lacks, and still receives changes. " + reasonAndAdvice + ". To remove the keys, start the"
+                + " mirror for this bucket with overwrite(), or --overwrite"));
+    }
+
+    /** Called when a comparison has ended, so that the spare has no key that the source lacks. */
+    void onCompared() {
+        hasLostWrites = false;
+    }
+
+    /** Returns what the checkpoint has to say while a comparison is due. */
+    DueComparison dueComparison() {
+        return hasLostWrites ? DueComparison.AFTER_LOST_WRITES : DueComparison.AFTER_GAP;
+    }
+}

@@ -1,0 +1,167 @@
+package io.whorl.backup.mirror;
+
+import static io.whorl.backup.mirror.MirrorSourceException.fromSource;
+
+import io.whorl.api.WhorlException;
+import io.whorl.backup.mirror.MirroredBucket.CopyPage;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares keys of the spare with the source, and repairs those that differ. It keeps track of the keys that are due:
+ * those whose changes the stream has missed, and those of failed writes. Used on the thread of one session.
+ */
+final class SpareComparison {
+    private static final Logger LOG = LoggerFactory.getLogger(SpareComparison.class);
+
+    private static final int MAX_GROUP_KEYS = 64;
+
+    /** Bounds the values that are read at once from either side. */
+    private static final long MAX_GROUP_BYTES = 4 << 20;
+
+    private final MirroredBucket<?> source;
+    private final MirroredBucket<?> spare;
+    private final ComparingSession session;
+
+    private final List<Predicate<ByteBuffer>> missed = new ArrayList<>();
+
+    /** The keys of failed writes, with the sizes of their values. */
+    private final Map<ByteBuffer, Long> uncertain = new LinkedHashMap<>();
+
+    /** The page of the spare at which the comparison of the missed keys continues; empty for the first. */
+    private Optional<String> nextPage = Optional.empty();
+
+    private long missedAt;
+
+    /** What a comparison needs of its session. Each method throws if the session has to end. */
+    interface ComparingSession {
+        /** Repeats a request through an outage. */
+        <T> T retry(Supplier<T> request);
+
+        void write(List<KeyCopy> copies);
+
+        /** Returns true if the source has deleted, and not lost, the values that reads before this call have missed. */
+        boolean mayRemove();
+    }
+
+    SpareComparison(MirroredBucket<?> source, MirroredBucket<?> spare, ComparingSession session) {
+        this.source = source;
+        this.spare = spare;
+        this.session = session;
+    }
+
+    void addMissed(Predicate<ByteBuffer> concerns) {
+        if (missed.isEmpty()) {
+            missedAt = System.nanoTime();
+        }
+        ChangeBuffer.addBounded(missed, concerns);
+        nextPage = Optional.empty();
+    }
+
+    boolean hasMissed() {
+        return !missed.isEmpty();
+    }
+
+    /** Returns the {@link System#nanoTime} since which missed keys are due. */
+    long missedAt() {
+        return missedAt;
+    }
+
+    void addUncertain(KeyCopy failedWrite) {
+        uncertain.merge(failedWrite.key(), failedWrite.heapBytes(), Math::max);
+    }
+
+    int uncertainKeys() {
+        return uncertain.size();
+    }
+
+    /** Compares the missed keys. Returns false if it has stopped at a key that may not be removed. */
+    boolean compareMissed() {
+        do {
+            CopyPage page = session.retry(() -> spare.page(nextPage));
+            List<KeyCopy> concerned = page.copies().stream()
+                    .filter(copy -> missed.stream().anyMatch(concerns -> concerns.test(copy.key())))
+                    .toList();
+            for (int from = 0; from < concerned.size(); ) {
+                List<KeyCopy> group = firstGroup(concerned.subList(from, concerned.size()), KeyCopy::heapBytes);
+                if (!repair(group)) {
+                    return false;
+                }
+                from += group.size();
+            }
+            nextPage = page.next();
+        } while (nextPage.isPresent());
+        missed.clear();
+        return true;
+    }
+
+    /** Compares some keys of failed writes. Returns false if none is left, or one of their replicas does not respond. */
+    boolean compareSomeUncertain() {
+        if (uncertain.isEmpty()) {
+            return false;
+        }
+        List<ByteBuffer> keys = firstGroup(uncertain.keySet(), uncertain::get);
+        List<KeyCopy> actual;
+        try {
+            actual = spare.readFromAll(keys);
+        } catch (WhorlException e) {
+            LOG.debug("Failed writes cannot be checked yet: {}", e.getMessage());
+            return false;
+        }
+        keys.forEach(uncertain::remove);
+        if (!repair(actual)) {
+            addMissed(Set.copyOf(keys)::contains);
+        }
+        return true;
+    }
+
+    /** Returns as many of the first items as may be read at once, and at least one. */
+    private static <T> List<T> firstGroup(Iterable<T> items, ToLongFunction<T> size) {
+        List<T> group = new ArrayList<>();
+        long bytes = 0;
+        for (T item : items) {
+            group.add(item);
+            bytes += size.applyAsLong(item);
+            if (group.size() == MAX_GROUP_KEYS || bytes >= MAX_GROUP_BYTES) {
+                break;
+            }
+        }
+        return group;
+    }
+
+    /**
+     * Writes those keys whose values in the spare differ from the source's. Returns false if some were left as they
+     * are, because the source may have lost their values.
+     */
+    private boolean repair(List<KeyCopy> actual) {
+        List<ByteBuffer> keys = actual.stream().map(KeyCopy::key).toList();
+        List<KeyCopy> expected = session.retry(() -> fromSource(() -> source.readFromReachable(keys)));
+        List<KeyCopy> differing = new ArrayList<>();
+        List<KeyCopy> removals = new ArrayList<>();
+        for (int i = 0; i < keys.size(); i++) {
+            KeyCopy wanted = expected.get(i);
+            if (wanted.values().size() < actual.get(i).values().size()) {
+                removals.add(wanted);
+            } else if (!wanted.hasSameValues(actual.get(i))) {
+                differing.add(wanted);
+            }
+        }
+        // Asked after the read, so that the answer covers every loss that the read has seen.
+        boolean isComplete = removals.isEmpty() || session.mayRemove();
+        if (isComplete) {
+            differing.addAll(removals);
+        }
+        session.write(differing);
+        return isComplete;
+    }
+}
