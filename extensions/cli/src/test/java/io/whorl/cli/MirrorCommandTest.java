@@ -1,19 +1,19 @@
 package io.whorl.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.Whorl;
 import io.whorl.cli.CommandRunner.Printed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
+@Timeout(120)
 class MirrorCommandTest {
     private static Whorl node(String cluster) {
         return Whorl.builder()
@@ -33,14 +33,13 @@ class MirrorCommandTest {
             CommandRunner whorl = CommandRunner.with("--config", config.toString(), "--timeout", "2");
 
             // On a stalled machine the short timeout can pass before a member responds.
-            await().atMost(Duration.ofMinutes(2)).untilAsserted(() -> {
-                Printed failed = whorl.run("mirror", "--to", spare.address(), "--once");
+            Printed failed;
+            do {
+                failed = whorl.run("mirror", "--to", spare.address(), "--once");
+            } while (!failed.err().contains("'east'") && !Thread.currentThread().isInterrupted());
 
-                assertThat(failed.err())
-                        .contains("in the spare, ", "--to-cluster")
-                        .doesNotContain("--cluster");
-                assertThat(failed.code()).isEqualTo(5);
-            });
+            assertThat(failed.err()).contains("in the spare, ", "--to-cluster").doesNotContain("--cluster");
+            assertThat(failed.code()).isEqualTo(5);
         }
     }
 }
