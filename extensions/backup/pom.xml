@@ -18,6 +18,8 @@
 
   <properties>
     <whorl.module.name>io.whorl.backup</whorl.module.name>
+    <whorl.phase.module-info>verify</whorl.phase.module-info>
+    <maven.jar.forceCreation>true</maven.jar.forceCreation>
   </properties>
 
   <dependencies>
@@ -64,4 +66,13 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+      </plugin>
+    </plugins>
+  </build>
 </project>
