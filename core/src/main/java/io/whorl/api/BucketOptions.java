@@ -329,8 +329,9 @@ public record BucketOptions(
 
         /**
          * Bounds the bucket, which makes it a cache. Each node keeps its replicas of the bucket near this size, and
-         * below twice this size, by deleting the values that were written longest ago. Reading a value does not protect
-         * it. The bound can be set, changed and removed for an existing bucket. By default a bucket has no bound.
+         * below twice this size, by deleting expired values and then those that were written longest ago. Reading a
+         * value does not protect it. A node without a data directory deletes earlier if its memory is short. The bound
+         * can be set, changed and removed for an existing bucket. By default a bucket has no bound.
          *
          * <p>A node can exceed twice the size while it recounts after a restart or a lowered bound, and briefly during a
          * repair.
