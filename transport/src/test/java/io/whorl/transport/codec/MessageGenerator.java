@@ -199,7 +199,7 @@ public final class MessageGenerator {
                     flag() ? null : bytes(),
                     text(),
                     new RegisterAge(positive(), positive()),
-                    number()),
+                    positive()),
             () -> new MoveMessage.SeenSetsRequest(upTo(255), number(), flag()),
             () -> new MoveMessage.SeenSetsResponse(upTo(255), number(), flag(), seenSets()),
             () -> new DiscoverCluster(member(), text(), flag() ? Optional.empty() : Optional.of(node()), flag()),
