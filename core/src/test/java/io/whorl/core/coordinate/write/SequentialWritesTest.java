@@ -131,7 +131,7 @@ class SequentialWritesTest {
                         withReport.envelope().toIncarnation(),
                         withReport.envelope().epoch(),
                         new ReplicaMessage.Acknowledge(acknowledgement.request(), acknowledgement.replica()))));
-        world.run(5);
+        world.run(300); // The delete waits for the silent first replica node until that is overdue.
         assertThat(delete.result).isNotNull();
     }
 
