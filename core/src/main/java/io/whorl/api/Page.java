@@ -10,7 +10,7 @@ import java.util.Optional;
  *
  * @param entries the keys and values, in scan order; unmodifiable
  * @param next the token to pass to {@link Scan#after} for the next page; empty on the last page. The token is URL-safe,
- *     and valid on any node at any later time. It contains a key, which is not encrypted
+ *     and valid on any node of its cluster. It contains a key, which is not encrypted
  * @param <K> the type of the keys
  * @param <V> the type of the values
  */

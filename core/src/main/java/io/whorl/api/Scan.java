@@ -81,7 +81,7 @@ public interface Scan<K, V> {
      * Returns a scan that resumes after an earlier page.
      *
      * @param token the {@link Page#next} of that page
-     * @throws IllegalArgumentException if the token is corrupt, belongs to another bucket, belongs to another part of a
+     * @throws IllegalArgumentException if the token is corrupt, belongs to another bucket or cluster, to another part of a
      *     {@linkplain #split split} scan, or comes from a scan in the other direction
      */
     Scan<K, V> after(String token);

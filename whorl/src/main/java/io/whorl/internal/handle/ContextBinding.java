@@ -41,19 +41,19 @@ record ContextBinding(long cluster, long bucket, long keyHash) {
                     "a corrupt causal context; pass a context from this cluster, unchanged", e);
         }
         if (bound.cluster() != cluster) {
-            throw mismatch("cluster");
+            throw mismatch("another cluster, or to this cluster before it was rebuilt");
         }
         if (bound.bucket() != bucket) {
-            throw mismatch("bucket");
+            throw mismatch("another bucket, or to one that was dropped");
         }
         if (bound.keyHash() != keyHash) {
-            throw mismatch("key");
+            throw mismatch("another key");
         }
         return bound.dots();
     }
 
-    private static IllegalArgumentException mismatch(String scope) {
-        return new IllegalArgumentException("the causal context belongs to another " + scope
-                + "; use a context only with the " + scope + " that it was returned for");
+    private static IllegalArgumentException mismatch(String owner) {
+        return new IllegalArgumentException("the causal context belongs to " + owner
+                + "; fetch this key, and use the context that the fetch returns");
     }
 }

@@ -54,6 +54,10 @@ record PageDecoder<K>(BucketView<K, ?> view, int partitions, boolean descending)
             }
             previous = entry;
         }
+        if (previous != null && raw.next().filter(next -> !next.isBehindKey()).isPresent()) {
+            // Only a token behind a key can name its cluster.
+            return Optional.of(tokenBehind(previous));
+        }
         return raw.next().map(this::token);
     }
 
@@ -66,6 +70,6 @@ record PageDecoder<K>(BucketView<K, ?> view, int partitions, boolean descending)
     }
 
     private String token(ScanPosition position) {
-        return ScanToken.of(view.definition().number(), position);
+        return ScanToken.of(view.cluster(), view.definition(), position);
     }
 }

@@ -59,16 +59,12 @@ final class PageFetcher {
      * The position of a scan.
      *
      * @param from the next key to read in the partition; in a descending scan, the key below which the scan continues
+     * @param isBehindKey true if the position is known to follow a key that the scan has read
      */
-    record ScanPosition(int partition, byte[] from, boolean descending) {
-        /** Creates a position of an ascending scan. */
-        ScanPosition(int partition, byte[] from) {
-            this(partition, from, false);
-        }
-
+    record ScanPosition(int partition, byte[] from, boolean descending, boolean isBehindKey) {
         /** Returns the position at which a scan continues once it has read the key. */
         static ScanPosition behind(int partition, byte[] key, boolean descending) {
-            return new ScanPosition(partition, descending ? key : Arrays.copyOf(key, key.length + 1), descending);
+            return new ScanPosition(partition, descending ? key : Arrays.copyOf(key, key.length + 1), descending, true);
         }
     }
 
@@ -88,7 +84,7 @@ final class PageFetcher {
 
         /** Returns the position at which the scan enters a partition. */
         ScanPosition start(int partition) {
-            return new ScanPosition(partition, descending ? to : from, descending);
+            return new ScanPosition(partition, descending ? to : from, descending, false);
         }
 
         /** Returns the part of the key range that lies beyond a position. */

@@ -154,8 +154,7 @@ record ScanHandle<K, V>(
 
     @Override
     public ScanHandle<K, V> after(String token) {
-        PageFetcher.ScanPosition next = ScanToken.parse(
-                token, view.definition().number(), view.definition().name());
+        PageFetcher.ScanPosition next = ScanToken.parse(token, view.cluster(), view.definition());
         if (next.partition() < firstPartition || next.partition() >= bounds.end()) {
             throw new IllegalArgumentException(
                     "the token belongs to another part of the scan; pass it to the part that returned it");

@@ -1,11 +1,18 @@
 package io.whorl.internal.handle;
 
+import io.whorl.api.BucketOptions;
+import io.whorl.core.ring.BucketDefinition;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 
-/** Encodes the position of a scan as text: Base64 of the format, bucket, partition, key and checksum. */
+/**
+ * Encodes the position of a scan as text: Base64 of the format, bucket, partition, key and checksum. Clusters reuse bucket
+ * numbers, so a position behind a key also {@linkplain TaggedBound names its cluster}. A token without that tag is
+ * accepted in any cluster.
+ */
 public final class ScanToken {
     private static final byte ASCENDING_FORMAT = 1;
     /** A format of its own, so that a version without descending scans rejects the token. */
@@ -15,12 +22,15 @@ public final class ScanToken {
 
     private ScanToken() {}
 
-    static String of(long bucket, PageFetcher.ScanPosition position) {
-        ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + position.from().length + Integer.BYTES)
+    static String of(long cluster, BucketDefinition bucket, PageFetcher.ScanPosition position) {
+        byte[] from = position.isBehindKey()
+                ? new TaggedBound(position.from(), tag(cluster, bucket)).encode(position.descending())
+                : position.from();
+        ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + from.length + Integer.BYTES)
                 .put(position.descending() ? DESCENDING_FORMAT : ASCENDING_FORMAT)
-                .putLong(bucket)
+                .putLong(bucket.number())
                 .putInt(position.partition())
-                .put(position.from());
+                .put(from);
         bytes.putInt(checksum(bytes.array()));
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.array());
     }
@@ -28,9 +38,9 @@ public final class ScanToken {
     /**
      * Decodes the position in a token.
      *
-     * @throws IllegalArgumentException if the text is not a scan token of this bucket
+     * @throws IllegalArgumentException if the text is not a scan token of this bucket in this cluster
      */
-    static PageFetcher.ScanPosition parse(String token, long bucket, String name) {
+    static PageFetcher.ScanPosition parse(String token, long cluster, BucketDefinition bucket) {
         byte[] bytes;
         try {
             bytes = Base64.getUrlDecoder().decode(Objects.requireNonNull(token, "token"));
@@ -46,14 +56,24 @@ public final class ScanToken {
         if (format != ASCENDING_FORMAT && format != DESCENDING_FORMAT) {
             throw new IllegalArgumentException(invalidToken("it was created by another version"));
         }
-        if (in.getLong() != bucket) {
-            throw new IllegalArgumentException(
-                    invalidToken("it belongs to another bucket than '" + name + "', or to one that was dropped"));
+        if (in.getLong() != bucket.number()) {
+            throw foreignToken("another bucket than '" + bucket.name() + "', or to one that was dropped");
         }
         int partition = in.getInt();
         byte[] from = new byte[bytes.length - HEADER_BYTES - Integer.BYTES];
         in.get(from);
-        return new PageFetcher.ScanPosition(partition, from, format == DESCENDING_FORMAT);
+        boolean descending = format == DESCENDING_FORMAT;
+        Optional<TaggedBound> tagged = TaggedBound.decode(from, descending);
+        if (tagged.isPresent() && tagged.get().tag() != tag(cluster, bucket)) {
+            throw foreignToken("a bucket of another cluster, or of this cluster before it was rebuilt");
+        }
+        return new PageFetcher.ScanPosition(
+                partition, tagged.map(TaggedBound::key).orElse(from), descending, tagged.isPresent());
+    }
+
+    /** Includes the fingerprint, because a cluster that is started from older directories reuses bucket numbers too. */
+    private static long tag(long cluster, BucketDefinition bucket) {
+        return cluster ^ bucket.fingerprint();
     }
 
     /**
@@ -64,14 +84,36 @@ public final class ScanToken {
     public record RegisterScanPosition(int partition, byte[] lastKey) {}
 
     /** Encodes the position of a scan of registers. No other kind of scan accepts it, because the bucket differs. */
-    public static String ofRegisters(long bucket, RegisterScanPosition position) {
-        return of(bucket, new PageFetcher.ScanPosition(position.partition(), position.lastKey()));
+    public static String ofRegisters(long cluster, BucketDefinition bucket, RegisterScanPosition position) {
+        byte[] lastKey = position.lastKey();
+        return of(
+                cluster,
+                bucket,
+                new PageFetcher.ScanPosition(position.partition(), lastKey, false, lastKey.length > 0));
     }
 
     /** Like {@link #parse}, for a scan of registers. */
-    public static RegisterScanPosition parseRegisters(String token, long bucket, String name) {
-        PageFetcher.ScanPosition position = parse(token, bucket, name);
+    public static RegisterScanPosition parseRegisters(String token, long cluster, BucketDefinition bucket) {
+        PageFetcher.ScanPosition position = parse(token, cluster, bucket);
         return new RegisterScanPosition(position.partition(), position.from());
+    }
+
+    /** Encodes the position of a scan of registers without its cluster. */
+    public static String ofRegisters(long bucket, RegisterScanPosition position) {
+        return of(
+                0,
+                new BucketDefinition(bucket, "registers", BucketOptions.defaults()),
+                new PageFetcher.ScanPosition(position.partition(), position.lastKey(), false, false));
+    }
+
+    /** Decodes the position of a scan of registers that does not name its cluster. */
+    public static RegisterScanPosition parseRegisters(String token, long bucket, String name) {
+        return parseRegisters(token, 0, new BucketDefinition(bucket, name, BucketOptions.defaults()));
+    }
+
+    private static IllegalArgumentException foreignToken(String owner) {
+        return new IllegalArgumentException(
+                "not a token of this scan: it belongs to " + owner + "; start the scan again without a token");
     }
 
     private static String invalidToken(String problem) {
