@@ -97,8 +97,7 @@ record RegisterScanHandle<K, V>(
 
     @Override
     public RegisterScanHandle<K, V> after(String token) {
-        RegisterScanPosition next = ScanToken.parseRegisters(
-                token, ops.bucket().number(), ops.bucket().name());
+        RegisterScanPosition next = ScanToken.parseRegisters(token, cluster(), ops.bucket());
         if (next.partition() < firstPartition || next.partition() >= endPartition) {
             throw new IllegalArgumentException(
                     "the token belongs to another part of the scan; pass it to the part that returned it");
@@ -177,7 +176,16 @@ record RegisterScanHandle<K, V>(
     }
 
     private String token(RegisterScanPosition next) {
-        return ScanToken.ofRegisters(ops.bucket().number(), next);
+        return ScanToken.ofRegisters(cluster(), ops.bucket(), next);
+    }
+
+    private long cluster() {
+        return ops.requests()
+                .node()
+                .state()
+                .orElseThrow(ops.requests()::closedException)
+                .id()
+                .value();
     }
 
     @Override
