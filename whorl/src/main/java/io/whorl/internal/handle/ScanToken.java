@@ -1,6 +1,5 @@
 package io.whorl.internal.handle;
 
-import io.whorl.api.BucketOptions;
 import io.whorl.core.ring.BucketDefinition;
 import java.nio.ByteBuffer;
 import java.util.Base64;
@@ -96,19 +95,6 @@ public final class ScanToken {
     public static RegisterScanPosition parseRegisters(String token, long cluster, BucketDefinition bucket) {
         PageFetcher.ScanPosition position = parse(token, cluster, bucket);
         return new RegisterScanPosition(position.partition(), position.from());
-    }
-
-    /** Encodes the position of a scan of registers without its cluster. */
-    public static String ofRegisters(long bucket, RegisterScanPosition position) {
-        return of(
-                0,
-                new BucketDefinition(bucket, "registers", BucketOptions.defaults()),
-                new PageFetcher.ScanPosition(position.partition(), position.lastKey(), false, false));
-    }
-
-    /** Decodes the position of a scan of registers that does not name its cluster. */
-    public static RegisterScanPosition parseRegisters(String token, long bucket, String name) {
-        return parseRegisters(token, 0, new BucketDefinition(bucket, name, BucketOptions.defaults()));
     }
 
     private static IllegalArgumentException foreignToken(String owner) {
