@@ -20,7 +20,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -474,9 +473,9 @@ class BackupTest {
 
             assertThat(node.buckets()).containsEntry("carts", changed);
             assertThat(carts(node).get("alice")).contains("book");
-            assertThat(carts(node).fetch("alice").expiry().orElseThrow())
+            assertThat(carts(node).fetch("alice").expiry())
                     .as("a value that was saved without an expiry does not get the bucket's")
-                    .isAfter(Instant.now().plus(Duration.ofDays(36_000)));
+                    .isEmpty();
         }
     }
 }

@@ -146,7 +146,8 @@ class MirrorTest {
             carts(source).put("both", "merged");
             carts(source).touch("brief", Duration.ofHours(5));
             source.sets("tags", Codec.utf8(), Codec.utf8()).remove("alice", "red");
-            visits(source).add("home", 2);
+            visits(source).delete("home");
+            visits(source).add("home", 42);
             visits(source).delete("gone");
             mirror.awaitCurrent(LONG);
         }
