@@ -87,6 +87,13 @@ class FollowerSchedulesTest {
         return world.healAndCheck();
     }
 
+    /** A partition has a poll at its source only after a change; otherwise it is watched. */
+    private void startViewWithAParkedPoll() {
+        world.startView();
+        world.write(world.a, "recent", "v");
+        world.run(100);
+    }
+
     private void aBacklogNeedsSeveralResponses() {
         world.startView();
         world.stopView();
@@ -98,7 +105,7 @@ class FollowerSchedulesTest {
 
     private void theNextMemberLacksADeliveredWrite() {
         world.write(world.a, "k", "old");
-        world.startView();
+        startViewWithAParkedPoll();
         world.lose(REPLICATION);
         world.followThrough(world.b);
         world.startWrite(world.a, "k", "new");
@@ -111,8 +118,8 @@ class FollowerSchedulesTest {
     private void aDeliveredWriteIsLost() {
         world.write(world.b, "k", "old");
         world.startView();
-        world.followThrough(world.b);
         writeOnlyToTheUnsyncedDiskOfA("k", "lost");
+        world.followThrough(world.b);
         world.a.crashAndLoseAllUnsynced();
     }
 
@@ -169,7 +176,7 @@ class FollowerSchedulesTest {
 
     private void aFullDiskRejectsAWrite() {
         world.write(world.a, "earlier", "v");
-        world.startView();
+        startViewWithAParkedPoll();
         world.a.disk().faults().fullUntil(world.kernel.now() + 100 * Kernel.MILLI);
         ClientRequest rejected = world.startWrite(world.a, "rejected", "r");
         world.runUntil("the write ends", () -> rejected.ended);
