@@ -178,8 +178,10 @@ final class ConvergencePhase {
      */
     private void acceptLossOfOneOfTwo(BucketDefinition bucket, int partition, List<NodeId> replicaNodes) {
         if (bucket.options().linearizable()
-                && history.epochs().from(0).stream()
-                        .anyMatch(state -> hadOneOfTwoDestroyed(state, bucket, partition))) {
+                && readersByEpoch(new ReplicaId(bucket.number(), partition))
+                        .anyMatch(readers -> readers.size() == 2
+                                && bucket.options().replicas() == 2
+                                && readers.stream().anyMatch(this::isDestroyed))) {
             replicaNodes.stream()
                     .map(hostRegistry::hostOf)
                     .filter(host -> host != null && host.isReady())
@@ -187,17 +189,6 @@ final class ConvergencePhase {
                             .changeSubmitter()
                             .acceptLoss(bucket, OptionalInt.of(partition), acceptedCount -> {}));
         }
-    }
-
-    /** A partition has two replicas if that is the bucket's N, or if the cluster has not grown any further yet. */
-    private boolean hadOneOfTwoDestroyed(ClusterState state, BucketDefinition bucket, int partition) {
-        return state.bucket(bucket.number())
-                .map(known -> state.slots(known, partition))
-                .filter(slots ->
-                        bucket.options().replicas() == 2 || slots.slots().size() == 2)
-                .filter(slots -> slots.readers().size() == 2)
-                .filter(slots -> slots.readers().stream().anyMatch(this::isDestroyed))
-                .isPresent();
     }
 
     /** Returns the nodes with a complete replica, for each epoch. */
