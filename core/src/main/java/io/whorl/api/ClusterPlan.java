@@ -60,13 +60,13 @@ public record ClusterPlan(
      */
     public List<String> lines() {
         List<String> lines = new ArrayList<>();
-        lines.add("plan on epoch " + epoch + ": " + CountText.of(moves.size(), "move") + ", "
-                + CountText.of(replicasCopied(), "replica") + " and about "
+        lines.add("plan on epoch " + epoch + ": " + Plural.of(moves.size(), "move") + ", "
+                + Plural.of(replicasCopied(), "replica") + " and about "
                 + bytes + " bytes copied" + (zoneViolations.isEmpty() ? "" : ", the zone rule broken")
                 + (losesData() ? ", DATA IS LOST" : ""));
         losses.forEach(loss -> lines.add(loss.toString()));
         shares.forEach(share -> lines.add(
-                "node " + share.nodeId() + ": " + CountText.of(share.before(), "replica") + ", then " + share.after()));
+                "node " + share.nodeId() + ": " + Plural.of(share.before(), "replica") + ", then " + share.after()));
         zoneViolations.forEach(violation -> lines.add("partition " + violation.partition() + " of bucket '"
                 + violation.bucket() + "' has several copies in " + violation.zones()));
         return List.copyOf(lines);

@@ -31,8 +31,8 @@ public record DataLoss(String bucket, int partitions, OptionalLong keys, CopiesL
     @Override
     public String toString() {
         String subject = "bucket '" + bucket + "': "
-                + (keys.isPresent() ? "about " + CountText.of(keys.getAsLong(), "key") : "an unknown number of keys")
-                + " in " + CountText.of(partitions, "partition") + " ";
+                + (keys.isPresent() ? "about " + Plural.of(keys.getAsLong(), "key") : "an unknown number of keys")
+                + " in " + Plural.of(partitions, "partition") + " ";
         boolean isOneKey = keys.equals(OptionalLong.of(1));
         String have = isOneKey ? "has" : "have";
         return switch (copies) {

@@ -75,7 +75,7 @@ public record KeyReport(String bucket, int partition, List<KeyCopy> copies) {
                     ? "the only replica node responded"
                     : "all " + total + " replica nodes responded, and " + agree;
         }
-        return responded + " of " + CountText.of(total, "replica node") + " responded"
+        return responded + " of " + Plural.of(total, "replica node") + " responded"
                 + (responded < 2 ? "" : ", and " + agree);
     }
 }

@@ -78,21 +78,21 @@ public record MemberStatus(
             line.append(", does not respond to this node");
         }
         if (hints.count() + hints.unreadable() > 0) {
-            line.append(", ").append(CountText.of(hints.count(), "hint")).append(" kept for it (");
+            line.append(", ").append(Plural.of(hints.count(), "hint")).append(" kept for it (");
             line.append(hints.bytes())
                     .append(" bytes, ")
                     .append(hints.unreadable())
                     .append(" unreadable)");
         }
         if (behind.events() > 0) {
-            line.append(", has ").append(CountText.of(behind.events(), "event")).append(" that this node lacks");
+            line.append(", has ").append(Plural.of(behind.events(), "event")).append(" that this node lacks");
         }
         if (ahead.events() > 0) {
-            line.append(", may lack ").append(CountText.of(ahead.events(), "event"));
+            line.append(", may lack ").append(Plural.of(ahead.events(), "event"));
         }
         for (StreamStatus stream : streams) {
             line.append(", streaming ").append(stream.bucket()).append('/').append(stream.partition());
-            line.append(" (").append(CountText.of(stream.keys(), "key")).append(')');
+            line.append(" (").append(Plural.of(stream.keys(), "key")).append(')');
         }
         roundTrip.ifPresent(time ->
                 line.append(", round trip ").append(time.toNanos() / 1_000).append(" us"));

@@ -43,7 +43,7 @@ public record MoveStatus(
                 + from.map(node -> " from " + node).orElse("")
                 + to.map(node -> " to " + node).orElse("")
                 + (local
-                        ? ", " + CountText.of(keys, "key") + ", " + bytes + " bytes, " + bytesPerSecond + " bytes/s"
+                        ? ", " + Plural.of(keys, "key") + ", " + bytes + " bytes, " + bytesPerSecond + " bytes/s"
                         : "")
                 + left.map(time -> ", " + time.toSeconds() + " s left").orElse("");
     }

@@ -157,10 +157,10 @@ public record NodeStatus(
         List<String> lines = new ArrayList<>();
         lines.add("node " + nodeId + " at " + address + ": "
                 + stopped.map(reason -> "stopped, " + reason).orElse(isHealthy() ? "healthy" : "running")
-                + ", epoch " + epoch + ", " + CountText.of(replicas, "replica") + ", " + inDoubt.size() + " quarantined"
+                + ", epoch " + epoch + ", " + Plural.of(replicas, "replica") + ", " + inDoubt.size() + " quarantined"
                 + (isAtRest()
                         ? ""
-                        : ", " + CountText.of(moves.size(), "move") + " in progress, " + CountText.of(slotsLeft, "slot")
+                        : ", " + Plural.of(moves.size(), "move") + " in progress, " + Plural.of(slotsLeft, "slot")
                                 + " to move")
                 + (retiring == 0 ? "" : ", " + retiring + " to drop")
                 + (catchingUp == 0 ? "" : ", " + catchingUp + " catching up")

@@ -3,7 +3,7 @@ package io.whorl.backup;
 import io.whorl.BucketOperations;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Conflicts;
-import io.whorl.api.CountText;
+import io.whorl.internal.CountedNoun;
 import io.whorl.backup.bucket.BackupEntry;
 import io.whorl.backup.bucket.BucketWriter;
 import io.whorl.backup.bucket.EntryBatcher;
@@ -84,7 +84,7 @@ final class ImportJob {
         long keysRead = read(parsed -> batcher.accept(parsed.entry()));
         batcher.flush();
         if (keysRead != keys) {
-            throw new BackupException(name + " changed during the import: it had " + CountText.of(keys, "key")
+            throw new BackupException(name + " changed during the import: it had " + CountedNoun.of(keys, "key")
                     + ", then " + keysRead + ". Import it again when it is complete");
         }
         warnOfSkipped(keepsExisting);
@@ -196,12 +196,12 @@ final class ImportJob {
                     "The import of {} skipped {} of {} because {}{}",
                     name,
                     keys - written,
-                    CountText.of(keys, "key"),
+                    CountedNoun.of(keys, "key"),
                     cause,
                     firstExpiredLine == 0 ? "" : "; the first expired one is on line " + firstExpiredLine);
         }
         if (titleRows > 0) {
-            LOG.warn("The import of {} skipped {} above the header as a title", name, CountText.of(titleRows, "row"));
+            LOG.warn("The import of {} skipped {} above the header as a title", name, CountedNoun.of(titleRows, "row"));
         }
         if (firstCounterExpiryLine > 0) {
             LOG.warn(

@@ -4,7 +4,7 @@ import io.whorl.BucketOperations;
 import io.whorl.Whorl;
 import io.whorl.api.BucketMismatchException;
 import io.whorl.api.BucketOptions;
-import io.whorl.api.CountText;
+import io.whorl.internal.CountedNoun;
 import io.whorl.backup.bucket.BackupEntry;
 import io.whorl.backup.bucket.BucketWriter;
 import io.whorl.backup.bucket.EntryBatcher;
@@ -239,7 +239,7 @@ public final class Restore {
             if (writesRegisters || !saved.options().linearizable()) {
                 selected.add(i);
             } else if (bucket.isPresent()) {
-                throw new BackupException("bucket '" + saved.name() + "' has " + CountText.of(saved.keys(), "register")
+                throw new BackupException("bucket '" + saved.name() + "' has " + CountedNoun.of(saved.keys(), "register")
                         + ". Registers are left out, because restoring them undoes the decisions that were made since"
                         + " the backup. To restore them, use withRegisters(), or --registers");
             }
@@ -258,7 +258,7 @@ public final class Restore {
         if (!leftOut.isEmpty()) {
             LOG.warn(
                     "The restore leaves out {}, by bucket {}. To restore registers, use withRegisters(), or --registers",
-                    CountText.of(
+                    CountedNoun.of(
                             leftOut.values().stream().mapToLong(Long::longValue).sum(), "register"),
                     leftOut);
         }
@@ -332,7 +332,7 @@ public final class Restore {
                     "Resuming the restore from {}: {} of {} {} already restored and skipped",
                     directory,
                     done,
-                    CountText.of(parts, "part"),
+                    CountedNoun.of(parts, "part"),
                     done == 1 ? "is" : "are");
         }
     }

@@ -1,6 +1,6 @@
 package io.whorl.console;
 
-import io.whorl.api.CountText;
+import io.whorl.internal.CountedNoun;
 import io.whorl.api.DataLoss;
 import io.whorl.api.Liveness;
 import io.whorl.api.Metrics;
@@ -48,7 +48,7 @@ record ClusterWarning(boolean critical, String problem, String remedy) {
                     .ifPresent(days -> warnings.add(new ClusterWarning(
                             days <= 0,
                             "The certificate of " + status.address()
-                                    + (days < 0 ? " has expired." : " expires in " + CountText.of(days, "day") + "."),
+                                    + (days < 0 ? " has expired." : " expires in " + CountedNoun.of(days, "day") + "."),
                             "Replace its files. The node reloads them without a restart.")));
         }
         return warnings.stream()
@@ -79,7 +79,7 @@ record ClusterWarning(boolean critical, String problem, String remedy) {
         for (DataLoss loss : status.lost()) {
             warnings.add(new ClusterWarning(
                     true,
-                    "Data is lost in " + CountText.of(loss.partitions(), "partition") + " of bucket " + loss.bucket()
+                    "Data is lost in " + CountedNoun.of(loss.partitions(), "partition") + " of bucket " + loss.bucket()
                             + ".",
                     "Restore a backup, and acknowledge the loss with: whorl accept-loss"));
         }
@@ -87,7 +87,7 @@ record ClusterWarning(boolean critical, String problem, String remedy) {
             warnings.add(new ClusterWarning(
                     true,
                     status.address() + " has quarantined "
-                            + CountText.of(status.inDoubt().size(), "replica") + " with unreadable data.",
+                            + CountedNoun.of(status.inDoubt().size(), "replica") + " with unreadable data.",
                     "It rebuilds the data from other replicas. Check its disk."));
         }
         if (status.catchingUp() > 0) {

@@ -1,7 +1,7 @@
 package io.whorl.internal.status;
 
 import io.whorl.api.BucketOptions;
-import io.whorl.api.CountText;
+import io.whorl.internal.CountedNoun;
 import io.whorl.api.Liveness;
 import io.whorl.api.MemberStatus;
 import io.whorl.api.NodeStatus;
@@ -150,6 +150,6 @@ public record QuorumLoss(boolean failsRequests, String description) {
         return names.size() <= MAX_NAMES
                 ? String.join(", ", names)
                 : String.join(", ", names.subList(0, MAX_NAMES)) + " and "
-                        + CountText.of(names.size() - MAX_NAMES, other);
+                        + CountedNoun.of(names.size() - MAX_NAMES, other);
     }
 }

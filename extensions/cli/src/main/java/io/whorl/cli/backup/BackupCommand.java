@@ -1,7 +1,7 @@
 package io.whorl.cli.backup;
 
 import io.whorl.WhorlClient;
-import io.whorl.api.CountText;
+import io.whorl.internal.CountedNoun;
 import io.whorl.backup.Backup;
 import io.whorl.backup.BackupReport;
 import io.whorl.cli.command.ClusterCommand;
@@ -60,7 +60,7 @@ public final class BackupCommand extends ClusterCommand {
 
     static String summary(String verb, BackupReport report) {
         long keys = report.keys().values().stream().mapToLong(Long::longValue).sum();
-        return verb + " " + CountText.of(keys, "key") + " in "
-                + CountText.of(report.keys().size(), "bucket") + " (" + report.bytes() + " bytes)";
+        return verb + " " + CountedNoun.of(keys, "key") + " in "
+                + CountedNoun.of(report.keys().size(), "bucket") + " (" + report.bytes() + " bytes)";
     }
 }

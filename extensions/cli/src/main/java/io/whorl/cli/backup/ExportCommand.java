@@ -1,7 +1,7 @@
 package io.whorl.cli.backup;
 
 import io.whorl.WhorlClient;
-import io.whorl.api.CountText;
+import io.whorl.internal.CountedNoun;
 import io.whorl.backup.Export;
 import io.whorl.cli.backup.RestoreCommand.TransferSummary;
 import io.whorl.cli.command.ClusterCommand;
@@ -43,7 +43,7 @@ public final class ExportCommand extends ClusterCommand {
         try (ProgressBar progress = new ProgressBar(this)) {
             keys = (base64 ? export.base64() : export).progress(progress).bucket(bucket, file);
         }
-        print(bucket + ": " + CountText.of(keys, "key") + " exported", new TransferSummary(bucket, keys));
+        print(bucket + ": " + CountedNoun.of(keys, "key") + " exported", new TransferSummary(bucket, keys));
         return 0;
     }
 }

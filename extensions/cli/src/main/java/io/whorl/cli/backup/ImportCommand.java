@@ -1,7 +1,7 @@
 package io.whorl.cli.backup;
 
 import io.whorl.WhorlClient;
-import io.whorl.api.CountText;
+import io.whorl.internal.CountedNoun;
 import io.whorl.backup.Import;
 import io.whorl.backup.ImportReport;
 import io.whorl.backup.TextFormat;
@@ -103,7 +103,7 @@ public final class ImportCommand extends ClusterCommand {
             report = source().progress(writes.start(progress)).run(client, bucket);
         }
         print(
-                bucket + ": " + CountText.of(report.written(), "key") + " imported"
+                bucket + ": " + CountedNoun.of(report.written(), "key") + " imported"
                         + leftOut(report.expired(), "expired") + leftOut(report.kept(), "existing"),
                 new ImportSummary(
                         bucket,
@@ -129,7 +129,7 @@ public final class ImportCommand extends ClusterCommand {
     }
 
     private static String leftOut(long keys, String adjective) {
-        return keys == 0 ? "" : ", " + CountText.of(keys, adjective + " key") + " left out";
+        return keys == 0 ? "" : ", " + CountedNoun.of(keys, adjective + " key") + " left out";
     }
 
     private static OptionalLong unlessZero(long count) {

@@ -1,7 +1,7 @@
 package io.whorl.cli.backup;
 
 import io.whorl.WhorlClient;
-import io.whorl.api.CountText;
+import io.whorl.internal.CountedNoun;
 import io.whorl.backup.Restore;
 import io.whorl.cli.command.DestructiveCommand;
 import io.whorl.cli.command.ExitCodeHandler;
@@ -78,7 +78,7 @@ public final class RestoreCommand extends DestructiveCommand {
             keys = restore.progress(writes.start(progress)).into(client);
         }
         keys.forEach((name, count) ->
-                print(name + ": " + CountText.of(count, "key") + " restored", new TransferSummary(name, count)));
+                print(name + ": " + CountedNoun.of(count, "key") + " restored", new TransferSummary(name, count)));
         return 0;
     }
 

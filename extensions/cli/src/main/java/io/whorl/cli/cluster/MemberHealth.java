@@ -1,7 +1,7 @@
 package io.whorl.cli.cluster;
 
 import io.whorl.NodeOperations;
-import io.whorl.api.CountText;
+import io.whorl.internal.CountedNoun;
 import io.whorl.api.DataLoss;
 import io.whorl.api.MemberStatus;
 import io.whorl.api.NodeStatus;
@@ -69,7 +69,7 @@ record MemberHealth(NodeStatus status, OptionalLong certificateDays) {
                         + " 'whorl accept-loss NODE " + loss.bucket() + "'."));
         if (!status.inDoubt().isEmpty()) {
             problems.add("quarantined: " + address + " has "
-                    + CountText.of(status.inDoubt().size(), "replica")
+                    + CountedNoun.of(status.inDoubt().size(), "replica")
                     + " with unreadable data. Check its disk; 'whorl status " + address + "' shows which.");
         }
         if (status.storageFull()) {
@@ -79,7 +79,7 @@ record MemberHealth(NodeStatus status, OptionalLong certificateDays) {
         if (certificateDays.isPresent() && certificateDays.getAsLong() < MIN_CERTIFICATE_DAYS) {
             long days = certificateDays.getAsLong();
             problems.add("certificate: the certificate of " + address
-                    + (days < 0 ? " has expired" : " expires in " + CountText.of(days, "day"))
+                    + (days < 0 ? " has expired" : " expires in " + CountedNoun.of(days, "day"))
                     + ". Replace its file; no restart is needed.");
         }
         return problems;

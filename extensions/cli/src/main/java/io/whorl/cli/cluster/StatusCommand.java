@@ -2,7 +2,7 @@ package io.whorl.cli.cluster;
 
 import io.whorl.ClusterMember;
 import io.whorl.WhorlClient;
-import io.whorl.api.CountText;
+import io.whorl.internal.CountedNoun;
 import io.whorl.api.MemberStatus;
 import io.whorl.api.NodeStatus;
 import io.whorl.api.WhorlException;
@@ -105,9 +105,9 @@ public final class StatusCommand extends ClusterCommand {
         print(table, null);
         newest.filter(status -> !status.isAtRest())
                 .ifPresent(status -> print(
-                        CountText.of(status.moves().size(), "move") + " in progress, "
-                                + CountText.of(status.slotsLeft(), "slot") + " to move, "
-                                + CountText.of(status.retiring(), "former replica") + " to drop",
+                        CountedNoun.of(status.moves().size(), "move") + " in progress, "
+                                + CountedNoun.of(status.slotsLeft(), "slot") + " to move, "
+                                + CountedNoun.of(status.retiring(), "former replica") + " to drop",
                         null));
         reports.stream().filter(MemberReport::isMissing).forEach(report -> print(report.describeFailure(), null));
     }
@@ -126,7 +126,7 @@ public final class StatusCommand extends ClusterCommand {
                 cell(health.map(known -> known.status().hints().count())),
                 cell(health.map(MemberHealth::certificateDays)
                         .filter(days -> days.isPresent())
-                        .map(days -> CountText.of(days.getAsLong(), "day"))),
+                        .map(days -> CountedNoun.of(days.getAsLong(), "day"))),
                 health.map(MemberHealth::summary).orElse("no response"));
     }
 

@@ -4,7 +4,7 @@ import io.whorl.WhorlClient;
 import io.whorl.api.BucketMismatchException;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Conflicts;
-import io.whorl.api.CountText;
+import io.whorl.internal.CountedNoun;
 import io.whorl.api.Durability;
 import io.whorl.api.DurationText;
 import io.whorl.api.Quorums;
@@ -39,7 +39,7 @@ public final class BucketCommand {
     public record BucketDescription(String name, BucketOptions options) {
         @Override
         public String toString() {
-            return name + ": " + CountText.of(options.replicas(), "replica") + ", R " + options.readQuorum() + ", W "
+            return name + ": " + CountedNoun.of(options.replicas(), "replica") + ", R " + options.readQuorum() + ", W "
                     + options.writeQuorum()
                     + (options.quorums() == Quorums.STRICT ? ", strict" : "")
                     + (options.conflicts() == Conflicts.LAST_WRITE_WINS ? ", last write wins" : "")

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
-class CountTextTest {
+class PluralTest {
     @Test
     void only_one_takes_the_singular() {
-        assertThat(CountText.of(0, "key")).isEqualTo("0 keys");
-        assertThat(CountText.of(1, "key")).isEqualTo("1 key");
-        assertThat(CountText.of(21, "former replica")).isEqualTo("21 former replicas");
+        assertThat(Plural.of(0, "key")).isEqualTo("0 keys");
+        assertThat(Plural.of(1, "key")).isEqualTo("1 key");
+        assertThat(Plural.of(21, "former replica")).isEqualTo("21 former replicas");
     }
 
     @Test
