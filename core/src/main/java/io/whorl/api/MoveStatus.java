@@ -42,9 +42,7 @@ public record MoveStatus(
         return "partition " + partition + ": " + kind
                 + from.map(node -> " from " + node).orElse("")
                 + to.map(node -> " to " + node).orElse("")
-                + (local
-                        ? ", " + Plural.of(keys, "key") + ", " + bytes + " bytes, " + bytesPerSecond + " bytes/s"
-                        : "")
+                + (local ? ", " + Plural.of(keys, "key") + ", " + bytes + " bytes, " + bytesPerSecond + " bytes/s" : "")
                 + left.map(time -> ", " + time.toSeconds() + " s left").orElse("");
     }
 }

@@ -4,7 +4,6 @@ import io.whorl.BucketOperations;
 import io.whorl.Whorl;
 import io.whorl.api.BucketMismatchException;
 import io.whorl.api.BucketOptions;
-import io.whorl.internal.CountedNoun;
 import io.whorl.backup.bucket.BackupEntry;
 import io.whorl.backup.bucket.BucketWriter;
 import io.whorl.backup.bucket.EntryBatcher;
@@ -12,6 +11,7 @@ import io.whorl.backup.bucket.EntrySource;
 import io.whorl.backup.bucket.RegisterWriter;
 import io.whorl.backup.bucket.RequestRetrier;
 import io.whorl.backup.bucket.ValueLimit;
+import io.whorl.internal.CountedNoun;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -239,9 +239,10 @@ public final class Restore {
             if (writesRegisters || !saved.options().linearizable()) {
                 selected.add(i);
             } else if (bucket.isPresent()) {
-                throw new BackupException("bucket '" + saved.name() + "' has " + CountedNoun.of(saved.keys(), "register")
-                        + ". Registers are left out, because restoring them undoes the decisions that were made since"
-                        + " the backup. To restore them, use withRegisters(), or --registers");
+                throw new BackupException(
+                        "bucket '" + saved.name() + "' has " + CountedNoun.of(saved.keys(), "register")
+                                + ". Registers are left out, because restoring them undoes the decisions that were made since"
+                                + " the backup. To restore them, use withRegisters(), or --registers");
             }
         }
         return selected;

@@ -1,11 +1,11 @@
 package io.whorl.console;
 
-import io.whorl.internal.CountedNoun;
 import io.whorl.api.DataLoss;
 import io.whorl.api.Liveness;
 import io.whorl.api.Metrics;
 import io.whorl.api.NodeStatus;
 import io.whorl.api.Standing;
+import io.whorl.internal.CountedNoun;
 import io.whorl.internal.status.QuorumLoss;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -54,7 +54,10 @@ final class Jackson2Mapping<T> implements JsonMapping<T> {
 
     @Override
     public boolean hasDeclaredType(T value) {
-        return value != null && type.hasRawClass(value.getClass()) && !type.hasGenericTypes() && !type.isContainerType();
+        return value != null
+                && type.hasRawClass(value.getClass())
+                && !type.hasGenericTypes()
+                && !type.isContainerType();
     }
 
     private byte[] write(ObjectWriter chosen, Object value) {

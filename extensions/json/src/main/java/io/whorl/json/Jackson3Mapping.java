@@ -1,7 +1,13 @@
 package io.whorl.json;
 
-import tools.jackson.core.JsonParser;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JavaType;
@@ -10,12 +16,6 @@ import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.exc.InvalidDefinitionException;
 import tools.jackson.databind.exc.UnrecognizedPropertyException;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 
 /** Converts a type with a mapper of Jackson 3. */
 final class Jackson3Mapping<T> implements JsonMapping<T> {
@@ -54,7 +54,10 @@ final class Jackson3Mapping<T> implements JsonMapping<T> {
 
     @Override
     public boolean hasDeclaredType(T value) {
-        return value != null && type.hasRawClass(value.getClass()) && !type.hasGenericTypes() && !type.isContainerType();
+        return value != null
+                && type.hasRawClass(value.getClass())
+                && !type.hasGenericTypes()
+                && !type.isContainerType();
     }
 
     private byte[] write(ObjectWriter chosen, Object value) {

@@ -56,7 +56,8 @@ public final class JsonCodec<T> implements Codec<T> {
 
     private JsonCodec(ObjectMapper mapper, JavaType type) {
         this.mapping = new Jackson2Mapping<>(mapper, type);
-        this.check = new RoundTripCheck<>(mapping, mapper == DEFAULT_MAPPER ? JsonContent.EXACT_TEXT : JsonContent.ANY_TEXT);
+        this.check =
+                new RoundTripCheck<>(mapping, mapper == DEFAULT_MAPPER ? JsonContent.EXACT_TEXT : JsonContent.ANY_TEXT);
         this.keys = new JsonKeyCodec<>(mapping);
     }
 
@@ -89,8 +90,10 @@ public final class JsonCodec<T> implements Codec<T> {
                 .maxNumberLength(Integer.MAX_VALUE)
                 .maxNameLength(Integer.MAX_VALUE)
                 .build();
-        return JsonMapper.builder(
-                        JsonFactory.builder().streamReadConstraints(anyLength).enable(StreamReadFeature.USE_FAST_BIG_NUMBER_PARSER).build())
+        return JsonMapper.builder(JsonFactory.builder()
+                        .streamReadConstraints(anyLength)
+                        .enable(StreamReadFeature.USE_FAST_BIG_NUMBER_PARSER)
+                        .build())
                 .addModules(new JavaTimeModule(), new Jdk8Module())
                 .addModule(new SimpleModule().addDeserializer(BigInteger.class, new ExactBigIntegerDeserializer()))
                 .accessorNaming(new RecordComponentNaming())

@@ -99,7 +99,8 @@ enum JsonContent {
                 candidates.add(element);
             }
         }
-        for (int index : unpaired.values().stream().flatMap(Deque::stream).sorted().toList()) {
+        for (int index :
+                unpaired.values().stream().flatMap(Deque::stream).sorted().toList()) {
             Optional<List<String>> loss = removeCopyOf(original.get(index), candidates);
             if (loss.isPresent()) {
                 return Optional.of(prepend(index, loss.get()));

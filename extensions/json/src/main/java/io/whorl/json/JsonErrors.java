@@ -5,11 +5,13 @@ import java.util.List;
 
 /** The exceptions of the JSON codecs. They name the type and the position, but never quote a stored value. */
 final class JsonErrors {
-    static final String FRACTION = "The number has a fraction, which an integer would lose; use a BigDecimal or a double";
+    static final String FRACTION =
+            "The number has a fraction, which an integer would lose; use a BigDecimal or a double";
     static final String UNKNOWN_FIELD = "The type does not have this field. To ignore such fields, disable the mapper's"
             + " DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES";
 
-    private static final String OTHER_WRITER = "Another codec or an incompatible version of the type may have written them";
+    private static final String OTHER_WRITER =
+            "Another codec or an incompatible version of the type may have written them";
     private static final int MAX_PATH_CHARS = 80;
 
     private JsonErrors() {}

@@ -42,7 +42,6 @@ final class JsonNumbers {
             return false;
         }
         // The first condition avoids a huge power of ten for a number like 1e-999999999.
-        return number.precision() <= number.scale()
-                || new BigDecimal(number.toBigInteger()).compareTo(number) != 0;
+        return number.precision() <= number.scale() || new BigDecimal(number.toBigInteger()).compareTo(number) != 0;
     }
 }

@@ -26,7 +26,10 @@ class JsonKeyCodecTest {
 
     record RoomInWing(String house, int number, String wing) {}
 
-    record RoomInOptionalWing(String house, int number, @JsonInclude(JsonInclude.Include.NON_DEFAULT) String wing) {}
+    record RoomInOptionalWing(
+            String house,
+            int number,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) String wing) {}
 
     record House(String house) {}
 
@@ -61,12 +64,16 @@ class JsonKeyCodecTest {
         String name = "rooms-" + mapper;
         node.bucket(name, mapper.codec(Room.class), Codec.utf8()).put(new Room("A", 1), "alice");
 
-        assertThatThrownBy(() -> node.bucket(name, mapper.codec(RoomInWing.class), Codec.utf8()).scan().keys().toList())
+        assertThatThrownBy(() -> node.bucket(name, mapper.codec(RoomInWing.class), Codec.utf8())
+                        .scan()
+                        .keys()
+                        .toList())
                 .isInstanceOf(CodecException.class)
                 .cause()
                 .hasMessageContainingAll("would not find its entry", "@JsonInclude(NON_DEFAULT)");
 
-        Bucket<RoomInOptionalWing, String> rooms = node.bucket(name, mapper.codec(RoomInOptionalWing.class), Codec.utf8());
+        Bucket<RoomInOptionalWing, String> rooms =
+                node.bucket(name, mapper.codec(RoomInOptionalWing.class), Codec.utf8());
         RoomInOptionalWing room = new RoomInOptionalWing("A", 1, null);
         assertThat(rooms.scan().keys()).containsExactly(room);
         assertThat(rooms.get(room)).contains("alice");
@@ -75,7 +82,11 @@ class JsonKeyCodecTest {
     @ParameterizedTest
     @EnumSource
     void the_advice_also_works_for_a_new_number(MapperKind mapper) {
-        record HouseWithFloor(String house, @JsonInclude(JsonInclude.Include.NON_DEFAULT) int floor) {}
+        record HouseWithFloor(
+                String house,
+
+                @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+                int floor) {}
 
         assertThat(mapper.codec(HouseWithFloor.class).forKeys().encode(new HouseWithFloor("A", 0)))
                 .isEqualTo(mapper.codec(House.class).forKeys().encode(new House("A")));
@@ -86,7 +97,9 @@ class JsonKeyCodecTest {
         node.sets("booked", Codec.utf8(), JsonCodec.of(Room.class)).add("alice", new Room("A", 1));
         Sets<String, House> houses = node.sets("booked", Codec.utf8(), JsonCodec.of(House.class));
 
-        assertThatThrownBy(() -> houses.stream("alice").toList()).cause().hasMessageContaining("would not find its entry");
+        assertThatThrownBy(() -> houses.stream("alice").toList())
+                .cause()
+                .hasMessageContaining("would not find its entry");
     }
 
     @Test

@@ -50,7 +50,9 @@ class JsonNumbersTest {
 
     @Test
     void a_number_in_a_tree_keeps_its_digits() {
-        assertThat(read(MapperKind.DEFAULT, JsonNode.class, "[" + PRECISE + "]").get(0).decimalValue())
+        assertThat(read(MapperKind.DEFAULT, JsonNode.class, "[" + PRECISE + "]")
+                        .get(0)
+                        .decimalValue())
                 .isEqualTo(PRECISE);
     }
 

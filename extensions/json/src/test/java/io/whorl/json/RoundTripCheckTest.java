@@ -147,7 +147,9 @@ class RoundTripCheckTest {
         Square square = new Square();
         square.side = 3;
 
-        assertThat(mapper.roundTrip(Shape.class, square)).isInstanceOf(Square.class).hasFieldOrPropertyWithValue("side", 3);
+        assertThat(mapper.roundTrip(Shape.class, square))
+                .isInstanceOf(Square.class)
+                .hasFieldOrPropertyWithValue("side", 3);
         assertThat(mapper.roundTrip(Vehicle.class, new Vehicle() {}).plate).isEqualTo("B 1");
     }
 
@@ -188,7 +190,9 @@ class RoundTripCheckTest {
     void accepts_a_mapper_that_names_classes_as_caches_and_sessions_need() {
         ObjectMapper mapper = new ObjectMapper()
                 .activateDefaultTyping(
-                        BasicPolymorphicTypeValidator.builder().allowIfSubType("java.util.").build(),
+                        BasicPolymorphicTypeValidator.builder()
+                                .allowIfSubType("java.util.")
+                                .build(),
                         ObjectMapper.DefaultTyping.NON_FINAL);
         Codec<Object> codec = JsonCodec.of(mapper, Object.class);
 

@@ -1,13 +1,13 @@
 package io.whorl.internal.status;
 
 import io.whorl.api.BucketOptions;
-import io.whorl.internal.CountedNoun;
 import io.whorl.api.Liveness;
 import io.whorl.api.MemberStatus;
 import io.whorl.api.NodeStatus;
 import io.whorl.api.Quorums;
 import io.whorl.api.RingStatus;
 import io.whorl.core.ring.EffectiveQuorums;
+import io.whorl.internal.CountedNoun;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

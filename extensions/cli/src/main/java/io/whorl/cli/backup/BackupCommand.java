@@ -1,10 +1,10 @@
 package io.whorl.cli.backup;
 
 import io.whorl.WhorlClient;
-import io.whorl.internal.CountedNoun;
 import io.whorl.backup.Backup;
 import io.whorl.backup.BackupReport;
 import io.whorl.cli.command.ClusterCommand;
+import io.whorl.internal.CountedNoun;
 import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Command;

@@ -1,11 +1,11 @@
 package io.whorl.cli.backup;
 
 import io.whorl.WhorlClient;
-import io.whorl.internal.CountedNoun;
 import io.whorl.backup.Export;
 import io.whorl.cli.backup.RestoreCommand.TransferSummary;
 import io.whorl.cli.command.ClusterCommand;
 import io.whorl.cli.command.ExitCodeHandler.CommandRejectedException;
+import io.whorl.internal.CountedNoun;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

@@ -1,11 +1,11 @@
 package io.whorl.cli.backup;
 
 import io.whorl.WhorlClient;
-import io.whorl.internal.CountedNoun;
 import io.whorl.backup.Import;
 import io.whorl.backup.ImportReport;
 import io.whorl.backup.TextFormat;
 import io.whorl.cli.command.ClusterCommand;
+import io.whorl.internal.CountedNoun;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.util.OptionalLong;

@@ -1,10 +1,10 @@
 package io.whorl.cli.backup;
 
 import io.whorl.WhorlClient;
-import io.whorl.internal.CountedNoun;
 import io.whorl.backup.Restore;
 import io.whorl.cli.command.DestructiveCommand;
 import io.whorl.cli.command.ExitCodeHandler;
+import io.whorl.internal.CountedNoun;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedMap;

@@ -1,11 +1,11 @@
 package io.whorl.cli.cluster;
 
 import io.whorl.NodeOperations;
-import io.whorl.internal.CountedNoun;
 import io.whorl.api.DataLoss;
 import io.whorl.api.MemberStatus;
 import io.whorl.api.NodeStatus;
 import io.whorl.api.Standing;
+import io.whorl.internal.CountedNoun;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

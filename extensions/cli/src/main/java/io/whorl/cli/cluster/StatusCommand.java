@@ -2,13 +2,13 @@ package io.whorl.cli.cluster;
 
 import io.whorl.ClusterMember;
 import io.whorl.WhorlClient;
-import io.whorl.internal.CountedNoun;
 import io.whorl.api.MemberStatus;
 import io.whorl.api.NodeStatus;
 import io.whorl.api.WhorlException;
 import io.whorl.cli.command.ClusterCommand;
 import io.whorl.cli.command.ExitCodeHandler;
 import io.whorl.cli.command.TextTable;
+import io.whorl.internal.CountedNoun;
 import io.whorl.internal.status.QuorumLoss;
 import java.util.Collections;
 import java.util.Comparator;
