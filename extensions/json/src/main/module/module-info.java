@@ -4,6 +4,7 @@ open module io.whorl.json {
     requires com.fasterxml.jackson.datatype.jdk8;
     requires com.fasterxml.jackson.datatype.jsr310;
     requires transitive io.whorl;
+    requires static java.sql;
     requires static tools.jackson.databind;
 
     exports io.whorl.json;

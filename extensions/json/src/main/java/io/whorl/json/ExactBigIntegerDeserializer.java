@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.deser.std.NumberDeserializers;
 import java.io.IOException;
 import java.math.BigInteger;
 
-/** Rejects a number with a fraction. Jackson truncates it without a call that {@link Jackson2ExactParser} could reject. */
+/** Rejects a number with a fraction. Unlike {@link Jackson2ExactParser}, it also sees numbers that Jackson has buffered. */
 final class ExactBigIntegerDeserializer extends NumberDeserializers.BigIntegerDeserializer {
     private static final long serialVersionUID = 1L;
 

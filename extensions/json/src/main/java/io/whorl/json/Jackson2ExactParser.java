@@ -2,9 +2,11 @@ package io.whorl.json;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.InputCoercionException;
 import com.fasterxml.jackson.core.util.JsonParserDelegate;
 import java.io.IOException;
+import java.math.BigDecimal;
 
 /**
  * Keeps Jackson 2 from dropping digits. Where the type leaves the choice, as {@code Object} does, a number that no
@@ -14,6 +16,8 @@ import java.io.IOException;
  * {@code BigDecimal}, and disabling {@code ACCEPT_FLOAT_AS_INT} also rejects 19.0.
  */
 final class Jackson2ExactParser extends JsonParserDelegate {
+    /** The offset of the last number with a fraction that was read as a {@code BigDecimal}. */
+    private long fractionOffset = -1;
 
     Jackson2ExactParser(JsonParser parser) {
         super(parser);
@@ -31,17 +35,38 @@ final class Jackson2ExactParser extends JsonParserDelegate {
 
     @Override
     public Number getNumberValue() throws IOException {
-        return exceedsDouble() ? getDecimalValue() : super.getNumberValue();
+        return exceedsDouble() ? super.getDecimalValue() : super.getNumberValue();
     }
 
     /** Jackson calls this to buffer the properties that precede a type id. */
     @Override
     public Object getNumberValueDeferred() throws IOException {
-        return exceedsDouble() ? getDecimalValue() : super.getNumberValueDeferred();
+        return exceedsDouble() ? super.getDecimalValue() : super.getNumberValueDeferred();
     }
 
     private boolean exceedsDouble() throws IOException {
         return hasToken(JsonToken.VALUE_NUMBER_FLOAT) && !JsonNumbers.fitsDouble(getText());
+    }
+
+    @Override
+    public BigDecimal getDecimalValue() throws IOException {
+        BigDecimal number = super.getDecimalValue();
+        if (JsonNumbers.hasFraction(number)) {
+            fractionOffset = currentTokenLocation().getByteOffset();
+        }
+        return number;
+    }
+
+    /**
+     * Jackson asks for the limits between reading a {@code BigDecimal} and truncating it to a {@code BigInteger}. No other
+     * call reveals that conversion, and the application's mapper cannot be given another deserializer.
+     */
+    @Override
+    public StreamReadConstraints streamReadConstraints() {
+        if (fractionOffset >= 0 && fractionOffset == currentTokenLocation().getByteOffset()) {
+            throw new NumberFormatException(JsonErrors.FRACTION);
+        }
+        return super.streamReadConstraints();
     }
 
     @Override

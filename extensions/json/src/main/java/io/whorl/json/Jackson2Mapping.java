@@ -23,13 +23,18 @@ import java.util.Objects;
 final class Jackson2Mapping<T> implements JsonMapping<T> {
     private final JavaType type;
     private final ObjectWriter writer;
-    private final ObjectWriter untypedWriter;
+    private final ObjectWriter typedInspector;
+    private final ObjectWriter untypedInspector;
+    private final boolean inspectsHiddenFields;
     private final ObjectReader reader;
 
-    Jackson2Mapping(ObjectMapper mapper, JavaType type) {
+    /** @param inspector the mapper for {@link #writeAllProperties}: the same one, or a copy with {@link HiddenFields} */
+    Jackson2Mapping(ObjectMapper mapper, ObjectMapper inspector, JavaType type) {
         this.type = type;
         this.writer = mapper.writerFor(type);
-        this.untypedWriter = mapper.writer();
+        this.typedInspector = inspector.writerFor(type);
+        this.untypedInspector = inspector.writer();
+        this.inspectsHiddenFields = inspector != mapper;
         this.reader = mapper.readerFor(type);
     }
 
@@ -45,15 +50,37 @@ final class Jackson2Mapping<T> implements JsonMapping<T> {
 
     @Override
     public byte[] writeAllProperties(T value) {
-        if (hasDeclaredType(value)) {
-            return write(value);
-        }
-        // For an array, the mapper would reuse the serializer that it has cached for the declared type.
-        return write(untypedWriter, value instanceof Object[] array ? Arrays.asList(array) : value);
+        return write(inspectorFor(value), withoutArray(value));
     }
 
     @Override
-    public boolean hasDeclaredType(T value) {
+    public boolean writesAllProperties(T value) {
+        return !inspectsHiddenFields && hasDeclaredType(value);
+    }
+
+    @Override
+    public boolean fillCaches(T value) {
+        if (!inspectsHiddenFields) {
+            return false;
+        }
+        try {
+            inspectorFor(value).withAttribute(HiddenFields.FILL_CACHES, true).writeValueAsBytes(withoutArray(value));
+            return true;
+        } catch (JsonProcessingException notData) {
+            return false;
+        }
+    }
+
+    private ObjectWriter inspectorFor(T value) {
+        return hasDeclaredType(value) ? typedInspector : untypedInspector;
+    }
+
+    /** For an array, the mapper would reuse the serializer that it has cached for the declared type. */
+    private static Object withoutArray(Object value) {
+        return value instanceof Object[] array ? Arrays.asList(array) : value;
+    }
+
+    private boolean hasDeclaredType(T value) {
         return value != null
                 && type.hasRawClass(value.getClass())
                 && !type.hasGenericTypes()

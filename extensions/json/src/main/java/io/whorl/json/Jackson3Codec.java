@@ -1,9 +1,9 @@
 package io.whorl.json;
 
 import io.whorl.api.Codec;
+import java.lang.reflect.Type;
 import java.util.Objects;
 import tools.jackson.core.type.TypeReference;
-import tools.jackson.databind.JavaType;
 import tools.jackson.databind.ObjectMapper;
 
 /**
@@ -20,22 +20,22 @@ public final class Jackson3Codec<T> implements Codec<T> {
     private final RoundTripCheck<T> check;
     private final Codec<T> keys;
 
-    private Jackson3Codec(ObjectMapper mapper, JavaType type) {
-        this.mapping = new Jackson3Mapping<>(mapper, type);
-        this.check = new RoundTripCheck<>(mapping, JsonContent.ANY_TEXT);
+    private Jackson3Codec(ObjectMapper mapper, Type type) {
+        this.mapping = new Jackson3Mapping<>(mapper, mapper.constructType(type));
+        this.check = new RoundTripCheck<>(mapping, JsonContent.ANY_TEXT, type);
         this.keys = new JsonKeyCodec<>(mapping);
     }
 
     /** Returns a codec for a class. */
     public static <T> Jackson3Codec<T> of(ObjectMapper mapper, Class<T> type) {
         Objects.requireNonNull(mapper, "mapper");
-        return new Jackson3Codec<>(mapper, mapper.constructType(Objects.requireNonNull(type, "type")));
+        return new Jackson3Codec<>(mapper, Objects.requireNonNull(type, "type"));
     }
 
     /** Returns a codec for a generic type. */
     public static <T> Jackson3Codec<T> of(ObjectMapper mapper, TypeReference<T> type) {
         Objects.requireNonNull(mapper, "mapper");
-        return new Jackson3Codec<>(mapper, mapper.constructType(Objects.requireNonNull(type, "type")));
+        return new Jackson3Codec<>(mapper, Objects.requireNonNull(type, "type").getType());
     }
 
     @Override

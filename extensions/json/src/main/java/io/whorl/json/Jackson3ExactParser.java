@@ -1,12 +1,16 @@
 package io.whorl.json;
 
+import java.math.BigDecimal;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
+import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.exc.InputCoercionException;
 import tools.jackson.core.util.JsonParserDelegate;
 
 /** Does for Jackson 3 what {@link Jackson2ExactParser} does for Jackson 2. */
 final class Jackson3ExactParser extends JsonParserDelegate {
+    /** The offset of the last number with a fraction that was read as a {@code BigDecimal}. */
+    private long fractionOffset = -1;
 
     Jackson3ExactParser(JsonParser parser) {
         super(parser);
@@ -24,17 +28,38 @@ final class Jackson3ExactParser extends JsonParserDelegate {
 
     @Override
     public Number getNumberValue() {
-        return exceedsDouble() ? getDecimalValue() : super.getNumberValue();
+        return exceedsDouble() ? super.getDecimalValue() : super.getNumberValue();
     }
 
     /** Jackson calls this to buffer the properties that precede a type id. */
     @Override
     public Object getNumberValueDeferred() {
-        return exceedsDouble() ? getDecimalValue() : super.getNumberValueDeferred();
+        return exceedsDouble() ? super.getDecimalValue() : super.getNumberValueDeferred();
     }
 
     private boolean exceedsDouble() {
         return hasToken(JsonToken.VALUE_NUMBER_FLOAT) && !JsonNumbers.fitsDouble(getString());
+    }
+
+    @Override
+    public BigDecimal getDecimalValue() {
+        BigDecimal number = super.getDecimalValue();
+        if (JsonNumbers.hasFraction(number)) {
+            fractionOffset = currentTokenLocation().getByteOffset();
+        }
+        return number;
+    }
+
+    /**
+     * Jackson asks for the limits between reading a {@code BigDecimal} and truncating it to a {@code BigInteger}. No other
+     * call reveals that conversion, and the application's mapper cannot be given another deserializer.
+     */
+    @Override
+    public StreamReadConstraints streamReadConstraints() {
+        if (fractionOffset >= 0 && fractionOffset == currentTokenLocation().getByteOffset()) {
+            throw new NumberFormatException(JsonErrors.FRACTION);
+        }
+        return super.streamReadConstraints();
     }
 
     @Override

@@ -45,7 +45,7 @@ final class Jackson3Mapping<T> implements JsonMapping<T> {
 
     @Override
     public byte[] writeAllProperties(T value) {
-        if (hasDeclaredType(value)) {
+        if (writesAllProperties(value)) {
             return write(value);
         }
         // For an array, the mapper would reuse the serializer that it has cached for the declared type.
@@ -53,7 +53,7 @@ final class Jackson3Mapping<T> implements JsonMapping<T> {
     }
 
     @Override
-    public boolean hasDeclaredType(T value) {
+    public boolean writesAllProperties(T value) {
         return value != null
                 && type.hasRawClass(value.getClass())
                 && !type.hasGenericTypes()

@@ -14,6 +14,7 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import io.whorl.api.Codec;
+import java.lang.reflect.Type;
 import java.math.BigInteger;
 import java.util.Objects;
 
@@ -31,13 +32,16 @@ import java.util.Objects;
  * it does not know when it writes a value back.
  *
  * <p>Of a record, the default mapper stores the components, and ignores other methods that are named like getters. A
- * bean's property must be a public field, or have a getter and either a setter or a field of the same name. Other fields
- * are not restored.
+ * bean's property must be a public field, or have a getter and either a setter or a field of the same name. The default
+ * mapper rejects a value if any other field would come back with other content. Exempt are fields that are static,
+ * transient or annotated for Jackson, and caches: fields with "cache" in their name, or that a getter, a method of the
+ * same name, {@code hashCode} or {@code toString} fills. A {@code java.sql.Timestamp} keeps its nanoseconds, except in a
+ * key or with {@code @JsonFormat}.
  *
  * <p>With any mapper, the codec reads each value back before it is stored. It rejects a value that Jackson cannot read,
  * or that would lose a property, as a subclass does without {@code @JsonTypeInfo}. A decimal number in an {@code Object}
  * or a {@code Number} is read as a {@code Double} if that keeps its digits, and otherwise as a {@code BigDecimal}. A
- * stored number with a fraction is not read as an {@code int} or a {@code long}.
+ * stored number with a fraction is not read as an {@code int}, a {@code long} or a {@code BigInteger}.
  *
  * <p>The codec can encode keys if equal keys have the same JSON. That is true of records of strings and numbers, but not
  * of sets and maps, whose order may differ. Any change of a key's type changes that JSON, except a new component with
@@ -48,17 +52,28 @@ import java.util.Objects;
  * @see Jackson3Codec
  */
 public final class JsonCodec<T> implements Codec<T> {
-    private static final ObjectMapper DEFAULT_MAPPER = defaultMapper();
+    /** Lacks {@link ExactTimestamps}, because other bytes would not find the stored keys. */
+    private static final ObjectMapper KEY_MAPPER = defaultMapper();
+
+    private static final ObjectMapper DEFAULT_MAPPER = valueMapper();
+    private static final ObjectMapper INSPECTOR =
+            valueMapper().registerModule(new SimpleModule("inspector").setSerializerModifier(new HiddenFields()));
 
     private final JsonMapping<T> mapping;
     private final RoundTripCheck<T> check;
     private final Codec<T> keys;
 
-    private JsonCodec(ObjectMapper mapper, JavaType type) {
-        this.mapping = new Jackson2Mapping<>(mapper, type);
-        this.check =
-                new RoundTripCheck<>(mapping, mapper == DEFAULT_MAPPER ? JsonContent.EXACT_TEXT : JsonContent.ANY_TEXT);
-        this.keys = new JsonKeyCodec<>(mapping);
+    private JsonCodec(ObjectMapper mapper, Type declared) {
+        JavaType type = mapper.constructType(declared);
+        if (mapper == DEFAULT_MAPPER) {
+            this.mapping = new Jackson2Mapping<>(mapper, INSPECTOR, type);
+            this.check = new RoundTripCheck<>(mapping, JsonContent.EXACT_TEXT, declared);
+            this.keys = new JsonKeyCodec<>(new Jackson2Mapping<>(KEY_MAPPER, KEY_MAPPER, type));
+        } else {
+            this.mapping = new Jackson2Mapping<>(mapper, mapper, type);
+            this.check = new RoundTripCheck<>(mapping, JsonContent.ANY_TEXT, declared);
+            this.keys = new JsonKeyCodec<>(mapping);
+        }
     }
 
     /** Returns a codec for a class, with the default mapper. */
@@ -74,13 +89,18 @@ public final class JsonCodec<T> implements Codec<T> {
     /** Returns a codec for a class. The mapper's configuration applies unchanged, also to unknown fields. */
     public static <T> JsonCodec<T> of(ObjectMapper mapper, Class<T> type) {
         Objects.requireNonNull(mapper, "mapper");
-        return new JsonCodec<>(mapper, mapper.constructType(Objects.requireNonNull(type, "type")));
+        return new JsonCodec<>(mapper, Objects.requireNonNull(type, "type"));
     }
 
     /** Returns a codec for a generic type. The mapper's configuration applies unchanged, also to unknown fields. */
     public static <T> JsonCodec<T> of(ObjectMapper mapper, TypeReference<T> type) {
         Objects.requireNonNull(mapper, "mapper");
-        return new JsonCodec<>(mapper, mapper.constructType(Objects.requireNonNull(type, "type")));
+        return new JsonCodec<>(mapper, Objects.requireNonNull(type, "type").getType());
+    }
+
+    private static ObjectMapper valueMapper() {
+        boolean hasTimestamps = ModuleLayer.boot().findModule("java.sql").isPresent();
+        return hasTimestamps ? defaultMapper().registerModule(ExactTimestamps.module()) : defaultMapper();
     }
 
     private static ObjectMapper defaultMapper() {

@@ -1,5 +1,6 @@
 package io.whorl.json;
 
+import java.lang.reflect.Type;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -8,26 +9,42 @@ import java.util.Optional;
  * Reads each value back before it is stored. Jackson writes much that it cannot read, or reads only in part, and the
  * type does not tell: a list of an abstract type is readable while it is empty.
  *
- * <p>The check compares the JSON of the value with the JSON of what was read. It cannot use {@code equals}, which a
- * class may lack or base on an id. It thus also accepts whatever the application has told Jackson to ignore.
+ * <p>The check compares the JSON of the value with the JSON of what was read. It thus also accepts whatever the
+ * application has told Jackson to ignore. It trusts {@code equals}, which a class may lack or base on an id, only for
+ * {@link ValueTypes}.
  */
-record RoundTripCheck<T>(JsonMapping<T> mapping, JsonContent content) {
+record RoundTripCheck<T>(JsonMapping<T> mapping, JsonContent content, boolean hasCompleteEquals) {
+
+    RoundTripCheck(JsonMapping<T> mapping, JsonContent content, Type type) {
+        this(mapping, content, ValueTypes.hasCompleteEquals(type));
+    }
 
     /** Returns the JSON of a value, or throws if the value would not be read back whole. */
     byte[] write(T value) {
         byte[] json = mapping.write(value);
         T copy = readBack(mapping, json);
-        byte[] original = mapping.hasDeclaredType(value) ? json : describe(value);
-        byte[] restored = describe(copy);
-        if (!Arrays.equals(original, restored)) {
-            // A getter may compute its result from the clock. Only what is the same before and after is content.
-            Object stable = JsonContent.commonPart(mapping.parse(original), mapping.parse(describe(value)));
-            Optional<List<String>> loss = content.findLoss(stable, mapping.parse(restored));
-            if (loss.isPresent()) {
-                throw JsonErrors.incomplete(mapping.typeName(), loss.get());
-            }
+        if (hasCompleteEquals && copy.equals(value)) {
+            return json;
+        }
+        byte[] original = mapping.writesAllProperties(value) ? json : describe(value);
+        Optional<List<String>> loss = findLoss(value, original, copy);
+        if (loss.isPresent() && mapping.fillCaches(value) && mapping.fillCaches(copy)) {
+            loss = findLoss(value, describe(value), copy);
+        }
+        if (loss.isPresent()) {
+            throw JsonErrors.incomplete(mapping.typeName(), loss.get());
         }
         return json;
+    }
+
+    private Optional<List<String>> findLoss(T value, byte[] original, T copy) {
+        byte[] restored = describe(copy);
+        if (Arrays.equals(original, restored)) {
+            return Optional.empty();
+        }
+        // A getter may compute its result from the clock. Only what is the same before and after is content.
+        Object stable = JsonContent.commonPart(mapping.parse(original), mapping.parse(describe(value)));
+        return content.findLoss(stable, mapping.parse(restored));
     }
 
     /** Reads JSON that was just written. */

@@ -75,7 +75,7 @@ class JsonNumbersTest {
     @ParameterizedTest
     @EnumSource
     void a_fraction_is_not_read_as_an_integer(MapperKind mapper) {
-        for (String field : List.of("b", "s", "i", "boxed", "l", "array", "maybe")) {
+        for (String field : List.of("b", "s", "i", "boxed", "l", "big", "array", "maybe")) {
             String json = "{\"" + field + "\":" + (field.equals("array") ? "[19.99]" : "19.99") + "}";
             assertThatThrownBy(() -> read(mapper, Whole.class, json), field)
                     .hasMessageContainingAll(" at /" + field, "has a fraction")
@@ -83,10 +83,14 @@ class JsonNumbersTest {
         }
     }
 
-    @Test
-    void the_default_mapper_does_not_read_a_fraction_as_a_big_integer() {
-        assertThatThrownBy(() -> read(MapperKind.DEFAULT, Whole.class, "{\"big\":19.99}"))
-                .hasMessageContainingAll(" at /big", "has a fraction");
+    @ParameterizedTest
+    @EnumSource
+    void a_big_integer_rejects_only_its_own_fraction(MapperKind mapper) {
+        record Mixed(BigDecimal price, BigInteger count) {}
+
+        assertThat(read(mapper, Mixed.class, "{\"price\":19.99,\"count\":2.0}"))
+                .isEqualTo(new Mixed(new BigDecimal("19.99"), BigInteger.TWO));
+        assertThatThrownBy(() -> read(mapper, BigInteger.class, "19.99")).hasMessageContaining("has a fraction");
     }
 
     @ParameterizedTest

@@ -8,6 +8,9 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.core.JsonEncoding;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.jsontype.BasicPolymorphicTypeValidator;
@@ -15,6 +18,8 @@ import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.api.CodecException;
 import io.whorl.testkit.TestCluster;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.math.BigInteger;
 import java.time.OffsetDateTime;
 import java.util.Arrays;
@@ -161,6 +166,52 @@ class RoundTripCheckTest {
 
         assertThatThrownBy(() -> mapper.codec(Wallet.class).encode(wallet))
                 .hasMessageContainingAll(" at /balance", "add a setter");
+    }
+
+    record Revision(int id, int number) {
+        Revision {
+            number++;
+        }
+    }
+
+    record RevisionById(int id, Revision revision) {
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof RevisionById that && id == that.id;
+        }
+
+        @Override
+        public int hashCode() {
+            return id;
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void rejects_a_record_that_changes_when_it_is_read_whatever_its_equals_says(MapperKind mapper) {
+        Revision revision = new Revision(1, 1);
+
+        assertThatThrownBy(() -> mapper.codec(Revision.class).encode(revision)).hasMessageContaining(" at /number");
+        assertThatThrownBy(() -> mapper.codec(RevisionById.class).encode(new RevisionById(1, revision)))
+                .hasMessageContaining(" at /revision/number");
+    }
+
+    @Test
+    void writes_a_record_of_values_once() {
+        AtomicLong writes = new AtomicLong();
+        ObjectMapper counting = new ObjectMapper(new JsonFactory() {
+            private static final long serialVersionUID = 1L;
+
+            @Override
+            public JsonGenerator createGenerator(OutputStream out, JsonEncoding encoding) throws IOException {
+                writes.incrementAndGet();
+                return super.createGenerator(out, encoding);
+            }
+        });
+
+        JsonCodec.of(counting, new TypeReference<List<Cat>>() {}).encode(List.of(new Cat("Tom")));
+
+        assertThat(writes).hasValue(1);
     }
 
     @Test

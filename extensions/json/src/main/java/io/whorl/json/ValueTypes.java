@@ -1,0 +1,68 @@
+package io.whorl.json;
+
+import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+
+/** Recognizes the types whose {@code equals} compares all content: scalars, and records and collections of them. */
+final class ValueTypes {
+    private static final Set<Type> CONTAINERS = Set.of(List.class, Set.class, Map.class, Optional.class);
+    private static final Set<Class<?>> SCALARS = Set.of(
+            String.class,
+            Boolean.class,
+            Character.class,
+            Byte.class,
+            Short.class,
+            Integer.class,
+            Long.class,
+            Float.class,
+            Double.class,
+            BigInteger.class,
+            BigDecimal.class,
+            UUID.class);
+
+    private ValueTypes() {}
+
+    static boolean hasCompleteEquals(Type type) {
+        return hasCompleteEquals(type, new HashSet<>());
+    }
+
+    private static boolean hasCompleteEquals(Type type, Set<Class<?>> visited) {
+        if (type instanceof ParameterizedType generic) {
+            return CONTAINERS.contains(generic.getRawType())
+                    && Arrays.stream(generic.getActualTypeArguments())
+                            .allMatch(argument -> hasCompleteEquals(argument, visited));
+        }
+        if (!(type instanceof Class<?> plain)) {
+            return false;
+        }
+        if (plain.isRecord()) {
+            return !visited.add(plain)
+                    || hasImplicitEquals(plain)
+                            && Arrays.stream(plain.getRecordComponents())
+                                    .allMatch(component -> hasCompleteEquals(component.getGenericType(), visited));
+        }
+        return plain.isPrimitive()
+                || plain.isEnum()
+                || SCALARS.contains(plain)
+                || plain.getPackageName().equals("java.time");
+    }
+
+    /** The compiler declares its {@code equals} final, which an author has no reason to do in a final class. */
+    private static boolean hasImplicitEquals(Class<?> record) {
+        try {
+            return Modifier.isFinal(record.getMethod("equals", Object.class).getModifiers());
+        } catch (NoSuchMethodException e) {
+            throw new AssertionError("every class has equals", e);
+        }
+    }
+}
