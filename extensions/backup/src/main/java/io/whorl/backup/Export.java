@@ -1,8 +1,12 @@
 package io.whorl.backup;
 
 import io.whorl.BucketOperations;
+import io.whorl.NodeOperations;
 import io.whorl.api.BucketOptions;
+import io.whorl.api.DataLoss;
+import io.whorl.api.WhorlException;
 import io.whorl.backup.bucket.BucketReader;
+import io.whorl.backup.bucket.ClusterNodes;
 import io.whorl.backup.bucket.EntrySource;
 import io.whorl.backup.text.EntryWriter;
 import io.whorl.backup.text.TextLayout;
@@ -16,10 +20,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.zip.GZIPOutputStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Exports a bucket to a CSV or JSON Lines file for use by people and other programs. Immutable.
@@ -32,6 +41,8 @@ import java.util.zip.GZIPOutputStream;
  * covers all buckets.
  */
 public final class Export {
+    private static final Logger LOG = LoggerFactory.getLogger(Export.class);
+
     private final BucketOperations cluster;
     private final Optional<TextFormat> format;
     private final boolean base64;
@@ -69,7 +80,8 @@ public final class Export {
 
     /**
      * Exports a bucket and waits for the export to finish. The file appears under its name only once it is complete.
-     * If the name ends in {@code .gz}, the file is compressed with gzip.
+     * If the name ends in {@code .gz}, the file is compressed with gzip. If the cluster reports a loss of the
+     * bucket's data that is not yet accepted, a warning is logged; a client needs the right to watch for that.
      *
      * @return the number of exported keys
      * @throws BackupException if the bucket does not exist or has registers, the file already exists, or a key or value is not UTF-8
@@ -108,9 +120,33 @@ public final class Export {
             }
             DurableFiles.finish(file);
             DurableFiles.syncParentDirectory(file);
+            warnOfLostData(name);
             return keys;
         } catch (IOException e) {
             throw new UncheckedIOException("the export to " + file + " failed: " + e, e);
+        }
+    }
+
+    /** Asks all members, because one that joined after a loss may not know of it. */
+    private void warnOfLostData(String name) {
+        Map<List<String>, DataLoss> lossesByHolders = new LinkedHashMap<>();
+        for (NodeOperations node : listOrEmpty(() -> ClusterNodes.of(cluster))) {
+            listOrEmpty(() -> node.status().lost()).stream()
+                    .filter(loss -> loss.bucket().equals(name))
+                    .forEach(loss -> lossesByHolders.putIfAbsent(loss.holders(), loss));
+        }
+        for (DataLoss loss : lossesByHolders.values()) {
+            LOG.warn("The export lacks data that the cluster has lost; keep the older exports and backups. {}", loss);
+        }
+    }
+
+    /** An export needs only the right to read its bucket, and a finished one must not fail for lack of a status. */
+    private static <T> List<T> listOrEmpty(Supplier<List<T>> request) {
+        try {
+            return request.get();
+        } catch (WhorlException e) {
+            LOG.debug("The export cannot ask a member for lost data: {}", e.getMessage());
+            return List.of();
         }
     }
 

@@ -233,6 +233,28 @@ class SourceLossTest {
     }
 
     @Test
+    void an_export_warns_of_a_loss_in_its_bucket_until_it_is_accepted(@TempDir Path files) {
+        try (TestCluster source = sourceWithOneReplica()) {
+            source.node(0).bucket("carts", Codec.utf8(), Codec.utf8()).put("alice", "book");
+            loseOneNode(source);
+            String warning = "The export lacks data";
+
+            assertThat(StderrCapture.during(() -> Export.of(source.client()).bucket("orders", files.resolve("1.csv"))))
+                    .containsOnlyOnce(warning)
+                    .contains("bucket 'orders'");
+            Export export = Export.of(source.node(0));
+            assertThat(StderrCapture.during(() -> export.bucket("orders", files.resolve("2.csv"))))
+                    .contains(warning);
+            assertThat(StderrCapture.during(() -> export.bucket("carts", files.resolve("3.csv"))))
+                    .doesNotContain(warning);
+
+            source.node(0).acceptLoss("orders", OptionalInt.empty());
+            assertThat(StderrCapture.during(() -> export.bucket("orders", files.resolve("4.csv"))))
+                    .doesNotContain(warning);
+        }
+    }
+
+    @Test
     void prune_keeps_the_last_backup_from_before_a_loss_and_a_restore_points_to_it(@TempDir Path backups) {
         try (TestCluster source = sourceWithOneReplica()) {
             Backup.of(source.node(0)).to(backups.resolve("1"));
