@@ -207,7 +207,7 @@ public final class Backup {
         }
         planner.recordLostData(plan);
         BackupManifest manifest =
-                new BackupManifest(plan.begun(), Instant.now(), plan.hintsHeld(), saved, plan.since());
+                new BackupManifest(plan.begun(), Instant.now(), plan.hintsHeld(), saved, plan.since(), plan.cluster());
         manifest.write(directory, BackupManifest.FINISHED);
         OriginFile.delete(directory);
         return report(manifest);

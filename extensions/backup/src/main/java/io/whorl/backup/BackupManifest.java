@@ -31,13 +31,15 @@ import java.util.zip.CRC32C;
  * @param hintsHeld the number of hints that the node held when the backup started
  * @param buckets the saved buckets; a bucket's index in this list determines its folder name
  * @param since for a differential backup, the full backup that contains the unchanged values
+ * @param cluster the id of the cluster; empty if it had no bucket, or an earlier release made the backup
  */
 record BackupManifest(
         Instant begun,
         Instant ended,
         long hintsHeld,
         List<SavedBucket> buckets,
-        Optional<FullBackup.BaseReference> since) {
+        Optional<FullBackup.BaseReference> since,
+        Optional<String> cluster) {
     static final String PLAN = "plan";
     static final String FINISHED = "manifest";
     private static final String HEADER = "whorl-backup 1";
@@ -50,6 +52,7 @@ record BackupManifest(
     private static final String REGISTERS_HEADER = "whorl-backup 3";
 
     private static final int POSITIONAL_FIELDS = 12;
+    private static final String CLUSTER = " cluster=";
     private static final String MAX_BYTES = "max-bytes=";
     private static final String KEEP_CHANGES = "keep-changes=";
 
@@ -74,14 +77,18 @@ record BackupManifest(
     /** Writes the manifest atomically and durably. */
     void write(Path directory, String name) throws IOException {
         Path file = directory.resolve(name);
-        Files.writeString(DurableFiles.temporaryPath(file), text() + "checksum " + id() + "\n");
+        String text = text(cluster);
+        Files.writeString(DurableFiles.temporaryPath(file), text + "checksum " + checksum(text) + "\n");
         DurableFiles.finish(file);
         DurableFiles.syncParentDirectory(file);
     }
 
-    /** Returns an id that distinguishes this backup from others: the checksum of the manifest's text. */
+    /**
+     * Returns an id that distinguishes this backup from others: the checksum of the manifest's text without the cluster.
+     * Earlier releases ignore that field, and must compute the same id.
+     */
     String id() {
-        return checksum(text());
+        return checksum(text(Optional.empty()));
     }
 
     private String header() {
@@ -98,10 +105,12 @@ record BackupManifest(
         return options.counters() ? "counters" : "values";
     }
 
-    private String text() {
+    private String text(Optional<String> clusterId) {
         StringBuilder text = new StringBuilder(header()).append('\n');
         text.append("begun ").append(begun).append("\nended ").append(ended).append("\nhints ");
-        text.append(hintsHeld).append('\n');
+        text.append(hintsHeld)
+                .append(clusterId.map(id -> CLUSTER + id).orElse(""))
+                .append('\n');
         since.ifPresent(full -> text.append("since " + full.id() + " " + full.path() + "\n"));
         for (SavedBucket bucket : buckets) {
             BucketOptions options = bucket.options();
@@ -219,7 +228,8 @@ record BackupManifest(
                 Instant.parse(lines[2].split(" ")[1]),
                 Long.parseLong(lines[3].split(" ")[1]),
                 buckets,
-                since);
+                since,
+                Arrays.stream(lines[3].split(CLUSTER)).skip(1).findFirst());
     }
 
     private static BucketOptions options(String[] fields) {

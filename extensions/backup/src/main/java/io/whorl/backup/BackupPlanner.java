@@ -90,11 +90,16 @@ final class BackupPlanner {
         boolean resumes = unfinished.isPresent() && keepOrDiscardParts(unfinished.get());
         Instant begun = resumes ? unfinished.get().begun() : Instant.now();
         BackupManifest plan = new BackupManifest(
-                begun, begun, resumes ? unfinished.get().hintsHeld() : hintsHeld(), buckets, reference);
+                begun, begun, resumes ? unfinished.get().hintsHeld() : hintsHeld(), buckets, reference, clusterId());
         plan.write(directory, BackupManifest.PLAN);
         OriginFile.write(directory, ids);
         recordLostData(plan);
         return plan;
+    }
+
+    /** Returns the id of the cluster, which is the part of every bucket's id before the hyphen. */
+    private Optional<String> clusterId() {
+        return ids.values().stream().findFirst().map(id -> id.split("-", 2)[0]);
     }
 
     /** Returns the plan's entries for the buckets. Fails if one is missing, or does not fit the full backup. */

@@ -59,6 +59,10 @@ public final class Prune {
      * backups that a remaining backup depends on, and files that are not part of a backup. If the newest backup was
      * made while the cluster reported a loss of data, the last intact backup from before that loss is kept too.
      *
+     * <p>The last intact backup of every other cluster is kept and logged until it is deleted by hand, because the
+     * newer backups may be those of a cluster that was rebuilt empty. A backup that does not record its cluster counts
+     * as another cluster's if it has more than twice as many keys as the newest backup.
+     *
      * @param newest the number of backups to keep, at least 1
      * @return the directories of the backups that this call deleted, oldest first
      * @throws BackupException if there are more than {@code newest} backups and all are damaged, or if a later version
@@ -84,9 +88,6 @@ public final class Prune {
             throw new UncheckedIOException("old backups in " + parent + " could not be deleted: " + e, e);
         }
     }
-
-    /** A backup in the parent directory. For an unfinished backup, {@code manifest} is its plan. */
-    private record StoredBackup(Path directory, BackupManifest manifest, boolean finished, boolean link) {}
 
     /** Returns the backups, the oldest first. */
     private List<StoredBackup> list() throws IOException {
@@ -133,15 +134,11 @@ public final class Prune {
         }
         // Copies of one backup count once.
         Set<String> intact = new HashSet<>();
-        Set<String> unrecovered = new HashSet<>();
+        List<StoredBackup> kept = new ArrayList<>();
         while (!backups.isEmpty() && intact.size() < count) {
             StoredBackup backup = backups.remove(backups.size() - 1);
-            if (isIntact(backup)) {
-                Set<String> losses = LossFile.read(backup.directory());
-                if (intact.isEmpty()) {
-                    unrecovered.addAll(losses);
-                }
-                unrecovered.retainAll(losses);
+            if (backup.isIntact()) {
+                kept.add(backup);
                 intact.add(backup.manifest().id());
             }
         }
@@ -149,39 +146,8 @@ public final class Prune {
             throw new BackupException("none of the backups in " + parent
                     + " can be restored, so nothing was deleted; create a new full backup");
         }
-        keepLastCopies(backups, unrecovered);
+        backups.removeAll(LastCopies.among(backups, kept));
         return backups;
-    }
-
-    /** Removes from {@code old}, for each loss, the newest intact backup that does not suffer from it. */
-    private static void keepLastCopies(List<StoredBackup> old, Set<String> unrecovered) throws IOException {
-        for (int i = old.size() - 1; i >= 0 && !unrecovered.isEmpty(); i--) {
-            StoredBackup backup = old.get(i);
-            Set<String> losses = LossFile.read(backup.directory());
-            if (!losses.containsAll(unrecovered) && isIntact(backup)) {
-                LOG.warn(
-                        "Prune keeps {}, because the newer backups lack data that the cluster has lost. It is kept"
-                                + " until the loss is accepted, and another backup is made",
-                        backup.directory());
-                unrecovered.retainAll(losses);
-                old.remove(i);
-            }
-        }
-    }
-
-    private static boolean isIntact(StoredBackup backup) {
-        try {
-            Backup.verify(backup.directory());
-            return true;
-        } catch (BackupException e) {
-            LOG.warn("Prune does not count {}, which cannot be restored: {}", backup.directory(), e.getMessage());
-        } catch (UncheckedIOException e) {
-            // Another prune that keeps fewer backups may be deleting this one.
-            if (!(e.getCause() instanceof NoSuchFileException)) {
-                throw e;
-            }
-        }
-        return false;
     }
 
     private static boolean isDatedInFuture(StoredBackup backup) {

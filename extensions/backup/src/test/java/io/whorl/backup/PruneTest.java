@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -77,7 +78,13 @@ class PruneTest {
         BackupManifest manifest =
                 BackupManifest.read(future, BackupManifest.FINISHED).orElseThrow();
         Instant nextMonth = Instant.now().plus(Duration.ofDays(30));
-        new BackupManifest(nextMonth, nextMonth, manifest.hintsHeld(), manifest.buckets(), manifest.since())
+        new BackupManifest(
+                        nextMonth,
+                        nextMonth,
+                        manifest.hintsHeld(),
+                        manifest.buckets(),
+                        manifest.since(),
+                        manifest.cluster())
                 .write(future, BackupManifest.FINISHED);
         Path old = full("2");
         Path newest = full("3");
@@ -188,6 +195,117 @@ class PruneTest {
 
         assertThat(Prune.in(backups).keep(1)).isEmpty();
         assertRestorable(Files.createSymbolicLink(root.resolve("elsewhere"), latest));
+    }
+
+    private void rebuildCluster() {
+        node.close();
+        node = Whorl.builder().partitions(1).start();
+    }
+
+    /** Rewrites the manifest as a release that does not record the cluster writes it. */
+    private static void forgetCluster(Path backup) throws IOException {
+        BackupManifest saved = Backup.readFinishedManifest(backup);
+        new BackupManifest(
+                        saved.begun(),
+                        saved.ended(),
+                        saved.hintsHeld(),
+                        saved.buckets(),
+                        saved.since(),
+                        Optional.empty())
+                .write(backup, BackupManifest.FINISHED);
+        assertThat(backup.resolve(BackupManifest.FINISHED)).content().endsWith("checksum " + saved.id() + "\n");
+    }
+
+    private void put(String key) {
+        node.bucket("carts", Codec.utf8(), Codec.utf8()).put(key, "pen");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void keeps_the_last_backup_of_a_lost_cluster_and_its_base(boolean rebuiltHasData) {
+        Path base = full("1");
+        Path old = full("2");
+        Path last = backups.resolve("3");
+        Backup.of(node).since(base).to(last);
+        rebuildCluster();
+        if (rebuiltHasData) {
+            put("bob");
+        }
+        Path replaced = full("4");
+        full("5");
+
+        String log =
+                StderrCapture.during(() -> assertThat(Prune.in(backups).keep(1)).containsExactly(old, replaced));
+
+        assertThat(log).contains("keeps " + last, "of another cluster", "delete that directory by hand");
+        put("carol");
+        full("6");
+        assertThat(Prune.in(backups).keep(1)).containsExactly(backups.resolve("5"));
+        assertRestorable(last);
+    }
+
+    @Test
+    void keeps_an_intact_backup_of_each_lost_cluster_from_before_its_loss() throws IOException {
+        Path old = full("1");
+        Path whole = full("2");
+        Files.writeString(full("3").resolve(LossFile.NAME), "carts node-1\n");
+        rebuildCluster();
+        put("bob");
+        Path intact = full("4");
+        Path damaged = full("5");
+        Files.delete(part(damaged));
+        rebuildCluster();
+        full("6");
+
+        assertThat(Prune.in(backups).keep(1)).containsExactly(old, damaged);
+        assertRestorable(whole);
+        assertRestorable(intact);
+    }
+
+    @Test
+    void does_not_advise_deleting_a_lost_clusters_backup_that_a_new_one_is_based_on() {
+        Path base = full("1");
+        rebuildCluster();
+        put("bob");
+        Path differential = backups.resolve("2");
+        Backup.of(node).since(base).to(differential);
+
+        String log =
+                StderrCapture.during(() -> assertThat(Prune.in(backups).keep(1)).isEmpty());
+
+        assertThat(log).contains(differential + " needs it").doesNotContain("by hand");
+        full("3");
+        assertThat(Prune.in(backups).keep(1)).containsExactly(differential);
+        assertRestorable(base);
+    }
+
+    @Test
+    void a_bucket_that_is_created_again_is_not_another_cluster() {
+        Path old = full("1");
+        node.dropBucket("carts");
+        put("bob");
+        full("2");
+
+        assertThat(Prune.in(backups).keep(1)).containsExactly(old);
+    }
+
+    @Test
+    void keeps_a_backup_of_an_unrecorded_cluster_only_if_most_keys_have_gone() throws IOException {
+        put("bob");
+        put("carol");
+        Path replaced = full("1");
+        forgetCluster(replaced);
+        Path last = full("2");
+        assertThat(Prune.in(backups).keep(1)).containsExactly(replaced);
+
+        forgetCluster(last);
+        rebuildCluster();
+        put("dave");
+        full("3");
+        String log =
+                StderrCapture.during(() -> assertThat(Prune.in(backups).keep(1)).isEmpty());
+
+        assertThat(log).contains("keeps " + last, "may be of another cluster");
     }
 
     @ParameterizedTest
