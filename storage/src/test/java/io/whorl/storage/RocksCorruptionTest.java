@@ -231,7 +231,7 @@ class RocksCorruptionTest {
                 StorageException.class, () -> open(directory).close());
         assertThat(failure).isNotNull();
         assertThat(failure.kind()).as(failure.getMessage()).isEqualTo(StorageErrorType.CORRUPTION);
-        assertThat(failure).hasMessageContaining(directory.toString()).hasMessageContaining("restore");
+        assertThat(failure).hasMessageContaining(directory.toString()).hasMessageContaining("Keep the directory");
         return failure;
     }
 

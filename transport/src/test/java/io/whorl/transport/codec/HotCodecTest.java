@@ -116,8 +116,10 @@ class HotCodecTest {
         for (int kind = 0; kind < generator.kinds(); kind++) {
             Envelope envelope = generator.envelope(kind);
             boolean hot = isHot(envelope);
+            // The result of an add that returns the total is only decoded by hand.
+            boolean hasTotal = envelope.message() instanceof ReplicaMessage.ForwardDone done && done.total() != 0;
             assertThat(HotEncoder.messageSize(envelope.message()) != HotEncoder.NOT_HOT)
-                    .isEqualTo(hot);
+                    .isEqualTo(hot && !hasTotal);
             byte[] bytes = GeneratedCodec.encode(envelope);
             assertThat(new HotDecoder().decode(bytes, 0, bytes.length) != null).isEqualTo(hot);
         }
