@@ -1,5 +1,7 @@
 package io.whorl.core.coordinate;
 
+import io.whorl.core.message.Callback;
+import io.whorl.core.message.Failure;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.ReplicaMessage.KeyedRecord;
@@ -20,7 +22,7 @@ import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps the updates that a shard coordinates from carrying a value past a delete that another node coordinates.
+ * Keeps the updates that a shard coordinates from carrying a value past a concurrent delete.
  *
  * <p>A delete without a context waits for the coordinator of its key's updates. That replica reports the values that
  * the delete has not seen, and the delete removes them in its second step. An update in between would replace a reported
@@ -30,6 +32,9 @@ import java.util.function.LongSupplier;
  * <p>Read repair or an update's context can bring the delete to the replica before the delete's own message does. The
  * replica may then update the value several times before it can report it. It therefore remembers each key's latest
  * <em>chain</em> of updates, and reports the end of a chain that began before it learned of the delete.
+ *
+ * <p>A delete that this shard coordinates may precede the arrival of a value, which its second step then removes. So the
+ * shard rejects all updates of the key's existing values until such a delete has completed.
  *
  * <p>Values are identified by their timestamps, which a touch keeps. This memory is bounded and does not survive a
  * restart. Confined to the shard's lane. See docs/internals/replication.md, "An update and a concurrent delete".
@@ -43,6 +48,7 @@ public final class UpdateFences {
     private final LongSupplier now;
     private final Map<HashedKey, UpdateChain> chains = new RecentKeys<>();
     private final Map<HashedKey, ValueFence> fences = new RecentKeys<>();
+    private final Map<HashedKey, OwnDelete> ownDeletes = new RecentKeys<>();
 
     /** Keys that share a hash do no harm, because their values have different timestamps. */
     private record HashedKey(ReplicaId replica, long hash) {
@@ -94,7 +100,12 @@ public final class UpdateFences {
      * @param current the key's filled record
      */
     public boolean blocks(Replica replica, byte[] key, Record current, Mutation update) {
-        ValueFence fence = fences.get(new HashedKey(replica, key));
+        HashedKey hashed = new HashedKey(replica, key);
+        OwnDelete delete = ownDeletes.get(hashed);
+        if (delete != null && delete.endNanos - now.getAsLong() > 0) {
+            return true;
+        }
+        ValueFence fence = fences.get(hashed);
         return fence != null
                 && fence.endNanos - now.getAsLong() > 0
                 && replacedBy(update, current).stream().anyMatch(value -> fence.values.hasTimestamp(value.timestamp()));
@@ -123,6 +134,49 @@ public final class UpdateFences {
         return record.siblings().stream()
                 .filter(value -> update.read().contains(value.dot()))
                 .toList();
+    }
+
+    // ---- deletes that this shard coordinates
+
+    /** Fences keys whose delete without a context begins. Returns the callback for that delete, which ends the fence. */
+    public Callback<WriteResult> untilDeleted(Replica replica, List<byte[]> keys, Callback<WriteResult> callback) {
+        List<HashedKey> hashed =
+                keys.stream().map(key -> new HashedKey(replica, key)).toList();
+        OwnDelete delete = new OwnDelete(hashed, callback);
+        hashed.forEach(key -> ownDeletes.put(key, delete));
+        return delete;
+    }
+
+    private final class OwnDelete implements Callback<WriteResult> {
+        private final List<HashedKey> keys;
+        private final Callback<WriteResult> callback;
+        private final long endNanos = now.getAsLong() + MAX_FENCE_NANOS;
+
+        OwnDelete(List<HashedKey> keys, Callback<WriteResult> callback) {
+            this.keys = keys;
+            this.callback = callback;
+        }
+
+        @Override
+        public void onSuccess(WriteResult result) {
+            endFence();
+            callback.onSuccess(result);
+        }
+
+        @Override
+        public void onFailure(Failure failure) {
+            endFence();
+            callback.onFailure(failure);
+        }
+
+        @Override
+        public boolean isAwaited() {
+            return callback.isAwaited();
+        }
+
+        private void endFence() {
+            keys.forEach(key -> ownDeletes.remove(key, this));
+        }
     }
 
     // ---- deletes that other nodes coordinate

@@ -95,9 +95,15 @@ public final class BatchPut extends WriteStep {
             long floor,
             Callback<WriteResult> callback) {
         long timestamp = shard.nextTimestamp(floor);
+        List<byte[]> deleted = writes.stream()
+                .filter(keyed -> keyed.write().isDelete())
+                .map(KeyedMutation::key)
+                .toList();
+        Callback<WriteResult> outcome =
+                deleted.isEmpty() ? callback : shard.updateFences().untilDeleted(replica, deleted, callback);
         BatchPut batch = new BatchPut(
-                shard, replica, params, writes, timestamp, Collections.emptyMap(), DotSet.empty(), callback);
-        batch.replication.plan().checkAvailability().ifPresentOrElse(callback::onFailure, batch::start);
+                shard, replica, params, writes, timestamp, Collections.emptyMap(), DotSet.empty(), outcome);
+        batch.replication.plan().checkAvailability().ifPresentOrElse(outcome::onFailure, batch::start);
     }
 
     @Override

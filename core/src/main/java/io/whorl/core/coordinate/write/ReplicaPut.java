@@ -100,10 +100,13 @@ public final class ReplicaPut extends WriteStep {
             callback.onFailure(throttled.get());
             return;
         }
-        Replication replication = new Replication(shard, params, modeOf(write), callback);
+        Callback<WriteResult> outcome = write.isDelete() && write.replacesAll()
+                ? shard.updateFences().untilDeleted(replica, List.of(params.key()), callback)
+                : callback;
+        Replication replication = new Replication(shard, params, modeOf(write), outcome);
         Optional<Failure> unavailable = replication.plan().checkAvailability();
         if (unavailable.isPresent()) {
-            callback.onFailure(unavailable.get());
+            outcome.onFailure(unavailable.get());
             return;
         }
         new ReplicaPut(shard, replica, params, replication, write, read, shard.nextTimestamp(floor)).start();

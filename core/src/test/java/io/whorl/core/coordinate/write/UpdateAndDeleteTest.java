@@ -25,8 +25,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests updates that race with a delete which another node coordinates. */
+/** Tests updates that race with a delete. */
 class UpdateAndDeleteTest {
 
     private static final String KEY = "k";
@@ -116,14 +117,18 @@ class UpdateAndDeleteTest {
     void a_delete_in_a_batch_does_so_too() {
         start(BucketOptions.builder());
         RecordingCallback<WriteResult> update = updateInFlight();
+        release(List.of(update, deleteInBatch(second)));
+        assertValues();
+    }
+
+    private RecordingCallback<WriteResult> deleteInBatch(WorldNode coordinator) {
         RecordingCallback<WriteResult> batch = new RecordingCallback<>();
-        second.node.submit(
+        coordinator.node.submit(
                 carts,
                 new BatchRequest(List.of(new KeyedMutation(WorldNode.bytes(KEY), DELETE))),
                 CoordinatorOptions.of(0, WorldNode.TIMEOUT),
                 batch);
-        release(List.of(update, batch));
-        assertValues();
+        return batch;
     }
 
     @Test
@@ -133,6 +138,29 @@ class UpdateAndDeleteTest {
         RecordingCallback<WriteResult> update = updateInFlight();
         release(List.of(update, second.write(carts, KEY, new Mutation(null, context, 0), 0)));
         assertValues("book+pen");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_value_that_reaches_the_first_replica_during_its_own_delete_cannot_be_updated(boolean inBatch) {
+        start(BucketOptions.builder());
+        world.holds = message -> message.to() == first && isWrite(message);
+        await(second.write(carts, KEY, new Mutation(WorldNode.bytes("lamp"), null, 0), 0));
+        ReadResult seen = read(second, 1);
+        world.holds = message -> (message.from() == first || message.to() == first) && isWrite(message);
+        RecordingCallback<WriteResult> delete = inBatch ? deleteInBatch(first) : first.write(carts, KEY, DELETE, 0);
+        world.run(20);
+
+        RecordingCallback<WriteResult> update = update("lamp+pen", seen);
+        world.run(20);
+        release(List.of(delete));
+
+        assertValues();
+        assertThat(update.failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
+        assertThat(update.failure.detail()).contains("a delete of the key is in progress");
+        first.put(carts, KEY, "pen");
+        assertThat(await(update("pen+ink", read(first, 2))).failure).isNull();
+        assertValues("pen+ink");
     }
 
     /** Starts a delete to which the first replica reports an update's result, and holds back the removal. */
