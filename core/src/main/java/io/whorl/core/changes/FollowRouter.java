@@ -45,9 +45,12 @@ public final class FollowRouter {
     /** How long dots stay logged while a bucket has a follower: enough for a fail-over or a quick restart. */
     private static final long FOLLOWED_RETENTION_NANOS = 30_000_000_000L;
 
+    private static final String QUEUE_FULL = "too many queries of followers wait for this partition's lane";
+
     private final ShardContext shard;
     private final ReplicaRegistry replicas;
     private final FollowedBuckets followed;
+    private final FollowQueue queue;
     private final FollowService service;
     private final RemoteReplicas remote;
 
@@ -66,7 +69,8 @@ public final class FollowRouter {
         this.shard = shard;
         this.replicas = replicas;
         this.followed = followed;
-        this.service = new FollowService(shard, replicas, followed, incarnation, isLost, onQuarantine);
+        this.queue = new FollowQueue(shard.lane());
+        this.service = new FollowService(shard, replicas, followed, queue, incarnation, isLost, onQuarantine);
         this.remote = new RemoteReplicas(shard, requestIds);
     }
 
@@ -77,9 +81,19 @@ public final class FollowRouter {
             FollowQuery query,
             CoordinatorOptions options,
             Callback<FollowResult> callback) {
-        if (!shard.lane().offer(() -> start(bucket, partition, query, options, callback))) {
-            callback.onFailure(RequestFailures.overloaded(0, "the queue of this partition's lane is full"));
+        long receivedAt = shard.now();
+        if (!tryQueue(query, () -> start(bucket, partition, query, options, receivedAt, callback))) {
+            callback.onFailure(RequestFailures.overloaded(0, QUEUE_FULL));
         }
+    }
+
+    /** Surveys and pages are urgent, because a caller may be waiting for a follower to start or to become current. */
+    private boolean tryQueue(FollowQuery query, Runnable work) {
+        if (queue.size() >= FollowService.MAX_PARKED) {
+            return false;
+        }
+        queue.add(!query.isParkable(), work);
+        return true;
     }
 
     private void start(
@@ -87,6 +101,7 @@ public final class FollowRouter {
             int partition,
             FollowQuery query,
             CoordinatorOptions options,
+            long receivedAt,
             Callback<FollowResult> callback) {
         ClusterState state = shard.state();
         if (state == null
@@ -118,7 +133,7 @@ public final class FollowRouter {
             new Survey(parameters, callback).start();
         } else {
             RetiredIncarnations retired = state.retirement().retired();
-            new SourceSearch(parameters, query.mapDots(dots -> dots.resolved(retired)), callback).askNext();
+            new SourceSearch(parameters, query.mapDots(dots -> dots.resolved(retired)), receivedAt, callback).askNext();
         }
     }
 
@@ -148,10 +163,11 @@ public final class FollowRouter {
         return previous != null && node.equals(previous.node()) ? 1 : 2;
     }
 
-    private void ask(NodeId node, RequestParameters parameters, FollowQuery query, FollowResponder responder) {
+    private void ask(
+            NodeId node, RequestParameters parameters, FollowQuery query, long receivedAt, FollowResponder responder) {
         long fingerprint = parameters.bucket().fingerprint();
         if (node.equals(shard.self())) {
-            service.serve(parameters.replicaId(), fingerprint, shard.epoch(), query, responder);
+            service.serve(parameters.replicaId(), fingerprint, shard.epoch(), query, receivedAt, responder);
         } else {
             remote.send(node, parameters.replicaId(), fingerprint, query, responder);
         }
@@ -171,21 +187,24 @@ public final class FollowRouter {
     private final class SourceSearch implements FollowResponder {
         private final RequestParameters parameters;
         private final FollowQuery query;
+        private final long receivedAt;
         private final Callback<FollowResult> callback;
         private final Iterator<NodeId> candidates;
         private FollowResult best;
         private String lastRejection = "none can be reached";
 
-        SourceSearch(RequestParameters parameters, FollowQuery query, Callback<FollowResult> callback) {
+        SourceSearch(
+                RequestParameters parameters, FollowQuery query, long receivedAt, Callback<FollowResult> callback) {
             this.parameters = parameters;
             this.query = query;
+            this.receivedAt = receivedAt;
             this.callback = callback;
             this.candidates = candidates(parameters, query.source()).iterator();
         }
 
         void askNext() {
             if (candidates.hasNext()) {
-                ask(candidates.next(), parameters, query, this);
+                ask(candidates.next(), parameters, query, receivedAt, this);
             } else if (best != null) {
                 callback.onSuccess(best);
             } else {
@@ -239,7 +258,7 @@ public final class FollowRouter {
             // Half of the timeout, so that a partial result still reaches the caller.
             timer = shard.schedule(parameters.remainingNanos(shard) / 2, this::finish);
             for (int i = 0; i < nodes.size() && !finished; i++) {
-                ask(nodes.get(i), parameters, FollowQuery.SURVEY, this);
+                ask(nodes.get(i), parameters, FollowQuery.SURVEY, shard.now(), this);
             }
             if (nodes.isEmpty()) {
                 finish();
@@ -287,16 +306,21 @@ public final class FollowRouter {
     /** Handles a message whose dot sets are resolved. */
     public void onMessage(Delivery delivery, FollowMessage message) {
         if (message instanceof FollowMessage.Follow follow) {
-            service.serve(
-                    follow.replica(),
-                    follow.fingerprint(),
-                    delivery.epoch(),
-                    follow.query(),
-                    responderTo(delivery, follow));
+            onQuery(delivery, follow);
         } else if (message instanceof FollowMessage.Followed notice) {
             followed.onNotice(notice.replica().bucket(), shard.now());
         } else {
             remote.onResponse(delivery.from(), message);
+        }
+    }
+
+    private void onQuery(Delivery delivery, FollowMessage.Follow follow) {
+        FollowResponder responder = responderTo(delivery, follow);
+        long receivedAt = shard.now();
+        Runnable serve = () -> service.serve(
+                follow.replica(), follow.fingerprint(), delivery.epoch(), follow.query(), receivedAt, responder);
+        if (!tryQueue(follow.query(), serve)) {
+            responder.onRejected(RejectionReason.OVERLOADED, QUEUE_FULL);
         }
     }
 

@@ -30,7 +30,7 @@ import java.util.function.Predicate;
  * report. The service keeps no other state about a follower. Used on the lane only.
  *
  * <p>A replica with parked polls or a stamp has a watcher, which runs after the replica has stored a batch. The watcher
- * only schedules a task, and each task serves few queries, so a write does not wait for the followers.
+ * only schedules a task, which passes the queries to the {@link FollowQueue}, so a write does not wait for the followers.
  */
 final class FollowService {
     static final long PARK_NANOS = 10_000_000_000L;
@@ -44,19 +44,9 @@ final class FollowService {
     /** Beyond this number a query is rejected instead of parked, so its follower backs off. */
     static final int MAX_PARKED = 262_144;
 
-    private static final int QUERIES_PER_TASK = 64;
-    private static final int RESPONSES_PER_TASK = 8;
-
-    /**
-     * While more queries than this are due, tasks that respond are followed by a pause. Each response wakes a thread, and
-     * a thousand at once would take the processors away from the writers.
-     */
-    private static final int MAX_DUE_WITHOUT_PAUSE = 256;
-
-    private static final long PAUSE_NANOS = 1_000_000L;
-
     private final ShardContext shard;
     private final ReplicaRegistry replicas;
+    private final FollowQueue queue;
     private final long incarnation;
     private final ReplicaStamps stamps;
     private final Predicate<ReplicaId> isLost;
@@ -71,14 +61,10 @@ final class FollowService {
     /** The parked watches by bucket. A bucket has an entry while this lane is a waiter of its {@link StampTable}. */
     private final Map<Long, Set<ReplicaQuery>> watchesByBucket = new TreeMap<>();
 
-    /** The parked queries that have to be served again. */
-    private final Set<ReplicaQuery> due = new LinkedHashSet<>();
-
     /** The replicas that were reported as lost. Their followers wait for the loss to be accepted. */
     private final Set<ReplicaId> lost = new TreeSet<>();
 
     private boolean ticking;
-    private boolean serving;
 
     /** A query to one replica. Compared by identity. */
     private static final class ReplicaQuery {
@@ -91,6 +77,9 @@ final class FollowService {
 
         /** False once the query has to be answered, even if it has nothing to report. */
         boolean mayPark = true;
+
+        /** True while the parked query waits to be served again. */
+        boolean isDue;
 
         ReplicaQuery(
                 ReplicaId id,
@@ -112,20 +101,26 @@ final class FollowService {
             ShardContext shard,
             ReplicaRegistry replicas,
             FollowedBuckets followed,
+            FollowQueue queue,
             long incarnation,
             Predicate<ReplicaId> isLost,
             Runnable onQuarantine) {
         this.shard = shard;
         this.replicas = replicas;
+        this.queue = queue;
         this.incarnation = incarnation;
         this.stamps = new ReplicaStamps(shard, followed);
         this.isLost = isLost;
         this.onQuarantine = onQuarantine;
     }
 
-    /** @param epoch the epoch in which the requester chose this node */
-    void serve(ReplicaId id, long fingerprint, long epoch, FollowQuery query, FollowResponder responder) {
-        serve(new ReplicaQuery(id, fingerprint, epoch, query, responder, shard.now()));
+    /**
+     * @param epoch the epoch in which the requester chose this node
+     * @param receivedAt when the query reached this node. The time that it has been queued counts as parked.
+     */
+    void serve(
+            ReplicaId id, long fingerprint, long epoch, FollowQuery query, long receivedAt, FollowResponder responder) {
+        serve(new ReplicaQuery(id, fingerprint, epoch, query, responder, receivedAt));
     }
 
     private void serve(ReplicaQuery pending) {
@@ -276,7 +271,6 @@ final class FollowService {
         if (!parked.remove(pending)) {
             return;
         }
-        due.remove(pending);
         if (pending.query.isWatch()) {
             watchesByBucket
                     .getOrDefault(pending.id.bucket(), Collections.emptySet())
@@ -327,39 +321,23 @@ final class FollowService {
             // Reading the seen-set stores what is staged, which can fail.
             StorageFailure.run(() -> stamps.recheck(id, openReplica(id)), failure -> stamps.withdraw(id));
             updateWatcher(id);
-            due.addAll(parkedByReplica.getOrDefault(id, Collections.emptySet()));
-        }
-        if (!serving) {
-            serveDue();
+            parkedByReplica.getOrDefault(id, Collections.emptySet()).forEach(this::serveAgain);
         }
     }
 
     private void recheckWatches(long bucket) {
-        due.addAll(watchesByBucket.getOrDefault(bucket, Collections.emptySet()));
+        watchesByBucket.getOrDefault(bucket, Collections.emptySet()).forEach(this::serveAgain);
         watchesByBucket.remove(bucket);
-        scheduleServing();
     }
 
-    private void scheduleServing() {
-        if (!serving && !due.isEmpty()) {
-            serving = true;
-            shard.execute(this::serveDue);
-        }
-    }
-
-    private void serveDue() {
-        int responses = 0;
-        for (int served = 0; served < QUERIES_PER_TASK && responses < RESPONSES_PER_TASK && !due.isEmpty(); served++) {
-            ReplicaQuery next = due.iterator().next();
-            due.remove(next);
-            serve(next);
-            responses += parked.contains(next) ? 0 : 1;
-        }
-        serving = responses == RESPONSES_PER_TASK && due.size() > MAX_DUE_WITHOUT_PAUSE;
-        if (serving) {
-            shard.schedule(PAUSE_NANOS, this::serveDue);
-        } else {
-            scheduleServing();
+    /** A query whose time is up is urgent, because its follower's timeout is near. */
+    private void serveAgain(ReplicaQuery pending) {
+        if (!pending.isDue) {
+            pending.isDue = true;
+            queue.add(!pending.mayPark, () -> {
+                pending.isDue = false;
+                serve(pending);
+            });
         }
     }
 
@@ -370,7 +348,6 @@ final class FollowService {
                 ticking = false;
                 endOverdueQueries();
                 reportAcceptedLosses();
-                scheduleServing();
                 scheduleTick();
             });
         }
@@ -396,6 +373,6 @@ final class FollowService {
 
     private void end(ReplicaQuery pending) {
         pending.mayPark = false;
-        due.add(pending);
+        serveAgain(pending);
     }
 }

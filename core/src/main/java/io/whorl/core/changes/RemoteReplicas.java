@@ -3,7 +3,6 @@ package io.whorl.core.changes;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.message.FollowMessage;
 import io.whorl.core.message.FollowMessage.FollowQuery;
-import io.whorl.core.message.FollowMessage.FollowQuery.FollowMode;
 import io.whorl.core.message.RejectionReason;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.ring.NodeId;
@@ -54,7 +53,7 @@ final class RemoteReplicas {
             responder.onRejected(RejectionReason.CLOSING, "node " + node + " cannot be reached");
             return;
         }
-        long parkNanos = query.mode() == FollowMode.POLL || query.isWatch() ? FollowService.PARK_NANOS : 0;
+        long parkNanos = query.isParkable() ? FollowService.PARK_NANOS : 0;
         inFlight.put(request, new SentQuery(node, shard.now() + parkNanos + RESPONSE_NANOS, responder));
         scheduleTick();
     }

@@ -1,6 +1,7 @@
 package io.whorl.core.changes;
 
 import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.ring.Layout;
@@ -77,7 +78,11 @@ final class ReplicaStamps {
 
     /** Withdraws the stamp of a replica if the replica has changed. */
     void recheck(ReplicaId id, Replica replica) {
-        if (!hasStamp(id) || shard.bugs().has(PlantedBug.STAMP_OUTLIVES_WRITE)) {
+        PlantedBugs bugs = shard.bugs();
+        if (bugs.has(PlantedBug.STAMP_OUTLIVES_WRITE)) {
+            return;
+        }
+        if (!hasStamp(id)) {
             return;
         }
         StampedState stamped = open.getOrDefault(id, StampedState.EMPTY);

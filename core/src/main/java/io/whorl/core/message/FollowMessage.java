@@ -23,7 +23,7 @@ public sealed interface FollowMessage extends ReplicaMessage {
 
         @Override
         public Urgency urgency() {
-            return Urgency.CALLER;
+            return Urgency.REPAIR;
         }
 
         @Override
@@ -179,6 +179,11 @@ public sealed interface FollowMessage extends ReplicaMessage {
         /** Returns true if the query is a {@linkplain #watch watch}. */
         public boolean isWatch() {
             return watched.length > 0;
+        }
+
+        /** Returns true if a replica may park the query while it has nothing to report. */
+        public boolean isParkable() {
+            return mode == FollowMode.POLL || isWatch();
         }
 
         /** Returns this query with both dot sets replaced by the mapper's results. */

@@ -9,7 +9,7 @@ public enum Urgency {
     ANTI_ENTROPY(50),
     /** A batch of hints. The fallback node keeps the hints until the target accepts them. */
     HINT(65),
-    /** A record that no caller is waiting for. If it is shed, anti-entropy delivers it later. */
+    /** A record that no caller is waiting for, or a follower's query. Anti-entropy or the follower makes up for it. */
     REPAIR(80),
     /** A request that a caller on some node is waiting for. */
     CALLER(100),

@@ -289,7 +289,11 @@ public final class Shard {
         Message message = delivery.message();
         boolean understood = context.state() != null && !retirement.isAhead(message);
         if (message instanceof ReplicaMessage) {
-            onPeerActivity(delivery.from());
+            // Followers change no replica, and their messages never cease, so they must not keep repair active.
+            if (!isOfFollower(message)) {
+                repairScheduler.onActivity();
+            }
+            peers.onMessage(delivery.from());
             liveness.onMessage(delivery.from());
             if (!understood || (delivery.epoch() > context.epoch() && message.urgency() != Urgency.RESPONSE)) {
                 park(delivery);
@@ -308,6 +312,13 @@ public final class Shard {
                 admit(delivery);
             }
         }
+    }
+
+    /** Tests by class, for the reason given at {@link #dispatch}. */
+    private static boolean isOfFollower(Message message) {
+        return message instanceof FollowMessage.Follow
+                || message instanceof FollowMessage.FollowResponse
+                || message instanceof FollowMessage.Followed;
     }
 
     private void park(Delivery delivery) {

@@ -72,6 +72,8 @@ public final class WorldNode implements NodeListener {
     public long taskNanos;
     /** How late timers fire on a partition lane. */
     public long lateNanos;
+    /** The number of timers that have fired on the partition lanes. */
+    public long firedTimers;
 
     /** If true, the transport reports that its attempts to connect are still in progress. */
     public boolean slowHandshakes;
@@ -316,7 +318,10 @@ public final class WorldNode implements NodeListener {
 
         @Override
         public Timer schedule(long delayNanos, Runnable task) {
-            return later(delayNanos + (slow ? lateNanos : 0), task);
+            return later(delayNanos + (slow ? lateNanos : 0), () -> {
+                firedTimers += slow ? 1 : 0;
+                task.run();
+            });
         }
 
         private Timer later(long delayNanos, Runnable task) {
