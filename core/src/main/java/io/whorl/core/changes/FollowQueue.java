@@ -14,7 +14,7 @@ final class FollowQueue {
     static final int STEPS_PER_TURN = 16;
 
     /**
-     * While more steps than this wait, each turn is followed by a pause. A response wakes a follower's thread, and a
+     * While more steps than this wait, pauses limit their rate. A response wakes a follower's thread, and a
      * thousand of them would take the processors away from the writers.
      */
     static final int MAX_WAITING_WITHOUT_PAUSE = 256;
@@ -25,10 +25,11 @@ final class FollowQueue {
     /** A turn ends early after this time, because a page of a listing takes far longer than a poll. */
     private static final long TURN_NANOS = 200_000L;
 
-    /** The length of a pause, in multiples of the turn before it. */
-    private static final int PAUSE_FACTOR = 4;
+    /** The limit on the rate: 20,000 steps a second. */
+    static final long NANOS_PER_STEP = 50_000L;
 
-    private static final long MAX_PAUSE_NANOS = 5_000_000L;
+    /** Turns that are late by up to this time catch up, so the pauses cost nothing on a machine that is slow anyway. */
+    private static final long MAX_CATCH_UP_NANOS = 20_000_000L;
 
     private record WaitingStep(Runnable work, long addedAt) {}
 
@@ -40,9 +41,11 @@ final class FollowQueue {
     private final AtomicInteger waiting = new AtomicInteger();
 
     private boolean urgentGoesFirst;
+    private long nextTurnAt;
 
     FollowQueue(Lane lane) {
         this.lane = lane;
+        this.nextTurnAt = lane.nanoTime();
     }
 
     /** @param isUrgent true to overtake the ordinary steps. The two kinds alternate, so neither starves. */
@@ -68,7 +71,7 @@ final class FollowQueue {
         } finally {
             if (waiting.addAndGet(-steps) > 0) {
                 // A timer runs on the lane's own thread. A task could run on that of a caller, and delay its return.
-                lane.schedule(pauseNanos(startedAt), () -> lane.execute(this::runTurn));
+                lane.schedule(pauseAfter(steps), () -> lane.execute(this::runTurn));
             }
         }
     }
@@ -79,12 +82,14 @@ final class FollowQueue {
         return step != null ? step : (urgentGoesFirst ? ordinary : urgent).poll();
     }
 
-    private long pauseNanos(long turnStartedAt) {
+    private long pauseAfter(int steps) {
         long now = lane.nanoTime();
         if (waiting.get() <= MAX_WAITING_WITHOUT_PAUSE || isOverdue(ordinary, now) || isOverdue(urgent, now)) {
             return 0;
         }
-        return Math.min(MAX_PAUSE_NANOS, PAUSE_FACTOR * (now - turnStartedAt));
+        long pause = Math.max(nextTurnAt - now, -MAX_CATCH_UP_NANOS) + steps * NANOS_PER_STEP;
+        nextTurnAt = now + pause;
+        return Math.max(0, pause);
     }
 
     private static boolean isOverdue(Queue<WaitingStep> steps, long now) {

@@ -49,12 +49,22 @@ class FollowQueueTest {
     }
 
     @Test
-    void many_steps_take_about_a_fifth_of_the_lane() {
+    void many_steps_run_at_a_limited_rate() {
         add(10_000, false, STEP_NANOS);
 
         lane.runAll();
 
-        assertThat(10_000.0 * STEP_NANOS / lane.now).isBetween(0.2, 0.21);
+        assertThat(lane.now / FollowQueue.NANOS_PER_STEP).isBetween(9_700L, 10_000L);
+    }
+
+    @Test
+    void steps_that_are_slower_than_the_limit_are_not_paused() {
+        long slow = 2 * FollowQueue.NANOS_PER_STEP;
+        add(10_000, false, slow);
+
+        lane.runAll();
+
+        assertThat(lane.now).isEqualTo(10_000 * slow);
     }
 
     @Test
