@@ -4,6 +4,7 @@ import io.whorl.api.DurationText;
 import io.whorl.api.Held;
 import io.whorl.api.Lock;
 import io.whorl.api.LockHeldException;
+import io.whorl.api.NodeClosedException;
 import io.whorl.api.Outcome;
 import io.whorl.api.OverloadedException;
 import io.whorl.api.QuorumUnavailableException;
@@ -155,7 +156,12 @@ final class LockAcquisition {
             } catch (QuorumUnavailableException
                     | RequestTimedOutException
                     | OverloadedException
-                    | ReplicasFailedException e) {
+                    | ReplicasFailedException
+                    | NodeClosedException e) {
+                // A client also gets this exception from the members that it calls.
+                if (e instanceof NodeClosedException && requests.isClosed()) {
+                    throw e;
+                }
                 boolean undecided = lastWrite != previousWrite && e.outcome() == Outcome.UNKNOWN;
                 if (undecided && mayRetryAtOnce()) {
                     continue;

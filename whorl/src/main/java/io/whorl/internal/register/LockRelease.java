@@ -119,7 +119,7 @@ final class LockRelease {
     private void retry(Failure failure) {
         LOG.debug("Lock '{}' could not be released: {}", key, failure.detail());
         boolean retries = switch (failure.kind()) {
-            case QUORUM_UNAVAILABLE -> !requests.isClosed();
+            case QUORUM_UNAVAILABLE, NODE_CLOSED -> !requests.isClosed();
             case TIMED_OUT, OVERLOADED, REPLICAS_FAILED -> true;
             default -> false;
         };
@@ -127,7 +127,7 @@ final class LockRelease {
         if (retries) {
             requests.onTimer(RETRY_DELAY_NANOS, this::read);
         }
-        if (!retries || failure.kind() == FailureType.QUORUM_UNAVAILABLE) {
+        if (!retries || failure.kind() == FailureType.QUORUM_UNAVAILABLE || failure.kind() == FailureType.NODE_CLOSED) {
             settled.complete(null);
         }
     }
