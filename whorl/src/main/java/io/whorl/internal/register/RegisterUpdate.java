@@ -1,5 +1,6 @@
 package io.whorl.internal.register;
 
+import io.whorl.api.DurationText;
 import io.whorl.api.Held;
 import io.whorl.api.Outcome;
 import io.whorl.api.ReplicasFailedException;
@@ -14,6 +15,7 @@ import io.whorl.internal.request.PreparedOp;
 import io.whorl.internal.request.RequestDispatcher;
 import io.whorl.internal.request.UpdateQueues;
 import io.whorl.internal.request.UpdateQueues.UpdateTurn;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -50,6 +52,12 @@ final class RegisterUpdate<K, V, R> implements PreparedOp<R> {
     private RegisterOperation inquiry;
 
     private boolean appliedEarlier;
+
+    /** True if the update has queued behind another one, or has lost a write to one. */
+    private boolean contended;
+
+    /** How long the last call of the function took. */
+    private long functionNanos;
 
     /** Decides what an attempt writes. */
     interface RegisterEdit<V> {
@@ -96,7 +104,15 @@ final class RegisterUpdate<K, V, R> implements PreparedOp<R> {
                 return Optional.of(inquiry);
             }
         }
-        return turn.callFunction(() -> edit.change(current));
+        contended |= request != read && request != inquiry;
+        return turn.callFunction(this::callFunction);
+    }
+
+    private Optional<RegisterOperation> callFunction() {
+        long startedAt = System.nanoTime();
+        Optional<RegisterOperation> change = edit.change(current);
+        functionNanos = System.nanoTime() - startedAt;
+        return change;
     }
 
     private static ReplicasFailedException removedSinceApplied() {
@@ -192,7 +208,9 @@ final class RegisterUpdate<K, V, R> implements PreparedOp<R> {
     }
 
     private UpdateTurn enqueue(Runnable onTurn) {
-        return requests.updates().enter(ops.bucket().number(), read.key(), deadline, onTurn);
+        UpdateTurn entered = requests.updates().enter(ops.bucket().number(), read.key(), deadline, onTurn);
+        contended = !entered.isGranted();
+        return entered;
     }
 
     /** Returns the operations with the remaining time as their timeout. */
@@ -200,13 +218,18 @@ final class RegisterUpdate<K, V, R> implements PreparedOp<R> {
         long remainingNanos = deadline - System.nanoTime();
         if (remainingNanos <= 0) {
             throw new ReplicasFailedException(
-                    Outcome.NOT_APPLIED,
-                    0,
-                    1,
-                    "update: nothing was put, because other updates of the register came first until the deadline."
-                            + " Reduce the number of callers that update one register,"
-                            + " make the function faster, or raise the timeout");
+                    Outcome.NOT_APPLIED, 0, 1, "update: nothing was put, because " + whyLate());
         }
         return ops.withTimeout(remainingNanos);
+    }
+
+    private String whyLate() {
+        if (contended && functionNanos < ops.timeoutNanos()) {
+            return "other updates of the register came first until the deadline. Reduce the number of callers that"
+                    + " update one register, make the function faster, or raise the timeout";
+        }
+        return "the timeout of " + DurationText.of(Duration.ofNanos(ops.timeoutNanos()))
+                + " ran out before the write could be sent. The function took "
+                + Duration.ofNanos(functionNanos).toMillis() + " ms. Make it faster, or raise the timeout";
     }
 }

@@ -208,6 +208,10 @@ public final class UpdateQueues {
             onGranted.run();
         }
 
+        public boolean isGranted() {
+            return granted;
+        }
+
         private boolean excludes(UpdateTurn waiting) {
             boolean needsExecutor = !isBlocking && !isBusy;
             return isExclusive && waiting.isExclusive && !(needsExecutor && waiting.isBlocking);
