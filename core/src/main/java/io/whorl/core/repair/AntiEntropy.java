@@ -201,7 +201,7 @@ public final class AntiEntropy {
         if (!spacing.isDue(replicas.size())) {
             return true;
         }
-        boolean busy = false;
+        boolean busy = sweeps.sweepIfShortOfMemory();
         // Prune all replicas first, because reading a replica flushes the group commit.
         pruning.runRound(
                 replicas.size(),

@@ -7,9 +7,11 @@ import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaContext;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.StorageFailure;
+import io.whorl.core.store.ExpiryIndex.DueKey;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -17,7 +19,7 @@ import java.util.function.Predicate;
 
 /**
  * Schedules the removal of expired values from a lane's replicas: once a minute, in small steps, and only while the
- * cluster's time is known.
+ * cluster's time is known. A node whose memory is nearly full also sweeps early, every few seconds.
  */
 final class SweepScheduler {
     private static final long INTERVAL_NANOS = 60_000_000_000L;
@@ -46,6 +48,11 @@ final class SweepScheduler {
      */
     private static final long MAX_WAIT_FOR_HINTS_NANOS = 3_600_000_000_000L;
 
+    /** An early sweep keeps a value this long after its expiry, for a touch that is still in flight. */
+    private static final long EARLY_GRACE_MILLIS = 10_000;
+
+    private static final long EARLY_PAUSE_NANOS = 2_000_000_000L;
+
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     private final ReplicaContext shard;
@@ -57,6 +64,9 @@ final class SweepScheduler {
     private final BooleanSupplier memoryNearlyFull;
     private boolean scheduled;
     private boolean hasSwept;
+
+    /** When an early sweep last made a step; empty before the first. */
+    private OptionalLong sweptEarlyAt = OptionalLong.empty();
 
     /** Since when every check has found that hints may be in flight; empty if the last check found none. */
     private OptionalLong waitingForHintsSince = OptionalLong.empty();
@@ -115,8 +125,42 @@ final class SweepScheduler {
         }
     }
 
-    private void sweep(LocalReplica local, int waits) {
+    /**
+     * Begins an early sweep if memory is nearly full, unless one has just run. Counters are left to the regular sweeps,
+     * which compare them with the peers first.
+     *
+     * @return true if memory is nearly full, so that the caller has to call again soon
+     */
+    boolean sweepIfShortOfMemory() {
+        if (!memoryNearlyFull.getAsBoolean()) {
+            return false;
+        }
+        if (sweptEarlyAt.isEmpty() || shard.now() - sweptEarlyAt.getAsLong() >= EARLY_PAUSE_NANOS) {
+            for (LocalReplica local : new ArrayList<>(replicas.values())) {
+                if (!local.replica().bucket().options().counters()) {
+                    sweepEarly(local, null);
+                }
+            }
+        }
+        return true;
+    }
 
+    private void sweepEarly(LocalReplica local, DueKey from) {
+        if (!local.isRepairable() || !isTimeKnown()) {
+            return;
+        }
+        Replica replica = local.replica();
+        long startedAt = shard.now();
+        long expiredBy = sweepTime() - EARLY_GRACE_MILLIS;
+        Optional<DueKey> next = StorageFailure.getUnlessFull(
+                () -> replica.maintenance().sweepEarly(expiredBy, from, MAX_KEYS_PER_STEP, isComplete(replica)),
+                failure -> Optional.empty());
+        throttle.recordStep(startedAt);
+        sweptEarlyAt = OptionalLong.of(shard.now());
+        next.ifPresent(entry -> throttle.afterPause(() -> sweepEarly(local, entry)));
+    }
+
+    private void sweep(LocalReplica local, int waits) {
         if (!local.isRepairable() || !isTimeKnown()) {
             return;
         }

@@ -14,7 +14,11 @@ import io.whorl.core.version.Sibling;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Removes the expired values of a replica. Each replica removes a value independently, one minute after its expiry and
@@ -27,7 +31,8 @@ import java.util.TreeMap;
  * flight. If one of the siblings has not expired itself, the removal is an ordinary delete with its own dot, because
  * other replicas may keep that sibling.
  *
- * <p>The {@code ExpiryIndex} lists the keys to check in each minute.
+ * <p>The {@code ExpiryIndex} lists the keys to check in each minute. A node that is short of memory also
+ * {@linkplain #sweepEarly sweeps early}.
  */
 final class ExpirySweeper {
     private static final long MINUTE_MILLIS = 60_000;
@@ -93,6 +98,32 @@ final class ExpirySweeper {
         }
         store.commit(batch, store.seen(), swept.keySet());
         return due.size() == maxEntries;
+    }
+
+    /** See {@link ReplicaMaintenance#sweepEarly}. */
+    Optional<ExpiryIndex.DueKey> sweepEarly(long expiredBy, ExpiryIndex.DueKey from, int maxEntries, boolean complete) {
+        boolean expiresWhole = bucket.expiresAsWholeRecord();
+        if (expiresWhole && !complete) {
+            return Optional.empty();
+        }
+        List<ExpiryIndex.DueKey> entries = index.mayHaveExpired(expiredBy, from, maxEntries + 1);
+        Predicate<Sibling> expired = sibling -> sibling.expiry() != 0 && sibling.expiry() <= expiredBy;
+        WriteBatch batch = new WriteBatch();
+        Set<ByteKey> swept = new TreeSet<>();
+        for (ExpiryIndex.DueKey entry : entries.subList(0, Math.min(maxEntries, entries.size()))) {
+            byte[] key = entry.key();
+            Record head = store.records().head(key);
+            boolean removable = !head.siblings().isEmpty()
+                    && head.siblings().stream().allMatch(expired)
+                    && !(expiresWhole && isOwed(head));
+            if (removable && swept.add(new ByteKey(key))) {
+                storeRemaining(key, store.records().get(key), List.of(), batch);
+            }
+        }
+        if (!swept.isEmpty()) {
+            store.commit(batch, store.seen(), swept);
+        }
+        return entries.size() > maxEntries ? Optional.of(entries.get(maxEntries)) : Optional.empty();
     }
 
     /** Returns true if a sweep of this many entries would find a record that has expired as a whole. */

@@ -3,6 +3,7 @@ package io.whorl.core.replica;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.spi.WriteBatch;
+import io.whorl.core.store.ExpiryIndex.DueKey;
 import io.whorl.core.store.HealthTracker;
 import io.whorl.core.store.PruneResult;
 import io.whorl.core.store.ReplicaHealth;
@@ -121,6 +122,20 @@ public final class ReplicaMaintenance {
     public boolean sweep(long now, int maxEntries, boolean complete) {
         return healthTracker.health() == ReplicaHealth.HEALTHY
                 && steps.call(() -> sweeper.sweep(now, maxEntries, complete));
+    }
+
+    /**
+     * Removes the records whose values have all expired by the given time, without waiting for the minute in which they
+     * are due. Checks at most {@code maxEntries} keys.
+     *
+     * @param from the result of the previous step, or null to begin
+     * @param complete as for {@link #sweep}
+     * @return where to continue, or empty if all keys were checked
+     */
+    public Optional<DueKey> sweepEarly(long expiredBy, DueKey from, int maxEntries, boolean complete) {
+        return healthTracker.health() == ReplicaHealth.HEALTHY
+                ? steps.call(() -> sweeper.sweepEarly(expiredBy, from, maxEntries, complete))
+                : Optional.empty();
     }
 
     /** Returns true if a {@link #sweep} of this many keys would find a record that has expired as a whole. */

@@ -87,9 +87,24 @@ public final class ExpiryIndex {
 
     /** Returns the first entries of the current minute and of earlier ones. The time is in wall milliseconds. */
     public List<DueKey> due(long now, int maxEntries) {
+        return entries(ReplicaKeys.expiries(id), (int) (now / MINUTE_MILLIS), maxEntries);
+    }
+
+    /**
+     * Returns entries of values that may have expired by the given time, including entries that are not due yet.
+     *
+     * @param from the entry to start with, or null for the first
+     */
+    public List<DueKey> mayHaveExpired(long time, DueKey from, int maxEntries) {
+        byte[] start = from == null ? ReplicaKeys.expiries(id) : ReplicaKeys.expiry(id, from.minute(), from.key());
+        // The cluster time can go back.
+        int lastMinute = Math.max(minuteAfter(time), from == null ? 0 : from.minute());
+        return entries(start, lastMinute, maxEntries);
+    }
+
+    private List<DueKey> entries(byte[] from, int lastMinute, int maxEntries) {
         List<DueKey> due = new ArrayList<>();
-        byte[] from = ReplicaKeys.expiries(id);
-        byte[] to = ReplicaKeys.expiry(id, (int) (now / MINUTE_MILLIS) + 1, EMPTY);
+        byte[] to = ReplicaKeys.expiry(id, lastMinute + 1, EMPTY);
         try (StorageEngine.Cursor cursor = storage.scan(Space.META, from, to)) {
             while (due.size() < maxEntries && cursor.next()) {
                 byte[] stored = cursor.key();

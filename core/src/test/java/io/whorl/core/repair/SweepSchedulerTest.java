@@ -9,12 +9,45 @@ import io.whorl.core.message.Mutation;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.spi.Space;
+import io.whorl.core.spi.SpaceReserve;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.WorldNode;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SweepSchedulerTest {
+
+    @ParameterizedTest
+    @CsvSource({"SIBLINGS, 1, 2100", "SIBLINGS, 3, 5", "LAST_WRITE_WINS, 3, 5"})
+    void a_node_that_is_short_of_memory_sweeps_soon_after_the_expiry(Conflicts conflicts, int size, int keys) {
+        TestWorld world = new TestWorld(4);
+        for (int i = 0; i < size; i++) {
+            world.node(i).options = config -> config.with(NodeOptions.PARTITIONS, 1);
+            world.node(i).storage.reserve = new NearlyFullMemory();
+        }
+        List<WorldNode> nodes = world.cluster(size);
+        WorldNode writer = nodes.get(0);
+        BucketDefinition bucket =
+                writer.bucket("b", BucketOptions.builder().conflicts(conflicts).build());
+        long expiry = writer.node.clock().lower() + 30_000;
+        for (int key = 0; key < keys; key++) {
+            writer.write(bucket, "k" + key, new Mutation(WorldNode.bytes("v"), null, expiry), 0);
+        }
+        writer.write(bucket, "lasts", new Mutation(WorldNode.bytes("v"), null, expiry + 25_000), 0);
+
+        world.run(expiry + 9_000 - writer.node.clock().lower());
+        assertThat(nodes)
+                .allSatisfy(
+                        node -> assertThat(node.storage.entries(Space.RECORDS)).hasSize(keys + 1));
+
+        world.run(8_000);
+        assertThat(nodes)
+                .allSatisfy(
+                        node -> assertThat(node.storage.entries(Space.RECORDS)).hasSize(1));
+        assertThat(writer.values(bucket, "lasts", 0)).containsExactly("v");
+    }
 
     @Test
     void values_that_expired_while_a_node_was_down_are_swept_in_its_first_rounds() {
@@ -104,5 +137,44 @@ class SweepSchedulerTest {
         world.run(10_000);
 
         assertThat(late.storage.entries(Space.RECORDS)).isEmpty();
+    }
+
+    /** Memory that is always nearly full, and admits every write. */
+    private static final class NearlyFullMemory implements SpaceReserve {
+        @Override
+        public void setReclaimer(Reclaimer reclaimer) {}
+
+        @Override
+        public void requireSpace(long valueBytes) {}
+
+        @Override
+        public boolean hasReserve() {
+            return true;
+        }
+
+        @Override
+        public boolean admitsHint(long bytes) {
+            return true;
+        }
+
+        @Override
+        public boolean isNearlyFull() {
+            return true;
+        }
+
+        @Override
+        public boolean isCritical() {
+            return false;
+        }
+
+        @Override
+        public long maxLogEntries() {
+            return Long.MAX_VALUE;
+        }
+
+        @Override
+        public long bytesToEvict() {
+            return 0;
+        }
     }
 }

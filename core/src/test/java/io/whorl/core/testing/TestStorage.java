@@ -1,6 +1,7 @@
 package io.whorl.core.testing;
 
 import io.whorl.core.spi.Space;
+import io.whorl.core.spi.SpaceReserve;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.StorageErrorType;
@@ -12,6 +13,7 @@ import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -44,6 +46,9 @@ public final class TestStorage implements StorageEngine {
     /** The number of upcoming applies that fail with an I/O error, whose effect is unknown to the node. */
     public int failingApplies;
 
+    /** The memory limit, if the storage imitates that of a node without a data directory. */
+    public SpaceReserve reserve;
+
     /** Runs at the start of every {@link #apply}. */
     public Runnable onApply = () -> {};
 
@@ -74,6 +79,11 @@ public final class TestStorage implements StorageEngine {
     /** Returns the number of batches that are known to be durable. */
     public int durable() {
         return durable;
+    }
+
+    @Override
+    public Optional<SpaceReserve> reserve() {
+        return Optional.ofNullable(reserve);
     }
 
     @Override
