@@ -4,11 +4,13 @@ import io.whorl.core.message.Callback;
 import io.whorl.core.message.ClusterMessage;
 import io.whorl.core.message.ClusterMessage.DiscoverCluster;
 import io.whorl.core.message.Failure;
+import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.state.ClusterChange;
 import io.whorl.core.state.ClusterState;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import org.slf4j.Logger;
@@ -23,6 +25,8 @@ import org.slf4j.LoggerFactory;
  */
 final class JoinHandler {
     private static final Logger LOG = LoggerFactory.getLogger(JoinHandler.class);
+    private static final String ADVICE_TO_MOUNT =
+            "Start the node with that member's data directory; check that its volume is mounted.";
 
     private final MembershipContext context;
     private final KnownClusterState currentState;
@@ -105,7 +109,7 @@ final class JoinHandler {
             return;
         }
         inFlight.add(joiner.id());
-        admit(from, joiner, declaredLost.or(() -> sameAddress));
+        admit(from, request, declaredLost.or(() -> sameAddress));
     }
 
     /** Rejects or defers a node that may not replace the member at its address, and returns true in that case. */
@@ -115,18 +119,44 @@ final class JoinHandler {
         if (objection.isEmpty()) {
             return false;
         }
-        String reason =
-                "the node has no data, but its address " + request.member().address() + " belongs to member "
-                        + member + ", which " + objection.get().reason()
-                        + ". Start the node with that member's data directory; check that its volume is mounted."
-                        + " Only if that directory is permanently lost, set the option replaces to " + member
-                        + ", which gives up the member's data";
+        String reason = missingData(request.member(), member) + ", which "
+                + objection.get().reason()
+                + ". " + ADVICE_TO_MOUNT
+                + " Only if that directory is permanently lost, set the option replaces to " + member
+                + ", which gives up the member's data";
         if (objection.get().isPermanent()) {
             reject(from, reason);
         } else {
             context.send(from, new ClusterMessage.JoinDeferred(reason));
         }
         return true;
+    }
+
+    private static String missingData(Member joiner, NodeId member) {
+        return "the node has no data, but its address " + joiner.address() + " belongs to member " + member;
+    }
+
+    /**
+     * Explains a failed admission. The general advice for missing voters, to start them or to recover without them,
+     * would mislead the operator of a node that runs in a member's place without that member's directory.
+     */
+    private String deferralReason(DiscoverCluster request, Failure failure) {
+        ClusterState state = currentState.known();
+        Optional<NodeId> member = memberAt(state, request.member().address());
+        if (failure.kind() != FailureType.QUORUM_UNAVAILABLE
+                || !request.persistent()
+                || member.isEmpty()
+                || member.equals(request.replaces())) {
+            return failure.detail();
+        }
+        List<String> missing = state.voters().stream()
+                .filter(voter -> !context.isResponsive(voter))
+                .map(state::describe)
+                .toList();
+        return missingData(request.member(), member.get())
+                + ", which cannot be replaced without a majority of the voters; there is no response from " + missing
+                + ". " + ADVICE_TO_MOUNT + " Do the same for the other missing voters. Only if a majority of the voters"
+                + " has permanently lost its directories, call recoverFrom on a surviving node, which gives up their data";
     }
 
     private static Optional<NodeId> memberAt(ClusterState state, Address address) {
@@ -143,7 +173,8 @@ final class JoinHandler {
                 .isPresent();
     }
 
-    private void admit(NodeId from, Member joiner, Optional<NodeId> replaces) {
+    private void admit(NodeId from, DiscoverCluster request, Optional<NodeId> replaces) {
+        Member joiner = request.member();
         LOG.info(
                 "Node {} at {} asks to join the cluster{}",
                 joiner.id(),
@@ -161,7 +192,7 @@ final class JoinHandler {
             public void onFailure(Failure failure) {
                 inFlight.remove(joiner.id());
                 // The obstacle may be gone when the node asks again. A permanent one is reported then.
-                context.send(from, new ClusterMessage.JoinDeferred(failure.detail()));
+                context.send(from, new ClusterMessage.JoinDeferred(deferralReason(request, failure)));
             }
         });
     }

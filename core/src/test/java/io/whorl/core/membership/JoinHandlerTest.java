@@ -136,6 +136,24 @@ class JoinHandlerTest {
     }
 
     @Test
+    void voters_that_start_empty_without_a_majority_are_told_to_check_their_volumes() {
+        List<WorldNode> emptied = world.cluster(3).subList(0, 2);
+        emptied.forEach(WorldNode::kill);
+        for (WorldNode node : emptied) {
+            node.storage = new TestStorage();
+            node.start();
+        }
+        world.run(30_000);
+
+        for (WorldNode node : emptied) {
+            assertThat(node.ready).isFalse();
+            assertThat(node.waitingFor())
+                    .contains("the node has no data", "majority of the voters", "n0:1", "n1:1", "volume is mounted")
+                    .doesNotContain("Start them");
+        }
+    }
+
+    @Test
     void a_removed_member_stops_and_is_rejected_afterwards() {
         List<WorldNode> nodes = world.cluster(4);
         WorldNode removed = nodes.get(3);
