@@ -19,10 +19,9 @@ public final class RemoveCommand extends DestructiveCommand {
     @Override
     protected int run(WhorlClient client) {
         ClusterMember lost = findMember(client, node);
-        if (!confirm(consequenceOfRemoving(client, lost))) {
+        if (!removeIfConfirmed(client, lost, () -> reachableNode(client, lost).remove(lost.nodeId()))) {
             return ExitCodeHandler.REJECTED;
         }
-        reachableNode(client, lost).remove(lost.nodeId());
         print("removed node " + lost.nodeId(), lost);
         return 0;
     }

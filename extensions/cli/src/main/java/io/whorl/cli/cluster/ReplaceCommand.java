@@ -24,10 +24,10 @@ public final class ReplaceCommand extends DestructiveCommand {
     protected int run(WhorlClient client) {
         ClusterMember lostMember = findMember(client, lost);
         ClusterMember successor = findMember(client, replacement);
-        if (!confirm(consequenceOfRemoving(client, lostMember))) {
+        if (!removeIfConfirmed(
+                client, lostMember, () -> client.node(successor.nodeId()).replace(lostMember.nodeId()))) {
             return ExitCodeHandler.REJECTED;
         }
-        client.node(successor.nodeId()).replace(lostMember.nodeId());
         print("node " + successor.nodeId() + " replaces node " + lostMember.nodeId(), successor);
         return 0;
     }

@@ -2,7 +2,9 @@ package io.whorl.cli.command;
 
 import io.whorl.ClusterMember;
 import io.whorl.WhorlClient;
+import io.whorl.api.DataLoss;
 import io.whorl.api.WhorlException;
+import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Mixin;
 
@@ -16,19 +18,39 @@ public abstract class DestructiveCommand extends ClusterCommand {
         return confirmation.confirm(this, consequence);
     }
 
-    /** Describes the consequences of removing a member, including any data of which it has the last copy. */
-    public static String consequenceOfRemoving(WhorlClient client, ClusterMember member) {
-        String consequence =
-                "Node " + member.nodeId() + " at " + member.address() + " will never be able to rejoin with its data.";
+    /**
+     * Removes a member if the operator confirms it, and returns true in that case. Data that the removal loses or puts
+     * at risk is listed in the question, and again afterwards, because {@code --yes} skips the question.
+     */
+    protected boolean removeIfConfirmed(WhorlClient client, ClusterMember member, Runnable removal) {
+        List<DataLoss> losses = lossesOfRemoving(client, member);
+        if (!confirm("Node " + member.nodeId() + " at " + member.address()
+                + " will never be able to rejoin with its data."
+                + losses.stream().map(loss -> " In " + loss + ".").collect(Collectors.joining()))) {
+            return false;
+        }
+        removal.run();
+        losses.forEach(loss -> remark("warning: " + loss + ". " + remedy(loss)));
+        return true;
+    }
+
+    private static List<DataLoss> lossesOfRemoving(WhorlClient client, ClusterMember member) {
         try {
-            return consequence
-                    + reachableNode(client, member).planRemove(member.nodeId()).losses().stream()
-                            .map(loss -> " In " + loss + ".")
-                            .collect(Collectors.joining());
+            return reachableNode(client, member).planRemove(member.nodeId()).losses();
         } catch (WhorlException e) {
             // Planning requires the right 'watch', but removing does not. If the removal is impossible, it fails with
             // its own message.
-            return consequence;
+            return List.of();
         }
+    }
+
+    private static String remedy(DataLoss loss) {
+        return switch (loss.copies()) {
+            case NONE ->
+                "If that node's data directory still exists, keep it: --copy-of can open a copy of it. Restore the"
+                        + " keys from there or from a backup, and then run 'whorl accept-loss'";
+            case OUT_OF_REACH -> "Start that node with its data; do not remove it too";
+            case ONE -> "'whorl status' shows whether more copies are being built";
+        };
     }
 }

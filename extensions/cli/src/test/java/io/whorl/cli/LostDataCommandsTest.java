@@ -1,0 +1,42 @@
+package io.whorl.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.api.Bucket;
+import io.whorl.api.Codec;
+import io.whorl.cli.CommandRunner.Printed;
+import io.whorl.testkit.TestCluster;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("slow")
+class LostDataCommandsTest {
+    @Test
+    void remove_with_yes_reports_the_lost_data_on_standard_error() {
+        try (TestCluster cluster = TestCluster.builder(3).overTcp().start()) {
+            CommandRunner whorl =
+                    CommandRunner.with("--at", cluster.node(0).address(), "--cluster", "test", "--timeout", "60");
+            whorl.out("bucket", "create", "one", "--replicas", "1");
+            Bucket<String, String> bucket = cluster.node(0).bucket("one", Codec.utf8(), Codec.utf8());
+            for (int key = 0; key < 60; key++) {
+                bucket.put("k" + key, "v");
+            }
+            String lost = cluster.node(2).nodeId();
+            // A node that closes reports its final key counts.
+            cluster.stop(2);
+
+            // The removal is rejected until the members have noticed that the node is gone.
+            long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
+            Printed removed;
+            do {
+                removed = whorl.run("remove", lost, "--yes");
+            } while (removed.err().contains("so it is not lost") && deadline - System.nanoTime() > 0);
+
+            assertThat(removed.err())
+                    .contains("whorl: warning: bucket 'one': ", "lost with node " + lost, "'whorl accept-loss'");
+            assertThat(removed.out()).isEqualToIgnoringNewLines("removed node " + lost);
+            assertThat(removed.code()).isZero();
+        }
+    }
+}
