@@ -4,6 +4,7 @@ import io.whorl.ClusterMember;
 import io.whorl.NodeOperations;
 import io.whorl.WhorlClient;
 import io.whorl.api.BucketOptions;
+import io.whorl.api.WhorlException;
 import io.whorl.cli.command.ExitCodeHandler.CommandRejectedException;
 import java.time.Duration;
 import java.util.List;
@@ -49,21 +50,41 @@ public abstract class ClusterCommand extends PrintingCommand {
 
     /** Returns the member with the given node id, id prefix or address. */
     public static ClusterMember findMember(WhorlClient client, String idOrAddress) {
-        List<ClusterMember> matches = client.members().stream()
+        List<ClusterMember> members = client.members();
+        List<ClusterMember> matches = members.stream()
                 .filter(member -> member.nodeId().startsWith(idOrAddress)
                         || member.address().equals(idOrAddress))
                 .toList();
+        if (matches.isEmpty()) {
+            matches = members.stream()
+                    .filter(member -> advertises(client, member, idOrAddress))
+                    .toList();
+        }
         if (matches.size() != 1) {
             throw new CommandRejectedException((matches.isEmpty() ? "no member matches " : "several members match ")
                     + idOrAddress
                     + "; expected one of these: "
                     + String.join(
                             ", ",
-                            client.members().stream()
+                            members.stream()
                                     .map(member -> member.nodeId() + " at " + member.address())
                                     .toList()));
         }
         return matches.get(0);
+    }
+
+    /**
+     * Returns true if the member itself reports this address. The cluster state lacks the address of a copied or moved
+     * member until a majority of the voters has agreed on it.
+     */
+    private static boolean advertises(WhorlClient client, ClusterMember member, String address) {
+        try {
+            return member.reachable()
+                    && client.node(member.nodeId()).status().address().equals(address);
+        } catch (WhorlException e) {
+            // The member has just stopped, or the client lacks the right 'watch'. The member's id still matches.
+            return false;
+        }
     }
 
     /** Returns a reachable member other than {@code excluded}, or any reachable member if that is null. */
