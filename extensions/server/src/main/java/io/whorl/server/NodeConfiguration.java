@@ -54,7 +54,7 @@ record NodeConfiguration(ServerSettings settings) {
 
     /** Returns what is allowed, but probably not what the operator wants. */
     List<String> warnings() {
-        List<String> warnings = new ArrayList<>();
+        List<String> warnings = new ArrayList<>(settings.fileWarnings());
         settings.unknownVariables()
                 .forEach(name -> warnings.add(name + " is not an option of 'whorl serve', and is ignored"));
         if (!settings.has(ServerOption.DATA)) {

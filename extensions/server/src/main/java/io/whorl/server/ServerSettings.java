@@ -27,6 +27,7 @@ final class ServerSettings {
 
     private final Map<ServerOption, OptionValue> values = new EnumMap<>(ServerOption.class);
     private final List<String> unknownVariables = new ArrayList<>();
+    private final List<String> fileWarnings = new ArrayList<>();
     private final UserEnvironment environment;
 
     private ServerSettings(UserEnvironment environment) {
@@ -65,10 +66,15 @@ final class ServerSettings {
         return List.copyOf(unknownVariables);
     }
 
+    /** Returns the warnings about the configuration file's lines. */
+    List<String> fileWarnings() {
+        return List.copyOf(fileWarnings);
+    }
+
     private void readFile(Path file) {
         Map<String, String> lines;
         try {
-            lines = OptionFile.read(file);
+            lines = OptionFile.read(file, fileWarnings::add);
         } catch (UncheckedIOException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }

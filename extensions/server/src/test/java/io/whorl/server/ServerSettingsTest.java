@@ -102,6 +102,14 @@ class ServerSettingsTest {
     }
 
     @Test
+    void warns_of_an_option_that_the_file_sets_twice() throws IOException {
+        assertThat(new NodeConfiguration(read("data=d1\ndata=d2\n", Map.of())).warnings())
+                .singleElement()
+                .asString()
+                .contains("lines 1 and 2 of", "both set 'data'");
+    }
+
+    @Test
     void warns_of_a_data_directory_whose_name_includes_the_comment() throws IOException {
         Path literal = Files.createDirectory(directory.resolve("store # large"));
         Files.createFile(literal.resolve("CURRENT"));

@@ -112,7 +112,7 @@ public final class MirrorCommand extends ClusterCommand {
     /** The library's message knows only one cluster, and its advice would name the options of the source. */
     private WhorlClient connectToSpare() {
         try {
-            return spare.connect(givenTimeout().orElse(DEFAULT_TIMEOUT));
+            return spare.connect(givenTimeout().orElse(DEFAULT_TIMEOUT), this);
         } catch (StartFailedException e) {
             throw new CommandFailedException(ExitCodeHandler.UNAVAILABLE, "in the spare, " + withSpareOptions(e));
         } catch (CommandRejectedException e) {

@@ -30,7 +30,7 @@ public abstract class ClusterCommand extends PrintingCommand {
 
     /** Connects to the cluster. The timeout applies to connecting, and to each request. */
     protected WhorlClient connect(Duration timeout) {
-        return connection.connect(timeout, environment());
+        return connection.connect(timeout, this);
     }
 
     /** Returns the value of {@code --timeout}, if it was given. */

@@ -87,13 +87,16 @@ final class ConnectionOptions {
     }
 
     /** Connects to the cluster. The timeout applies to connecting, and to each request. */
-    WhorlClient connect(Duration responseTimeout, UserEnvironment environment) {
+    WhorlClient connect(Duration responseTimeout, PrintingCommand command) {
+        UserEnvironment environment = command.environment();
         Optional<Path> file =
                 Optional.ofNullable(config).or(() -> isSpare ? Optional.empty() : environment.findInHome(CONFIG_FILE));
         // A file that the user has named says which cluster is meant, so the environment must not override it.
         ConnectionDefaults defaults = new ConnectionDefaults(
                 config == null && !isSpare ? environment.variables() : Map.of(),
-                file.<Map<String, String>>map(OptionFile::read).orElse(Map.of()));
+                file.<Map<String, String>>map(
+                                path -> OptionFile.read(path, warning -> command.remark("warning: " + warning)))
+                        .orElse(Map.of()));
         String contacts = defaults.text("at", at).orElseThrow(() -> noAddress(file, environment));
         WhorlBuilder builder = Whorl.builder()
                 .maxValueSize(MAX_VALUE_BYTES)

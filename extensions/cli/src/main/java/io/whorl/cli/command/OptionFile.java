@@ -10,8 +10,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -24,6 +27,7 @@ public final class OptionFile {
     private static final Pattern OPTION = Pattern.compile("(?s)([^=:\\s]*)\\s*[=:]?(.*)");
     private static final Pattern NO_OPTION = Pattern.compile("(?s)\\h*([#!;].*)?");
     private static final Pattern BEFORE_ELEMENT = Pattern.compile("(?s).*[,=]\\s*\\\\");
+    private static final Pattern PLAIN_NAME = Pattern.compile("[a-zA-Z._-]{1,40}");
 
     private OptionFile() {}
 
@@ -31,13 +35,17 @@ public final class OptionFile {
      * Returns the values by name, with their quotes and comments, which {@link OptionText#ofLine} removes. If a name
      * occurs twice, the later line counts.
      *
+     * @param warnings receives a warning for each line that overrides another with a different value
      * @throws UncheckedIOException if the file cannot be read, or is not text
      */
-    public static SortedMap<String, String> read(Path file) {
+    public static SortedMap<String, String> read(Path file, Consumer<String> warnings) {
         SortedMap<String, String> values = new TreeMap<>();
         Deque<String> lines =
                 new ArrayDeque<>(decode(file).lines().map(String::strip).toList());
+        int lineCount = lines.size();
+        Map<String, Integer> lineNumbers = new HashMap<>();
         while (!lines.isEmpty()) {
+            int number = lineCount - lines.size() + 1;
             String line = lines.remove();
             if (NO_OPTION.matcher(line).matches()) {
                 continue;
@@ -47,10 +55,23 @@ public final class OptionFile {
             }
             Matcher option = OPTION.matcher(line);
             if (option.matches()) {
-                values.put(option.group(1), option.group(2).strip());
+                String name = option.group(1);
+                String value = option.group(2).strip();
+                String overridden = values.put(name, value);
+                Integer earlier = lineNumbers.put(name, number);
+                if (overridden != null && !overridden.equals(value)) {
+                    warnings.accept(repetition(file, name, earlier, number));
+                }
             }
         }
         return values;
+    }
+
+    /** Repeats no value and no unusual name, because the file may be a private key by mistake. */
+    private static String repetition(Path file, String name, int earlier, int later) {
+        return "lines " + earlier + " and " + later + " of " + file + " both set "
+                + (PLAIN_NAME.matcher(name).matches() ? "'" + name + "'" : "the same option") + ", so line " + earlier
+                + " is ignored; remove one of them";
     }
 
     private static boolean continues(String line, String next) {

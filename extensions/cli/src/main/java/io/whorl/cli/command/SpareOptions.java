@@ -3,9 +3,7 @@ package io.whorl.cli.command;
 import io.whorl.WhorlClient;
 import java.nio.file.Path;
 import java.time.Duration;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /**
  * The options that specify how to connect to a second cluster. Neither the environment nor the default configuration
@@ -27,9 +25,6 @@ public final class SpareOptions {
     @Option(names = "--to-config", paramLabel = "FILE", description = "Like --config, for the spare. Default: none.")
     private Path config;
 
-    @Spec(Spec.Target.MIXEE)
-    private CommandSpec command;
-
     /** Fails unless the options name a cluster. */
     public void requireGiven() {
         if (at == null && config == null) {
@@ -38,8 +33,7 @@ public final class SpareOptions {
     }
 
     /** Connects to the spare. The timeout applies to connecting, and to each request. */
-    public WhorlClient connect(Duration timeout) {
-        UserEnvironment environment = ((CommandContext) command.root().userObject()).environment();
-        return ConnectionOptions.ofSpare(at, cluster, tls, members, config).connect(timeout, environment);
+    public WhorlClient connect(Duration timeout, PrintingCommand command) {
+        return ConnectionOptions.ofSpare(at, cluster, tls, members, config).connect(timeout, command);
     }
 }

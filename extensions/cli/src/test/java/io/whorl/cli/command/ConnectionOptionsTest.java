@@ -59,6 +59,13 @@ class ConnectionOptionsTest {
     }
 
     @Test
+    void warns_of_an_option_that_the_file_sets_twice() throws IOException {
+        Files.writeString(home.resolve(FILE), "at=first\nat=second");
+
+        assertThat(errorOf("status")).contains("warning: lines 1 and 2 of", "\"second\" is not host:port");
+    }
+
+    @Test
     void a_path_keeps_its_backslashes() {
         for (String path : List.of("C:\\temp\\new\\ops.pem", "C:\\users\\ops.pem", "\\\\files\\certs\\ops.pem")) {
             assertThat(file("tls", path).fileName("tls", null).orElseThrow().toPath(UserEnvironment.NONE))

@@ -8,6 +8,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -17,8 +18,10 @@ class OptionFileTest {
     @TempDir
     private Path directory;
 
+    private final List<String> warnings = new ArrayList<>();
+
     private Map<String, String> read(String text, Charset charset) throws IOException {
-        return OptionFile.read(Files.writeString(directory.resolve("options"), text, charset));
+        return OptionFile.read(Files.writeString(directory.resolve("options"), text, charset), warnings::add);
     }
 
     @Test
@@ -35,6 +38,16 @@ class OptionFileTest {
         String text = "data=D:\\users\\\n# a,\\\nat=\\\n  a:1,\\\n  b:1\\\n  ,c:1\n";
 
         assertThat(read(text, StandardCharsets.UTF_8)).isEqualTo(Map.of("data", "D:\\users\\", "at", "a:1,b:1,c:1"));
+    }
+
+    @Test
+    void warns_of_a_line_that_overrides_a_different_value() throws IOException {
+        String text = "# shop\nat=a:1,\\\n  b:1\ndata=d1\nzone=east\n\nzone = east\ndata=d2\n";
+
+        assertThat(read(text, StandardCharsets.UTF_8)).containsEntry("data", "d2");
+        assertThat(warnings)
+                .containsExactly("lines 4 and 8 of " + directory.resolve("options")
+                        + " both set 'data', so line 4 is ignored; remove one of them");
     }
 
     @Test
