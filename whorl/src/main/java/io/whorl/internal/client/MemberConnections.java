@@ -258,13 +258,19 @@ public final class MemberConnections implements Transport.Sink {
         return unresponsive.unresponsiveLast(ordered);
     }
 
-    SendResult send(NodeId member, ClientMessage.Call call) {
+    /**
+     * Sends a call. Unless it is a follower's watch, the member is probed if it does not respond soon. A watch is meant
+     * to wait, and each probe makes the member encode the cluster state.
+     */
+    SendResult send(NodeId member, ClientMessage.Call call, boolean isWatch) {
         Long peerIncarnation = connected.get(member);
         if (peerIncarnation == null) {
             return SendResult.UNREACHABLE;
         }
-        unresponsive.onCallSent(member, timer.nanoTime());
-        scheduleProbes();
+        if (!isWatch) {
+            unresponsive.onCallSent(member, timer.nanoTime());
+            scheduleProbes();
+        }
         return transport.send(member, new Envelope(peerIncarnation, 0, call));
     }
 
@@ -282,7 +288,7 @@ public final class MemberConnections implements Transport.Sink {
         probeScheduled.set(false);
         for (NodeId member : unresponsive.dueForProbe(connected.keySet(), timer.nanoTime())) {
             byte[] body = format.encode(new StateCall());
-            send(member, new ClientMessage.Call(requestIds.incrementAndGet(), REFRESH_NANOS, body));
+            send(member, new ClientMessage.Call(requestIds.incrementAndGet(), REFRESH_NANOS, body), false);
         }
         if (connected.keySet().stream().anyMatch(unresponsive::isUnresponsive)) {
             inFlight.values().forEach(OutgoingCall::avoidUnresponsiveMember);

@@ -11,6 +11,7 @@ import io.whorl.core.spi.Transport.SendResult;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.version.MalformedBytesException;
 import io.whorl.internal.call.ClientCall;
+import io.whorl.internal.call.DataCall;
 import io.whorl.internal.call.UnknownRetirementException;
 import java.util.ArrayList;
 import java.util.List;
@@ -151,7 +152,9 @@ final class OutgoingCall<R> {
         boolean sent = connections.send(
                         member,
                         new ClientMessage.Call(
-                                number, remaining - remaining / RESPONSE_MARGIN_DIVISOR, body, fingerprint))
+                                number, remaining - remaining / RESPONSE_MARGIN_DIVISOR, body, fingerprint),
+                        call instanceof DataCall.FollowCall follow
+                                && follow.query().isWatch())
                 == SendResult.SENT;
         wasSent |= sent;
         return sent;

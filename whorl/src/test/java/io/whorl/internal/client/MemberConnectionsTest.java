@@ -3,10 +3,12 @@ package io.whorl.internal.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.Outcome;
+import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Envelope;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.FollowMessage.FollowQuery;
 import io.whorl.core.message.handshake.HandshakeRejection;
 import io.whorl.core.message.handshake.HandshakeRejection.HandshakeRejectionType;
 import io.whorl.core.message.handshake.Hello;
@@ -15,7 +17,7 @@ import io.whorl.core.ring.ClusterId;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.Transport;
-import io.whorl.core.state.ClusterState;
+import io.whorl.internal.call.DataCall.FollowCall;
 import io.whorl.internal.call.DataCall.StateCall;
 import io.whorl.internal.host.SystemRandom;
 import java.time.Duration;
@@ -42,10 +44,10 @@ class MemberConnectionsTest {
         connections.call(new StateCall(), MEMBER, timeout.toNanos(), recordFailure());
     }
 
-    private Callback<ClusterState> recordFailure() {
+    private <R> Callback<R> recordFailure() {
         return new Callback<>() {
             @Override
-            public void onSuccess(ClusterState state) {
+            public void onSuccess(R result) {
                 throw new AssertionError("no member responds in this test");
             }
 
@@ -77,6 +79,22 @@ class MemberConnectionsTest {
 
         assertThat(failures).isEmpty();
         assertThat(transport.sent).containsExactly(MEMBER);
+    }
+
+    @Test
+    void a_waiting_watch_causes_no_probe_but_another_call_does() {
+        connections.onConnected(MEMBER, INCARNATION);
+        long timeoutNanos = LONG_TIMEOUT.toNanos();
+        FollowQuery watch = FollowQuery.watch(null, new byte[FollowQuery.WATCHED_BYTES]);
+        FollowCall follow = new FollowCall(1, 0, watch, CoordinatorOptions.of(0, timeoutNanos));
+
+        connections.call(follow, MEMBER, timeoutNanos, recordFailure());
+        lane.advance(Duration.ofSeconds(10));
+        assertThat(transport.sent).hasSize(1);
+
+        call(LONG_TIMEOUT);
+        lane.advance(Duration.ofMillis(300));
+        assertThat(transport.sent).hasSize(3);
     }
 
     @Test
