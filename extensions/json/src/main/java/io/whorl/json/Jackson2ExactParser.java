@@ -72,7 +72,12 @@ final class Jackson2ExactParser extends JsonParserDelegate {
     @Override
     public byte getByteValue() throws IOException {
         rejectFraction(this);
-        return super.getByteValue();
+        byte value = super.getByteValue();
+        // Jackson accepts 128 to 255 as unsigned bytes.
+        if (value != getIntValue()) {
+            throw new InputCoercionException(this, JsonErrors.BYTE_RANGE, currentToken(), Byte.TYPE);
+        }
+        return value;
     }
 
     @Override

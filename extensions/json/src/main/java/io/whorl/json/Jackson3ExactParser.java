@@ -65,7 +65,12 @@ final class Jackson3ExactParser extends JsonParserDelegate {
     @Override
     public byte getByteValue() {
         rejectFraction();
-        return super.getByteValue();
+        byte value = super.getByteValue();
+        // Jackson accepts 128 to 255 as unsigned bytes.
+        if (value != getIntValue()) {
+            throw new InputCoercionException(this, JsonErrors.BYTE_RANGE, currentToken(), Byte.TYPE);
+        }
+        return value;
     }
 
     @Override

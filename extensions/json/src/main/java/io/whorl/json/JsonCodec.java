@@ -45,7 +45,8 @@ import java.util.Objects;
  *
  * <p>The codec can encode keys if equal keys have the same JSON. That is true of records of strings and numbers, but not
  * of sets and maps, whose order may differ. Any change of a key's type changes that JSON, except a new component with
- * {@code @JsonInclude(NON_DEFAULT)}. A scan or a stream fails at a stored key that the type cannot address.
+ * {@code @JsonInclude(NON_NULL)}, or {@code NON_DEFAULT} for a primitive.
+ * A scan or a stream fails at a stored key that the type cannot address.
  * Instances are thread-safe.
  *
  * @param <T> the application's type
@@ -56,8 +57,9 @@ public final class JsonCodec<T> implements Codec<T> {
     private static final ObjectMapper KEY_MAPPER = defaultMapper();
 
     private static final ObjectMapper DEFAULT_MAPPER = valueMapper();
-    private static final ObjectMapper INSPECTOR =
-            valueMapper().registerModule(new SimpleModule("inspector").setSerializerModifier(new HiddenFields()));
+    private static final ObjectMapper INSPECTOR = valueMapper()
+            .setAnnotationIntrospector(new EmptyValueInclusion())
+            .registerModule(new SimpleModule("inspector").setSerializerModifier(new HiddenFields()));
 
     private final JsonMapping<T> mapping;
     private final RoundTripCheck<T> check;

@@ -7,6 +7,7 @@ import java.util.List;
 final class JsonErrors {
     static final String FRACTION =
             "The number has a fraction, which an integer would lose; use a BigDecimal or a double";
+    static final String BYTE_RANGE = "The number is above 127, which a byte would turn negative; use an int";
     static final String UNKNOWN_FIELD = "The type does not have this field. To ignore such fields, disable the mapper's"
             + " DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES";
 
@@ -47,7 +48,8 @@ final class JsonErrors {
     static IllegalArgumentException unreachableKey(String type) {
         return new IllegalArgumentException("the stored key differs from the JSON that " + type + " has for it, so"
                 + " the key would not find its entry. If the type has gained a component, annotate that with"
-                + " @JsonInclude(NON_DEFAULT). After any other change, copy the entries to their new keys with a"
+                + " @JsonInclude(NON_NULL), or with @JsonInclude(NON_DEFAULT) if it is a primitive."
+                + " After any other change, copy the entries to their new keys with a"
                 + " handle that has the old type or Codec.utf8(). A set or a map in a key needs a fixed order");
     }
 
@@ -66,6 +68,9 @@ final class JsonErrors {
         String message = String.valueOf(failure.getMessage());
         if (message.contains(FRACTION)) {
             return FRACTION;
+        }
+        if (message.contains(BYTE_RANGE)) {
+            return BYTE_RANGE;
         }
         if (message.contains("StreamReadConstraints")) {
             return "A number, a name, a text or the nesting exceeds the mapper's StreamReadConstraints";

@@ -29,7 +29,7 @@ class JsonKeyCodecTest {
     record RoomInOptionalWing(
             String house,
             int number,
-            @JsonInclude(JsonInclude.Include.NON_DEFAULT) String wing) {}
+            @JsonInclude(JsonInclude.Include.NON_NULL) String wing) {}
 
     record House(String house) {}
 
@@ -70,7 +70,8 @@ class JsonKeyCodecTest {
                         .toList())
                 .isInstanceOf(CodecException.class)
                 .cause()
-                .hasMessageContainingAll("would not find its entry", "@JsonInclude(NON_DEFAULT)");
+                .hasMessageContainingAll(
+                        "would not find its entry", "@JsonInclude(NON_NULL)", "@JsonInclude(NON_DEFAULT)");
 
         Bucket<RoomInOptionalWing, String> rooms =
                 node.bucket(name, mapper.codec(RoomInOptionalWing.class), Codec.utf8());

@@ -95,6 +95,14 @@ class JsonNumbersTest {
 
     @ParameterizedTest
     @EnumSource
+    void a_number_above_127_is_not_read_as_a_negative_byte(MapperKind mapper) {
+        assertThat(read(mapper, Whole.class, "{\"b\":-56}").b()).isEqualTo((byte) -56);
+        assertThatThrownBy(() -> read(mapper, Whole.class, "{\"b\":200}"))
+                .hasMessageContainingAll(" at /b", "above 127");
+    }
+
+    @ParameterizedTest
+    @EnumSource
     void a_whole_double_is_read_as_an_integer(MapperKind mapper) {
         Whole whole = read(mapper, Whole.class, "{\"i\":19.0,\"l\":1.5E10,\"big\":2.0}");
         assertThat(List.of(whole.i(), whole.l(), whole.big())).isEqualTo(List.of(19, 15_000_000_000L, BigInteger.TWO));
