@@ -63,7 +63,10 @@ class RebuiltClusterMirrorTest {
                             .until(() -> mirror.status().get("carts"), status -> status.state() == MirrorState.BLOCKED)
                             .problem()
                             .orElseThrow();
-                    assertThat(problem).startsWith("in the " + rebuilt).contains("If the " + rebuilt + " was rebuilt");
+                    assertThat(problem)
+                            .startsWith("in the " + rebuilt)
+                            .contains("If the " + rebuilt + " was rebuilt")
+                            .doesNotContain("close the client");
                     assertThat(carts(fresh).scan().keys()).containsExactly("bob");
                     assertThat(carts(survivor).scan().keys()).containsExactly("alice");
                 }

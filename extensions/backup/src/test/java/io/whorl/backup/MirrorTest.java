@@ -98,10 +98,10 @@ class MirrorTest {
         }
     }
 
-    private static void assertRejected(Mirror mirror, BucketOperations target, String message) {
+    private static void assertRejected(Mirror mirror, BucketOperations target, String... messages) {
         assertThatExceptionOfType(BackupException.class)
                 .isThrownBy(() -> mirror.to(target))
-                .withMessageContaining(message);
+                .withMessageContainingAll(messages);
     }
 
     @Test
@@ -225,7 +225,7 @@ class MirrorTest {
             carts(former).put("unmirrored", "cup");
             Mirror back = Mirror.of(active).bucket("carts");
 
-            assertRejected(back, former, "was the source of a mirror");
+            assertRejected(back, former, "was the source of a mirror", "writes to (--to)", "back it up");
             assertThat(contents(former)).containsKey("unmirrored");
 
             catchUp(back.overwrite(), former);
@@ -242,7 +242,8 @@ class MirrorTest {
         mirrorTwoCarts();
         carts(source).clear();
 
-        assertRejected(Mirror.of(source).bucket("carts").overwrite(), spare, "is empty");
+        assertRejected(
+                Mirror.of(source).bucket("carts").overwrite(), spare, "is empty", "writes to (--to)", "back it up");
         assertThat(contents(spare)).hasSize(2);
     }
 
@@ -310,7 +311,7 @@ class MirrorTest {
         assertRejected(Mirror.of(source), source, "the same cluster");
         assertRejected(Mirror.of(source).bucket("cart"), spare, "has no bucket 'cart'");
         assertRejected(Mirror.of(source).bucket("seats"), spare, "registers");
-        assertRejected(Mirror.of(source).bucket("visits"), spare, "another kind");
+        assertRejected(Mirror.of(source).bucket("visits"), spare, "another kind", "writes to (--to)", "back it up");
         assertRejected(Mirror.of(source).bucket("carts"), spare, "no mirror has written");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Mirror.of(source).overwrite().to(spare));

@@ -110,8 +110,9 @@ final class LossGuard {
 
     private Optional<MirrorRejectedException> keeping(String reasonAndAdvice) {
         return Optional.of(new MirrorRejectedException("bucket '" + bucket + "' of the spare keeps keys that the"
-                + " source lacks, and still receives changes. " + reasonAndAdvice + ". To remove the keys, start the"
-                + " mirror for this bucket with overwrite(), or --overwrite"));
+                + " source lacks, and still receives changes. " + reasonAndAdvice + ". To remove the keys from "
+                + MirrorGuard.TARGET + ", back them up, and then start the mirror for this bucket with overwrite(),"
+                + " or --overwrite"));
     }
 
     /** Called when a comparison has ended, so that the spare has no key that the source lacks. */

@@ -13,14 +13,20 @@ import io.whorl.api.StorageFullException;
 import io.whorl.api.WhorlException;
 import java.util.Comparator;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Separates the failures that pass by themselves from those that need an operator, and names their cluster. */
 public final class MirrorFailures {
     private static final String SOURCE_ADVICE =
-            ". The spare keeps its data. If the source was rebuilt, stop this mirror,"
+            ". The spare keeps its data. If the source was rebuilt or rolled back, stop this mirror,"
                     + " and mirror the data that you need back from the spare";
     private static final String SPARE_ADVICE =
-            ". If the spare was rebuilt, start the mirror again with a new connection";
+            ". If the spare was rebuilt or rolled back, start the mirror again with a new connection";
+
+    /** What a client advises an application to do, which for a mirror's source is the opposite of the right thing. */
+    private static final Pattern CLIENT_ADVICE = Pattern.compile(
+            "(\\. If the cluster was rebuilt,|:) close the client and connect a new one(, or restart its application)?");
 
     private MirrorFailures() {}
 
@@ -41,15 +47,20 @@ public final class MirrorFailures {
     /** Returns a failure as text for an operator. The text of a failed request names its cluster. */
     public static String describe(RuntimeException failure) {
         if (failure instanceof MirrorSourceException ofSource) {
-            return "in the source, " + reason(ofSource.failure()) + adviceFor(ofSource.failure(), SOURCE_ADVICE);
+            return "in the source, " + withAdvice(ofSource.failure(), SOURCE_ADVICE);
         } else if (failure instanceof WhorlException ofSpare) {
-            return "in the spare, " + reason(ofSpare) + adviceFor(ofSpare, SPARE_ADVICE);
+            return "in the spare, " + withAdvice(ofSpare, SPARE_ADVICE);
         }
         return isExpected(failure) ? failure.getMessage() : failure.toString();
     }
 
-    private static String adviceFor(WhorlException failure, String afterRebuild) {
-        return failure instanceof BucketMismatchException ? afterRebuild : "";
+    private static String withAdvice(WhorlException failure, String afterRebuild) {
+        String reason = reason(failure);
+        Matcher clientAdvice = CLIENT_ADVICE.matcher(reason);
+        if (clientAdvice.find()) {
+            return clientAdvice.replaceFirst(afterRebuild);
+        }
+        return failure instanceof BucketMismatchException ? reason + afterRebuild : reason;
     }
 
     /**

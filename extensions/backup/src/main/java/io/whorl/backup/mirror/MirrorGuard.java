@@ -26,6 +26,9 @@ import java.util.function.Function;
  * gives its own checkpoint a greater {@linkplain MirrorCheckpoint#turn turn} instead.
  */
 public final class MirrorGuard {
+    /** Advice that removes data says this, because an operator who mirrors back calls the other cluster the spare. */
+    static final String TARGET = "the cluster that this mirror writes to (--to)";
+
     private final BucketOperations source;
     private final BucketOperations spare;
     private final boolean overwrites;
@@ -94,8 +97,8 @@ public final class MirrorGuard {
         String sourceId = fromSource(source::bucketIds).get(name);
         BucketOptions options = sourceBuckets().get(name);
         if (sourceId == null || options == null) {
-            throw new MirrorRejectedException("the source has no bucket '" + name
-                    + "'. If it was dropped, the spare keeps its copy until you drop it there too");
+            throw new MirrorRejectedException("the source has no bucket '" + name + "'. If it was dropped, " + TARGET
+                    + " keeps its copy, which may be the only one");
         }
         if (options.linearizable()) {
             throw new MirrorRejectedException("bucket '" + name + "' holds registers or locks, which cannot be"
@@ -140,15 +143,17 @@ public final class MirrorGuard {
         }
         if (fromSource(() -> MirroredBucket.open(source, name, options).isEmpty())) {
             throw new MirrorRejectedException("bucket '" + name + "' of the source is empty, so overwriting would"
-                    + " only erase the spare's data. If you want that, drop the bucket in the spare");
+                    + " only erase the spare's data. That may be the only copy. If you do not need it, back it up and"
+                    + " then drop the bucket in " + TARGET);
         }
         return sourceId;
     }
 
     private static MirrorRejectedException hasOtherData(String name, String origin) {
         return new MirrorRejectedException("bucket '" + name + "' of the spare has data that " + origin
-                + ", and is left as it is. To replace that data, drop the bucket in the spare, or start the"
-                + " mirror for this bucket with overwrite(), or --overwrite");
+                + ", and is left as it is. The spare is " + TARGET + ", and may have the only copy of that data. To"
+                + " replace the data, back it up, and then start the mirror for this bucket with overwrite(), or"
+                + " --overwrite");
     }
 
     /** Returns the least turn that outdates the checkpoint of the opposite direction. */
@@ -185,7 +190,8 @@ public final class MirrorGuard {
                 || options.counters() != existing.counters()
                 || existing.linearizable()) {
             throw new MirrorRejectedException("bucket '" + name + "' of the spare has another conflict policy, or"
-                    + " another kind of keys or values, than that of the source. Drop it in the spare");
+                    + " another kind of keys or values, than that of the source. To replace it, back it up and"
+                    + " then drop it in " + TARGET);
         }
     }
 
