@@ -40,6 +40,9 @@ import java.util.function.LongSupplier;
  * restart. Confined to the shard's lane. See docs/internals/replication.md, "An update and a concurrent delete".
  */
 public final class UpdateFences {
+    /** The reason with which a fenced update is rejected. */
+    public static final String REJECTION = "a delete of the key is in progress";
+
     private static final int MAX_KEYS = 1_024;
 
     /** A fence ends by itself, because the second step never comes if the delete has failed or has stopped waiting. */

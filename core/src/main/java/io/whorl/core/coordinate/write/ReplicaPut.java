@@ -167,8 +167,8 @@ public final class ReplicaPut extends WriteStep {
             onWritten(written.get());
         } else if (isFenced) {
             // The caller retries after a pause.
-            replication.reject(RequestFailures.rejected(
-                    params.writeQuorum(shard), "the update", 1, "a delete of the key is in progress"));
+            replication.reject(
+                    RequestFailures.rejected(params.writeQuorum(shard), "the update", 1, UpdateFences.REJECTION));
         } else {
             replication.reject(
                     RequestFailures.tooLarge(replica.bytesAfter(params.key(), write), shard.maxRecordBytes()));

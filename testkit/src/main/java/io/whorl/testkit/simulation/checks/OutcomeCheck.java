@@ -4,6 +4,7 @@ import io.whorl.api.Conflicts;
 import io.whorl.api.Durability;
 import io.whorl.api.Outcome;
 import io.whorl.core.coordinate.ReadResult;
+import io.whorl.core.coordinate.UpdateFences;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
@@ -144,6 +145,9 @@ public final class OutcomeCheck {
 
     public void onFailure(ClientRequest request, Failure failure) {
         request.outcome = failure.outcome();
+        if (failure.outcome() == Outcome.NOT_APPLIED && failure.detail().contains(UpdateFences.REJECTION)) {
+            requests--; // As after a changed key, a handle retries the update, and its caller sees no failure.
+        }
         ProbeCounters probes = kernel.probes();
         probes.hitIf(Probe.QUORUM_UNAVAILABLE, failure.kind() == FailureType.QUORUM_UNAVAILABLE);
         probes.hitIf(Probe.TIMED_OUT, failure.kind() == FailureType.TIMED_OUT);
