@@ -25,7 +25,9 @@ import io.whorl.api.WhorlException;
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.membership.CopiedCluster;
+import io.whorl.core.message.Callback;
 import io.whorl.core.message.ClientMessage;
+import io.whorl.core.message.Failure;
 import io.whorl.core.node.Node;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.Member;
@@ -523,6 +525,21 @@ public final class EmbeddedNode extends ClusterOperationsDelegate {
                             .toList());
             admitted.complete(state);
             rollingRestart.start();
+            // A member that was removed while it was down must learn that before the application writes to it.
+            node.changeSubmitter().findNewest(new Callback<>() {
+                @Override
+                public void onSuccess(ClusterState newest) {
+                    completeWhenRebuilt(newest);
+                }
+
+                @Override
+                public void onFailure(Failure failure) {
+                    LOG.debug("Node {} stops before it is ready: {}", node.id(), failure.detail());
+                }
+            });
+        }
+
+        private void completeWhenRebuilt(ClusterState state) {
             Duration left = config.get(HostOptions.START_TIMEOUT).minusNanos(lane.nanoTime() - openedAt);
             new RebuildMonitor(node.monitor(), lane, left, () -> {
                         rebuilt.complete(state);
