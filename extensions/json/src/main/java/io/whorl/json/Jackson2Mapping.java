@@ -25,16 +25,16 @@ final class Jackson2Mapping<T> implements JsonMapping<T> {
     private final ObjectWriter writer;
     private final ObjectWriter typedInspector;
     private final ObjectWriter untypedInspector;
-    private final boolean inspectsHiddenFields;
+    private final boolean hasOwnInspector;
     private final ObjectReader reader;
 
-    /** @param inspector the mapper for {@link #writeAllProperties}: the same one, or a copy with {@link HiddenFields} */
+    /** @param inspector the mapper for {@link #writeAllProperties}: the same one, or a copy with {@link EmptyValueInclusion} */
     Jackson2Mapping(ObjectMapper mapper, ObjectMapper inspector, JavaType type) {
         this.type = type;
         this.writer = mapper.writerFor(type);
         this.typedInspector = inspector.writerFor(type);
         this.untypedInspector = inspector.writer();
-        this.inspectsHiddenFields = inspector != mapper;
+        this.hasOwnInspector = inspector != mapper;
         this.reader = mapper.readerFor(type);
     }
 
@@ -55,20 +55,7 @@ final class Jackson2Mapping<T> implements JsonMapping<T> {
 
     @Override
     public boolean writesAllProperties(T value) {
-        return !inspectsHiddenFields && hasDeclaredType(value);
-    }
-
-    @Override
-    public boolean fillCaches(T value) {
-        if (!inspectsHiddenFields) {
-            return false;
-        }
-        try {
-            inspectorFor(value).withAttribute(HiddenFields.FILL_CACHES, true).writeValueAsBytes(withoutArray(value));
-            return true;
-        } catch (JsonProcessingException notData) {
-            return false;
-        }
+        return !hasOwnInspector && hasDeclaredType(value);
     }
 
     private ObjectWriter inspectorFor(T value) {

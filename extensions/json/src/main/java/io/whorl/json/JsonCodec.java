@@ -32,11 +32,8 @@ import java.util.Objects;
  * it does not know when it writes a value back.
  *
  * <p>Of a record, the default mapper stores the components, and ignores other methods that are named like getters. A
- * bean's property must be a public field, or have a getter and either a setter or a field of the same name. The default
- * mapper rejects a value if any other field would come back with other content. Exempt are fields that are static,
- * transient or annotated for Jackson, and caches: fields with "cache" in their name, or that a getter, a method of the
- * same name, {@code hashCode} or {@code toString} fills. A {@code java.sql.Timestamp} keeps its nanoseconds, except in a
- * key or with {@code @JsonFormat}.
+ * bean's property must be a public field, or have a getter and either a setter or a field of the same name. Other fields
+ * are not restored. A {@code java.sql.Timestamp} keeps its nanoseconds, except in a key or with {@code @JsonFormat}.
  *
  * <p>With any mapper, the codec reads each value back before it is stored. It rejects a value that Jackson cannot read,
  * or that would lose a property, as a subclass does without {@code @JsonTypeInfo}. A decimal number in an {@code Object}
@@ -45,9 +42,8 @@ import java.util.Objects;
  *
  * <p>The codec can encode keys if equal keys have the same JSON. That is true of records of strings and numbers, but not
  * of sets and maps, whose order may differ. Any change of a key's type changes that JSON, except a new component with
- * {@code @JsonInclude(NON_NULL)}, or {@code NON_DEFAULT} for a primitive.
- * A scan or a stream fails at a stored key that the type cannot address.
- * Instances are thread-safe.
+ * {@code @JsonInclude(NON_NULL)}, or {@code NON_DEFAULT} for a primitive. A scan or a stream fails at a stored key
+ * that the type cannot address. Instances are thread-safe.
  *
  * @param <T> the application's type
  * @see Jackson3Codec
@@ -57,9 +53,7 @@ public final class JsonCodec<T> implements Codec<T> {
     private static final ObjectMapper KEY_MAPPER = defaultMapper();
 
     private static final ObjectMapper DEFAULT_MAPPER = valueMapper();
-    private static final ObjectMapper INSPECTOR = valueMapper()
-            .setAnnotationIntrospector(new EmptyValueInclusion())
-            .registerModule(new SimpleModule("inspector").setSerializerModifier(new HiddenFields()));
+    private static final ObjectMapper INSPECTOR = valueMapper().setAnnotationIntrospector(new EmptyValueInclusion());
 
     private final JsonMapping<T> mapping;
     private final RoundTripCheck<T> check;

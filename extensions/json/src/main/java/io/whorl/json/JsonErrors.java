@@ -41,8 +41,7 @@ final class JsonErrors {
     static IllegalArgumentException incomplete(String type, List<String> path) {
         return new IllegalArgumentException("this " + type + " would be read back with content missing or changed"
                 + position(path) + ". For a subclass, name the subtypes with @JsonTypeInfo and @JsonSubTypes. For a"
-                + " getter, add a setter, or @JsonIgnore if its result need not be stored. For a field, add a getter"
-                + " or @JsonProperty, or make it transient if it need not be stored");
+                + " getter, add a setter, or @JsonIgnore if its result need not be stored");
     }
 
     static IllegalArgumentException unreachableKey(String type) {

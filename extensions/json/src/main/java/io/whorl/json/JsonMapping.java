@@ -20,11 +20,6 @@ interface JsonMapping<T> {
     /** Returns true if {@link #writeAllProperties} returns the same as {@link #write} for this value. */
     boolean writesAllProperties(T value);
 
-    /** Fills the lazy caches among the {@link HiddenFields} of a value. Returns false if they are not compared. */
-    default boolean fillCaches(T value) {
-        return false;
-    }
-
     /** Parses JSON into the form that {@link JsonContent} compares. */
     Object parse(byte[] json);
 }

@@ -28,9 +28,6 @@ record RoundTripCheck<T>(JsonMapping<T> mapping, JsonContent content, boolean ha
         }
         byte[] original = mapping.writesAllProperties(value) ? json : describe(value);
         Optional<List<String>> loss = findLoss(value, original, copy);
-        if (loss.isPresent() && mapping.fillCaches(value) && mapping.fillCaches(copy)) {
-            loss = findLoss(value, describe(value), copy);
-        }
         if (loss.isPresent()) {
             throw JsonErrors.incomplete(mapping.typeName(), loss.get());
         }
