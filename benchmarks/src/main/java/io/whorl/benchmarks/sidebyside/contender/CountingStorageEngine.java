@@ -1,12 +1,14 @@
 package io.whorl.benchmarks.sidebyside.contender;
 
 import io.whorl.core.spi.Space;
+import io.whorl.core.spi.SpaceReserve;
 import io.whorl.core.spi.StorageCache;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageMemory;
 import io.whorl.core.spi.ValuePrefix;
 import io.whorl.core.spi.WriteBatch;
+import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
@@ -54,6 +56,11 @@ final class CountingStorageEngine implements StorageEngine {
     @Override
     public boolean hasSpace() {
         return storage.hasSpace();
+    }
+
+    @Override
+    public Optional<SpaceReserve> reserve() {
+        return storage.reserve();
     }
 
     @Override

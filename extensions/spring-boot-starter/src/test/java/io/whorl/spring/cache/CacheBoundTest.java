@@ -1,13 +1,16 @@
 package io.whorl.spring.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.whorl.Whorl;
+import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.ChangeRefusedException;
 import io.whorl.api.Codec;
 import io.whorl.api.Conflicts;
+import io.whorl.api.StorageFullException;
 import io.whorl.spring.WhorlAutoConfiguration;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -75,14 +78,20 @@ class CacheBoundTest {
     @Test
     void a_put_on_a_full_node_removes_the_old_entry_and_does_not_fail() {
         application.withPropertyValues("whorl.max-in-memory-bytes=1MB").run(context -> {
+            Whorl node = context.getBean(Whorl.class);
             Cache pages = context.getBean(CacheManager.class).getCache("pages");
-            for (int key = 0; key < 20; key++) {
-                pages.put(key, new byte[100_000]);
+            // The node cannot evict this data. It leaves so much room that the old entry is not evicted either.
+            Bucket<String, String> orders = node.bucket("orders", Codec.utf8(), Codec.utf8());
+            for (int key = 0; key < 12; key++) {
+                orders.put("order-" + key, "x".repeat(50_000));
             }
-            assertThat(pages.get(19)).isNull();
-            assertThat(pages.get(0)).isNotNull();
-            pages.put(0, new byte[200_000]);
-            assertThat(pages.get(0)).isNull();
+            pages.put("home", "old");
+            assertThatThrownBy(() -> orders.put("large", "x".repeat(400_000)))
+                    .isInstanceOf(StorageFullException.class)
+                    .hasMessageContaining("maxInMemoryBytes");
+            assertThat(pages.get("home", String.class)).isEqualTo("old");
+            pages.put("home", "x".repeat(400_000));
+            assertThat(pages.get("home")).isNull();
         });
     }
 
