@@ -91,18 +91,24 @@ final class ConnectionWait {
     private void retryAll() {
         List<Attempt<?>> due = List.copyOf(waiting);
         waiting.clear();
-        due.forEach(attempt -> attempt.retry.accept(Math.max(1, attempt.deadline - lane.nanoTime())));
+        due.forEach(Attempt::repeat);
     }
 
     private final class Attempt<R> implements Callback<R> {
         private final Callback<R> caller;
         private final long deadline;
         private final LongConsumer retry;
+        /** One task repeats all waiting requests, so each has to keep its own trace context. */
+        private final Lane.Trace trace = lane.trace();
 
         Attempt(Callback<R> caller, long deadline, LongConsumer retry) {
             this.caller = caller;
             this.deadline = deadline;
             this.retry = retry;
+        }
+
+        void repeat() {
+            trace.run(() -> retry.accept(Math.max(1, deadline - lane.nanoTime())));
         }
 
         @Override
