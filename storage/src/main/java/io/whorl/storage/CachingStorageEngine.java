@@ -1,6 +1,7 @@
 package io.whorl.storage;
 
 import io.whorl.core.spi.Space;
+import io.whorl.core.spi.SpaceReserve;
 import io.whorl.core.spi.StorageCache;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
@@ -12,6 +13,7 @@ import io.whorl.storage.cache.CacheSegment;
 import io.whorl.storage.cache.RecordCache;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
@@ -211,6 +213,11 @@ public final class CachingStorageEngine implements StorageEngine {
     @Override
     public boolean hasSpace() {
         return engine.hasSpace();
+    }
+
+    @Override
+    public Optional<SpaceReserve> reserve() {
+        return engine.reserve();
     }
 
     @Override
