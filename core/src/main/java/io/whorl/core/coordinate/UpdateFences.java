@@ -46,7 +46,7 @@ public final class UpdateFences {
     private static final int MAX_KEYS = 1_024;
 
     /** A fence ends by itself, because the second step never comes if the delete has failed or has stopped waiting. */
-    private static final long MAX_FENCE_NANOS = 1_000_000_000L;
+    public static final long MAX_FENCE_NANOS = 1_000_000_000L;
 
     private final LongSupplier now;
     private final Map<HashedKey, UpdateChain> chains = new RecentKeys<>();

@@ -8,6 +8,7 @@ import io.whorl.core.coordinate.OverloadBackoff;
 import io.whorl.core.coordinate.RequestCompletion;
 import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
+import io.whorl.core.coordinate.UpdateFences;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.coordinate.write.WritePlan.WriteMode;
 import io.whorl.core.message.Callback;
@@ -52,7 +53,7 @@ import java.util.Optional;
  *
  * <p>The caller is notified as soon as the tally is decided. The rest continues in the background unless the shard is
  * busy, so a hint is also stored for a replica node whose acknowledgement the caller did not need. A delete without a
- * context first {@linkplain #awaitsUpdateCoordinator waits for the coordinator of updates}, until that node is overdue.
+ * context first {@linkplain #awaitsUpdateCoordinator waits for the coordinator of updates}.
  *
  * <p>Why it is safe:
  *
@@ -104,6 +105,7 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
 
     private Lane.Timer overdueTimer;
     private boolean fallbackWasOverdue;
+    private Lane.Timer reportTimer;
 
     /** The replica nodes that were overloaded and wait for a retry; null if there are none. */
     private List<NodeId> overloaded;
@@ -336,12 +338,10 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
 
     /**
      * Starts the timer after which the nodes that have been asked so far are overdue, if a fallback node could replace
-     * them or the write waits for more than its quorum.
+     * them.
      */
     private void startOverdueTimer() {
-        if (overdueTimer != null
-                || phase != ReplicationPhase.REPLICATING
-                || !(plan.hasUnusedFallbacks() || awaitsUpdateCoordinator())) {
+        if (overdueTimer != null || phase != ReplicationPhase.REPLICATING || !plan.hasUnusedFallbacks()) {
             return;
         }
         List<NodeId> awaited = tally.awaited();
@@ -462,9 +462,8 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
     /** Notifies the caller if the tally is decided, and finishes if there is nothing left to wait for. */
     private void decide() {
         QuorumVerdict verdict = completion.isCallerNotified() ? QuorumVerdict.WAITING : plan.verdict(tally);
-        if (verdict == QuorumVerdict.SATISFIED && awaitsUpdateCoordinator()) {
-            startOverdueTimer();
-        } else if (verdict == QuorumVerdict.SATISFIED) {
+        if (verdict == QuorumVerdict.SATISFIED && !awaitsUpdateCoordinator()) {
+            cancelReportTimer();
             onQuorum();
         } else if (verdict == QuorumVerdict.IMPOSSIBLE && phase != ReplicationPhase.AWAITING_EPOCH) {
             completion.fail(plan.quorumFailure(tally, lastRejection));
@@ -481,19 +480,41 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
     }
 
     /**
-     * Returns true if a delete lacks the report of the node that coordinates the key's updates; see
-     * {@link io.whorl.core.coordinate.UpdateFences}. The wait never fails the delete: it ends when that node is overdue,
-     * and does not begin in the second half of the timeout.
+     * Returns true if a delete still waits for the report of the node that coordinates the key's updates; see
+     * {@link UpdateFences}. The wait does not end when that node is overdue, because a node that is slow, for example in a
+     * sync, still applies updates. The wait never fails the delete, because it ends within half of the timeout.
      */
     private boolean awaitsUpdateCoordinator() {
-        return localWrite.deletesAll()
-                && phase == ReplicationPhase.REPLICATING
-                && !completion.isCallerNotified()
-                && params.remainingNanos(shard) > shard.now() - startedAt
-                && plan.updateCoordinator()
-                        .filter(node ->
-                                !node.equals(shard.self()) && tally.awaited().contains(node))
-                        .isPresent();
+        if (!localWrite.deletesAll() || phase != ReplicationPhase.REPLICATING) {
+            return false;
+        }
+        Optional<NodeId> awaited =
+                plan.updateCoordinator().filter(node -> !node.equals(shard.self()) && tally.isOutstanding(node));
+        long maxNanos = Math.min((params.deadlineNanos() - startedAt) / 2, UpdateFences.MAX_FENCE_NANOS);
+        long remainingNanos = startedAt + maxNanos - shard.now();
+        if (awaited.isEmpty() || remainingNanos <= 0) {
+            return false;
+        }
+        if (reportTimer == null) {
+            reportTimer = shard.schedule(remainingNanos, () -> onReportMissing(awaited.get()));
+        }
+        return true;
+    }
+
+    /** Has the node probed. If it is cut off, it then counts as unresponsive, and later deletes do not wait for it. */
+    private void onReportMissing(NodeId node) {
+        reportTimer = null;
+        if (phase != ReplicationPhase.FINISHED) {
+            shard.peers().onTimeout(node, startedAt);
+            decide();
+        }
+    }
+
+    private void cancelReportTimer() {
+        if (reportTimer != null) {
+            reportTimer.cancel();
+            reportTimer = null;
+        }
     }
 
     private void onQuorum() {

@@ -131,7 +131,7 @@ class SequentialWritesTest {
                         withReport.envelope().toIncarnation(),
                         withReport.envelope().epoch(),
                         new ReplicaMessage.Acknowledge(acknowledgement.request(), acknowledgement.replica()))));
-        world.run(300); // The delete waits for the silent first replica node until that is overdue.
+        world.run(1_100); // The delete waits a second for the silent first replica node.
         assertThat(delete.result).isNotNull();
     }
 

@@ -234,13 +234,28 @@ class UpdateAndDeleteTest {
     }
 
     @Test
-    void a_delete_succeeds_soon_although_the_coordinator_of_updates_is_silent() {
+    void a_delete_waits_for_a_coordinator_of_updates_that_is_slow() {
         start(BucketOptions.builder());
-        world.loses = message -> message.to() == first;
+        RecordingCallback<WriteResult> update = updateInFlight();
+        RecordingCallback<WriteResult> delete = second.write(carts, KEY, DELETE, 0);
+        world.run(600);
+
+        assertThat(delete.isDone()).isFalse();
+        release(List.of(update, delete));
+        assertValues();
+    }
+
+    @Test
+    void only_the_first_deletes_wait_for_a_coordinator_of_updates_that_is_silent() {
+        start(BucketOptions.builder());
+        world.loses = message -> message.to() == first || message.from() == first;
 
         RecordingCallback<WriteResult> delete = second.write(carts, KEY, DELETE, 0);
-        world.run(300);
-
+        world.run(1_100);
         assertThat(delete.result).isNotNull();
+
+        RecordingCallback<WriteResult> next = second.write(carts, KEY, DELETE, 0);
+        world.run(20);
+        assertThat(next.result).isNotNull();
     }
 }
