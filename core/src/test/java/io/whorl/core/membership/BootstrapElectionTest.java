@@ -229,7 +229,8 @@ class BootstrapElectionTest {
         nodes.get(1).start();
         world.run(20_000);
         assertThat(nodes.get(0).ready).isFalse();
-        assertThat(nodes.get(0).waitingFor()).contains("2 of its 3 voters", "but they too fail");
+        assertThat(nodes.get(0).waitingFor())
+                .contains("cannot be replaced without a majority of the voters", "check that its volume is mounted");
         nodes.get(2).start();
         world.until(() -> nodes.get(0).ready);
         world.run(1_000);
