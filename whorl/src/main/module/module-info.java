@@ -23,5 +23,6 @@ open module io.whorl {
     exports io.whorl.internal.host;
     exports io.whorl.internal.lane;
     exports io.whorl.internal.node;
+    exports io.whorl.internal.platform;
     exports io.whorl.internal.status;
 }

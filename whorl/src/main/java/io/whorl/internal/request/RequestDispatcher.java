@@ -10,6 +10,7 @@ import io.whorl.core.request.Gateway;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.state.ClusterState;
 import io.whorl.internal.lane.LaneGroup;
+import io.whorl.internal.platform.Platform;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -58,6 +59,10 @@ public final class RequestDispatcher {
         this.inFlight = inFlight;
         this.recorder = new RequestRecorder(gateway);
         this.closedException = closedException;
+    }
+
+    public Platform platform() {
+        return Platform.system();
     }
 
     public Gateway node() {

@@ -1,0 +1,162 @@
+package io.whorl.internal.platform;
+
+import io.whorl.core.spi.Lane;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.random.RandomGenerator;
+
+/** The JDK's clocks, threads and random numbers. */
+final class SystemPlatform implements Platform {
+    static final Platform INSTANCE = new SystemPlatform();
+
+    private SystemPlatform() {}
+
+    @Override
+    public long nanoTime() {
+        return System.nanoTime();
+    }
+
+    @Override
+    public long currentTimeMillis() {
+        return System.currentTimeMillis();
+    }
+
+    @Override
+    public RandomGenerator random() {
+        return ThreadLocalRandom.current();
+    }
+
+    @Override
+    public UUID randomUuid() {
+        return UUID.randomUUID();
+    }
+
+    @Override
+    public int availableProcessors() {
+        return Runtime.getRuntime().availableProcessors();
+    }
+
+    @Override
+    public Thread newThread(Runnable task) {
+        return new Thread(task);
+    }
+
+    @Override
+    public WorkerPool newPool(int size, long idleNanos, ThreadFactory threads) {
+        return new ThreadPool(size, idleNanos, threads);
+    }
+
+    @Override
+    public TimerWorker newTimerWorker(ThreadFactory threads) {
+        return new TimerThread(threads);
+    }
+
+    @Override
+    public <E> Set<E> newConcurrentSet() {
+        return ConcurrentHashMap.newKeySet();
+    }
+
+    @Override
+    public void parkNanos(Object blocker, long nanos) {
+        LockSupport.parkNanos(blocker, nanos);
+    }
+
+    @Override
+    public void unpark(Thread thread) {
+        LockSupport.unpark(thread);
+    }
+
+    @Override
+    public void sleep(long nanos) throws InterruptedException {
+        TimeUnit.NANOSECONDS.sleep(nanos);
+    }
+
+    @Override
+    public void join(Thread thread, long nanos) throws InterruptedException {
+        TimeUnit.NANOSECONDS.timedJoin(thread, nanos);
+    }
+
+    @Override
+    public void waitOn(Object monitor, long nanos) throws InterruptedException {
+        TimeUnit.NANOSECONDS.timedWait(monitor, nanos);
+    }
+
+    @Override
+    public void notifyAllOn(Object monitor) {
+        monitor.notifyAll();
+    }
+
+    @Override
+    public <T> T get(CompletableFuture<T> future, long nanos)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        return future.get(nanos, TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public <T> T join(CompletableFuture<T> future) {
+        return future.join();
+    }
+
+    @Override
+    public boolean await(CompletableFuture<?> future, long nanos) throws InterruptedException {
+        try {
+            future.get(nanos, TimeUnit.NANOSECONDS);
+            return true;
+        } catch (ExecutionException | CancellationException e) {
+            return true;
+        } catch (TimeoutException e) {
+            return false;
+        }
+    }
+
+    private static final class ThreadPool extends ThreadPoolExecutor implements WorkerPool {
+        ThreadPool(int size, long idleNanos, ThreadFactory threads) {
+            super(size, size, idleNanos, TimeUnit.NANOSECONDS, new LinkedBlockingQueue<>(), threads);
+            allowCoreThreadTimeOut(true);
+        }
+
+        @Override
+        public int queued() {
+            return getQueue().size();
+        }
+    }
+
+    private static final class TimerThread implements TimerWorker {
+        private final ScheduledThreadPoolExecutor executor;
+
+        TimerThread(ThreadFactory threads) {
+            executor = new ScheduledThreadPoolExecutor(1, threads, new ThreadPoolExecutor.DiscardPolicy());
+            executor.setRemoveOnCancelPolicy(true);
+            executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        }
+
+        @Override
+        public Lane.Timer schedule(long delayNanos, Runnable task) {
+            ScheduledFuture<?> scheduled = executor.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+            return () -> scheduled.cancel(false);
+        }
+
+        @Override
+        public void shutdown() {
+            executor.shutdown();
+        }
+
+        @Override
+        public boolean isShutdown() {
+            return executor.isShutdown();
+        }
+    }
+}
