@@ -9,6 +9,7 @@ import io.whorl.core.request.Gateway;
 import io.whorl.core.request.KeyRequest.ScanRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.version.Sibling;
+import io.whorl.internal.platform.Platform;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -46,6 +47,7 @@ final class PageFetcher {
     private final boolean withValues;
     private final Gateway node;
     private final Callback<RawPage> callback;
+    private final Platform platform;
     private final long deadline;
     private final long halfTime;
     private final List<QuorumScan.ScannedKey> entries = new ArrayList<>();
@@ -130,7 +132,8 @@ final class PageFetcher {
         this.withValues = withValues;
         this.node = node;
         this.callback = callback;
-        long now = System.nanoTime();
+        this.platform = view.requests().platform();
+        long now = platform.nanoTime();
         this.deadline = now + view.readNanos();
         this.halfTime = now + view.readNanos() / 2;
     }
@@ -163,7 +166,7 @@ final class PageFetcher {
             ScanBounds keys = index == 0 ? bounds.beyond(position) : bounds;
             ScanRange range = new ScanRange(keys.from, keys.to, maxKeys, withValues, List.of(), bounds.descending);
             BucketDefinition bucket = view.definition();
-            long nanos = Math.max(1, deadline - System.nanoTime());
+            long nanos = Math.max(1, deadline - platform.nanoTime());
             node.submit(
                     bucket, new ScanRequest(position.partition + index, range), view.reading(nanos), new Callback<>() {
                         @Override
@@ -212,7 +215,7 @@ final class PageFetcher {
                 }
                 if (response.upTo() != null && view.definition().options().partitionKeys()) {
                     boolean isTruncated = response.entries().size() < maxKeys || maxKeys >= MAX_KEYS_PER_REQUEST;
-                    if (isTruncated || halfTime - System.nanoTime() < 0) {
+                    if (isTruncated || halfTime - platform.nanoTime() < 0) {
                         completePage(behind(first + i, response.upTo()));
                         return;
                     }
@@ -235,7 +238,7 @@ final class PageFetcher {
     }
 
     private void continueAt(ScanPosition next, int concurrency) {
-        if (next.partition < bounds.end && (bytes >= MAX_PAGE_BYTES || halfTime - System.nanoTime() < 0)) {
+        if (next.partition < bounds.end && (bytes >= MAX_PAGE_BYTES || halfTime - platform.nanoTime() < 0)) {
             // If time is running out, a short page is better than a timeout.
             completePage(next);
             return;

@@ -12,6 +12,7 @@ import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.KeyHash;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.version.DotSet;
+import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.BulkSender;
 import io.whorl.internal.request.OpCompletion;
 import io.whorl.internal.request.PreparedOp;
@@ -31,6 +32,7 @@ final class PartitionMultiGet<K, V> implements PreparedOp<Map<K, V>> {
     private static final ReadResult ABSENT = new ReadResult(List.of(), DotSet.empty());
 
     private final KeyList<K> list;
+    private final Platform platform;
     private final long deadline;
     private final boolean strict;
     private final BiFunction<KeyList<K>, Long, PreparedOp<Map<K, V>>> readEach;
@@ -48,7 +50,8 @@ final class PartitionMultiGet<K, V> implements PreparedOp<Map<K, V>> {
             BiFunction<KeyList<K>, Long, PreparedOp<Map<K, V>>> readEach,
             BiFunction<KeyList<K>, IntFunction<Object>, Map<K, V>> values) {
         this.list = list;
-        this.deadline = System.nanoTime() + timeoutNanos;
+        this.platform = view.requests().platform();
+        this.deadline = platform.nanoTime() + timeoutNanos;
         this.strict = view.reading()
                         .quorums()
                         .orElse(view.requests()
@@ -114,7 +117,7 @@ final class PartitionMultiGet<K, V> implements PreparedOp<Map<K, V>> {
     }
 
     private PreparedOp<Map<K, V>> singleReads() {
-        return readEach.apply(list, Math.max(1, deadline - System.nanoTime()));
+        return readEach.apply(list, Math.max(1, deadline - platform.nanoTime()));
     }
 
     private Map<K, V> result() {

@@ -29,7 +29,7 @@ abstract class ReadModifyWrite<R> {
     ReadModifyWrite(BucketView<?, ?> view, String name) {
         this.view = view;
         this.name = name;
-        this.retryPolicy = new UpdateRetryPolicy(view.writeNanos());
+        this.retryPolicy = new UpdateRetryPolicy(view.requests().platform(), view.writeNanos());
     }
 
     /** Returns the write that follows from what was read, or empty if the call is complete without one. */
@@ -111,7 +111,7 @@ abstract class ReadModifyWrite<R> {
      * @throws ReplicasFailedException if the key had changed, and there is no time for another attempt
      */
     final Optional<Mutation> next(UpdateTurn turn) {
-        long calledAt = System.nanoTime();
+        long calledAt = view.requests().platform().nanoTime();
         Optional<Mutation> write = turn.callFunction(() -> writeAfter(lastRead));
         retryPolicy.onFunctionReturned(calledAt);
         if (write.isPresent()) {

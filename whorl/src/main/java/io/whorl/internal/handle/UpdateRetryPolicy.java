@@ -5,7 +5,7 @@ import io.whorl.api.OverloadedException;
 import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.ReplicasFailedException;
 import io.whorl.api.WhorlException;
-import java.util.concurrent.locks.LockSupport;
+import io.whorl.internal.platform.Platform;
 
 /**
  * Decides when an update retries, and until when.
@@ -27,17 +27,19 @@ final class UpdateRetryPolicy {
      */
     private static final int SAFETY_FACTOR = 3;
 
+    private final Platform platform;
     private long deadline;
     private long backoffNanos = INITIAL_BACKOFF_NANOS;
     private boolean called;
     private long sentAt;
     private long slowestWriteNanos;
 
-    UpdateRetryPolicy(long nanos) {
-        this.deadline = System.nanoTime() + nanos;
+    UpdateRetryPolicy(Platform platform, long nanos) {
+        this.platform = platform;
+        this.deadline = platform.nanoTime() + nanos;
     }
 
-    /** Returns the deadline, by {@link System#nanoTime}. */
+    /** Returns the deadline, by {@link Platform#nanoTime}. */
     long deadline() {
         return deadline;
     }
@@ -47,34 +49,34 @@ final class UpdateRetryPolicy {
      * reason.
      */
     long remainingNanos() {
-        return Math.max(1_000_000L, deadline - System.nanoTime());
+        return Math.max(1_000_000L, deadline - platform.nanoTime());
     }
 
     long atMost(long nanos) {
         return Math.min(nanos, remainingNanos());
     }
 
-    /** Records that the application's function, called at this {@link System#nanoTime}, has returned. */
+    /** Records that the application's function, called at this {@link Platform#nanoTime}, has returned. */
     void onFunctionReturned(long calledAt) {
         if (!called) {
             called = true;
-            deadline += System.nanoTime() - calledAt;
+            deadline += platform.nanoTime() - calledAt;
         }
     }
 
     /** Records that a write is about to be sent. */
     void onWriteSent() {
-        sentAt = System.nanoTime();
+        sentAt = platform.nanoTime();
     }
 
     /** Records that the write was not applied because the key had changed. */
     void onConflict() {
-        slowestWriteNanos = Math.max(slowestWriteNanos, System.nanoTime() - sentAt);
+        slowestWriteNanos = Math.max(slowestWriteNanos, platform.nanoTime() - sentAt);
     }
 
     /** Returns true if there is enough time to send another write now. */
     boolean hasTimeForWrite() {
-        return deadline - System.nanoTime() > SAFETY_FACTOR * slowestWriteNanos;
+        return deadline - platform.nanoTime() > SAFETY_FACTOR * slowestWriteNanos;
     }
 
     /** Returns true if the update should retry after this failure, once {@link #nextBackoff} has passed. */
@@ -82,7 +84,7 @@ final class UpdateRetryPolicy {
         boolean isTransient = failure instanceof QuorumUnavailableException
                 || failure instanceof ReplicasFailedException
                 || failure instanceof OverloadedException;
-        return isTransient && failure.outcome() == Outcome.NOT_APPLIED && deadline - System.nanoTime() > backoffNanos;
+        return isTransient && failure.outcome() == Outcome.NOT_APPLIED && deadline - platform.nanoTime() > backoffNanos;
     }
 
     /** Returns true if an earlier attempt has failed. */
@@ -99,9 +101,9 @@ final class UpdateRetryPolicy {
 
     /** Sleeps for {@link #nextBackoff}. An interrupt ends the sleep, and fails the next request. */
     void sleep() {
-        long end = System.nanoTime() + nextBackoff();
-        while (end - System.nanoTime() > 0 && !Thread.currentThread().isInterrupted()) {
-            LockSupport.parkNanos(this, end - System.nanoTime());
+        long end = platform.nanoTime() + nextBackoff();
+        while (end - platform.nanoTime() > 0 && !Thread.currentThread().isInterrupted()) {
+            platform.parkNanos(this, end - platform.nanoTime());
         }
     }
 }
