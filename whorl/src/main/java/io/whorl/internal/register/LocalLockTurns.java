@@ -2,23 +2,29 @@ package io.whorl.internal.register;
 
 import io.whorl.api.Outcome;
 import io.whorl.api.RequestInterruptedException;
+import io.whorl.internal.platform.Platform;
+import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Orders the threads of one node or client that wait for the same lock. Only the first of them polls the lock and
  * stands in its {@link LockQueue}, so any number of waiting threads costs as much as one. Thread-safe.
  */
 final class LocalLockTurns {
-    private final Map<LockName, WaitingThreads> waiting = new ConcurrentHashMap<>();
+    private final Platform platform;
+
+    /** One future per thread, in the order of arrival. The first has the turn. No queue is empty. */
+    private final Map<LockName, Queue<CompletableFuture<Void>>> waiting = new HashMap<>();
 
     /** Identifies a lock by the number of its bucket and its name. */
     record LockName(long bucket, String key) {}
 
-    /** {@code count} includes the thread that has the turn. */
-    private record WaitingThreads(Semaphore turn, int count) {}
+    LocalLockTurns(Platform platform) {
+        this.platform = platform;
+    }
 
     /**
      * Waits until the calling thread comes first. If the result is true, the caller must call {@link #leave}.
@@ -27,14 +33,10 @@ final class LocalLockTurns {
      * @throws RequestInterruptedException if the calling thread is interrupted
      */
     boolean enter(LockName lock, long timeoutNanos) {
-        WaitingThreads threads = waiting.compute(
-                lock,
-                (name, old) -> old == null
-                        ? new WaitingThreads(new Semaphore(1, true), 1)
-                        : new WaitingThreads(old.turn(), old.count() + 1));
+        CompletableFuture<Void> turn = enqueue(lock);
         boolean isFirst = false;
         try {
-            isFirst = threads.turn().tryAcquire(timeoutNanos, TimeUnit.NANOSECONDS);
+            isFirst = platform.await(turn, timeoutNanos);
             return isFirst;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -42,19 +44,31 @@ final class LocalLockTurns {
                     Outcome.NOT_APPLIED, "waiting for a lock: the calling thread was interrupted");
         } finally {
             if (!isFirst) {
-                forget(lock);
+                remove(lock, turn);
             }
         }
     }
 
     /** Passes the turn to the next thread. */
-    void leave(LockName lock) {
-        waiting.get(lock).turn().release();
-        forget(lock);
+    synchronized void leave(LockName lock) {
+        remove(lock, waiting.get(lock).element());
     }
 
-    private void forget(LockName lock) {
-        waiting.computeIfPresent(
-                lock, (name, old) -> old.count() == 1 ? null : new WaitingThreads(old.turn(), old.count() - 1));
+    private synchronized CompletableFuture<Void> enqueue(LockName lock) {
+        CompletableFuture<Void> turn = new CompletableFuture<>();
+        Queue<CompletableFuture<Void>> turns = waiting.computeIfAbsent(lock, name -> new ArrayDeque<>());
+        turns.add(turn);
+        turns.element().complete(null);
+        return turn;
+    }
+
+    private synchronized void remove(LockName lock, CompletableFuture<Void> turn) {
+        Queue<CompletableFuture<Void>> turns = waiting.get(lock);
+        turns.remove(turn);
+        if (turns.isEmpty()) {
+            waiting.remove(lock);
+        } else {
+            turns.element().complete(null);
+        }
     }
 }

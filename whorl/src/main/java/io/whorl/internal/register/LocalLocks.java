@@ -2,6 +2,7 @@ package io.whorl.internal.register;
 
 import io.whorl.api.Held;
 import io.whorl.core.register.LeaseObserver;
+import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.RequestDispatcher;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -22,14 +23,26 @@ public final class LocalLocks {
     private static final long RELEASE_TIMEOUT_NANOS = 5_000_000_000L;
 
     private final Map<UUID, LockHandle> held = new ConcurrentHashMap<>();
-    private final Set<CompletableFuture<Void>> releases = ConcurrentHashMap.newKeySet();
+    private final Set<CompletableFuture<Void>> releases;
 
     /** By owner, least recently used first; guarded by itself. */
     private final Map<UUID, LeaseObserver> claims = new LinkedHashMap<>(16, 0.75f, true);
 
-    private final LocalLockTurns turns = new LocalLockTurns();
-    private final long id = UUID.randomUUID().getLeastSignificantBits();
+    private final LocalLockTurns turns;
+    private final Platform platform;
+    private final long id;
     private volatile boolean closed;
+
+    public LocalLocks() {
+        this(Platform.system());
+    }
+
+    public LocalLocks(Platform platform) {
+        this.platform = platform;
+        this.releases = platform.newConcurrentSet();
+        this.turns = new LocalLockTurns(platform);
+        this.id = platform.randomUuid().getLeastSignificantBits();
+    }
 
     LocalLockTurns turns() {
         return turns;
@@ -103,7 +116,7 @@ public final class LocalLocks {
             if (claims.size() > MAX_CLAIMS) {
                 claims.remove(claims.keySet().iterator().next());
             }
-            long now = System.nanoTime();
+            long now = platform.nanoTime();
             claim.observe(lock.version(), now);
             return claim.hasExpired(lock.version(), lock.value().leaseNanos(), now);
         }

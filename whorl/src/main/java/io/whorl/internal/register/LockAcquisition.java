@@ -16,6 +16,7 @@ import io.whorl.api.StorageFullException;
 import io.whorl.core.message.Callback;
 import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.register.RegisterResult;
+import io.whorl.internal.platform.Platform;
 import io.whorl.internal.register.LocalLockTurns.LockName;
 import io.whorl.internal.request.Op;
 import io.whorl.internal.request.PreparedOp;
@@ -26,9 +27,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
 /**
@@ -68,6 +67,7 @@ final class LockAcquisition {
     private final RegisterOps<String, LockOwnership> ops;
     private final LocalLocks locks;
     private final RequestDispatcher requests;
+    private final Platform platform;
     private final String key;
     private final LockOwnership self;
     private final Duration wait;
@@ -88,7 +88,7 @@ final class LockAcquisition {
     private boolean takenMeanwhile;
 
     /** When this caller last saw the lock's owner change. */
-    private long ownerChangedAt = System.nanoTime();
+    private long ownerChangedAt;
 
     /** The other owner that the last attempt found; null if it found none. */
     private LockOwnership otherOwner;
@@ -107,10 +107,12 @@ final class LockAcquisition {
         this.ops = ops;
         this.locks = locks;
         this.requests = ops.requests();
+        this.platform = requests.platform();
         this.key = key;
-        this.self = LockOwnership.newOwner(lease);
+        this.self = LockOwnership.newOwner(lease, platform);
         this.wait = wait;
-        this.deadline = System.nanoTime() + TimeUnit.NANOSECONDS.convert(wait);
+        this.ownerChangedAt = platform.nanoTime();
+        this.deadline = platform.nanoTime() + TimeUnit.NANOSECONDS.convert(wait);
         this.queue = new LockQueue(ops, locks, ops.encoding().key(key), self);
     }
 
@@ -118,7 +120,7 @@ final class LockAcquisition {
         requests.requireMayBlock();
         LockName name = new LockName(ops.bucket().number(), key);
         // A caller that does not get the turn in time still makes one attempt, which shows why it cannot have the lock.
-        isFirstLocally = !wait.isZero() && locks.turns().enter(name, deadline - System.nanoTime());
+        isFirstLocally = !wait.isZero() && locks.turns().enter(name, deadline - platform.nanoTime());
         try {
             return acquireOrRelease();
         } finally {
@@ -171,7 +173,7 @@ final class LockAcquisition {
                 if (isPastDeadline()) {
                     throw e;
                 }
-                pause(MAX_PAUSE_NANOS, deadline - System.nanoTime());
+                pause(MAX_PAUSE_NANOS, deadline - platform.nanoTime());
                 continue;
             }
             if (lock.isPresent()) {
@@ -187,7 +189,7 @@ final class LockAcquisition {
             if (isPastDeadline()) {
                 throw lockHeld();
             }
-            pause(pollNanos(), deadline - System.nanoTime());
+            pause(pollNanos(), deadline - platform.nanoTime());
         }
     }
 
@@ -195,12 +197,12 @@ final class LockAcquisition {
     private long pollNanos() {
         long nanos = Math.max(
                 MIN_POLL_NANOS_PER_WAITER * (1 + queue.position()),
-                (System.nanoTime() - ownerChangedAt) / TENURE_PER_POLL);
+                (platform.nanoTime() - ownerChangedAt) / TENURE_PER_POLL);
         return Math.min(nanos, Math.min(self.leaseNanos() / POLLS_PER_LEASE, MAX_POLL_NANOS));
     }
 
     private boolean isPastDeadline() {
-        return System.nanoTime() - deadline >= 0;
+        return platform.nanoTime() - deadline >= 0;
     }
 
     private boolean mayRetryAtOnce() {
@@ -224,14 +226,14 @@ final class LockAcquisition {
 
     private Optional<LockHandle> attempt() {
         queue.refresh(isFirstLocally);
-        long readAt = System.nanoTime();
+        long readAt = platform.nanoTime();
         LockState state = LockState.read(ops, locks, key);
-        queue.onRoundTrip(System.nanoTime() - readAt);
+        queue.onRoundTrip(platform.nanoTime() - readAt);
         if (!mayWrite(state)) {
             return Optional.empty();
         }
         RegisterOperation write = ops.writeRequest(key, state.stored(), self);
-        long sent = System.nanoTime();
+        long sent = platform.nanoTime();
         RegisterResult written = send(write);
         otherOwner = otherOwner(ops.toHeld(write, written));
         if (!written.applied()) {
@@ -247,7 +249,7 @@ final class LockAcquisition {
         LockOwnership previousOwner = otherOwner;
         otherOwner = otherOwner(state.stored());
         if (!Objects.equals(previousOwner, otherOwner)) {
-            ownerChangedAt = System.nanoTime();
+            ownerChangedAt = platform.nanoTime();
         }
         deferring = false;
         if (state.stored().isPresent() && otherOwner == null) {
@@ -319,8 +321,8 @@ final class LockAcquisition {
 
     /** Waits for a random time up to {@code maxNanos}, but no longer than {@code remainingNanos}. */
     private void pause(long maxNanos, long remainingNanos) {
-        long nanos = 1 + ThreadLocalRandom.current().nextLong(maxNanos);
-        LockSupport.parkNanos(this, Math.min(nanos, remainingNanos));
+        long nanos = 1 + platform.random().nextLong(maxNanos);
+        platform.parkNanos(this, Math.min(nanos, remainingNanos));
         if (Thread.currentThread().isInterrupted()) {
             throw new RequestInterruptedException(
                     mayOwn ? Outcome.UNKNOWN : Outcome.NOT_APPLIED,

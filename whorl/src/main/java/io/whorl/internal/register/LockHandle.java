@@ -9,6 +9,7 @@ import io.whorl.api.WhorlException;
 import io.whorl.core.register.LockLease;
 import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.spi.Lane;
+import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.Op;
 import io.whorl.internal.request.RequestDispatcher;
 import java.time.Duration;
@@ -28,6 +29,7 @@ final class LockHandle implements Lock {
     private final RegisterOps<String, LockOwnership> ops;
     private final LocalLocks locks;
     private final RequestDispatcher requests;
+    private final Platform platform;
     private final Registers<String, LockOwnership> registers;
     private final String key;
     private final LockOwnership owner;
@@ -53,6 +55,7 @@ final class LockHandle implements Lock {
         this.ops = ops;
         this.locks = locks;
         this.requests = ops.requests();
+        this.platform = requests.platform();
         this.registers = new RegistersHandle<>(ops);
         this.key = key;
         this.owner = held.value();
@@ -71,7 +74,7 @@ final class LockHandle implements Lock {
 
     @Override
     public synchronized boolean isHeld() {
-        return !ended && tenure.isHeld(System.nanoTime());
+        return !ended && tenure.isHeld(platform.nanoTime());
     }
 
     @Override
@@ -156,7 +159,7 @@ final class LockHandle implements Lock {
     }
 
     private synchronized long renewalDelayNanos() {
-        return tenure.pauseNanos(System.nanoTime());
+        return tenure.pauseNanos(platform.nanoTime());
     }
 
     /**
@@ -164,7 +167,7 @@ final class LockHandle implements Lock {
      * notified.
      */
     private synchronized Registers<String, LockOwnership> withLeaseTimeout() {
-        return registers.with(Duration.ofNanos(Math.max(1, tenure.remainingNanos(System.nanoTime()))));
+        return registers.with(Duration.ofNanos(Math.max(1, tenure.remainingNanos(platform.nanoTime()))));
     }
 
     private synchronized long version() {
@@ -184,7 +187,7 @@ final class LockHandle implements Lock {
             lose();
             return;
         }
-        long sent = System.nanoTime();
+        long sent = platform.nanoTime();
         CompletableFuture<Change<LockOwnership>> renewal;
         try {
             renewal = withLeaseTimeout().async().replace(key, version(), owner);
@@ -218,7 +221,7 @@ final class LockHandle implements Lock {
         try {
             // A scheduled renewal may get in between, and change the version.
             while (isHeld()) {
-                long sent = System.nanoTime();
+                long sent = platform.nanoTime();
                 Change<LockOwnership> change = registers.replace(key, version(), owner);
                 Optional<Held<LockOwnership>> own = change.current();
                 if (!isOwnedElseLose(own)) {

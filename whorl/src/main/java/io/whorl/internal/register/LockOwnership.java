@@ -1,6 +1,7 @@
 package io.whorl.internal.register;
 
 import io.whorl.api.Codec;
+import io.whorl.internal.platform.Platform;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.UUID;
@@ -30,8 +31,8 @@ public record LockOwnership(long leaseNanos, UUID id, long process) {
     /** Never 0, because the variant bits of a random UUID are set. */
     private static final long THIS_PROCESS = UUID.randomUUID().getLeastSignificantBits();
 
-    static LockOwnership newOwner(Duration lease) {
-        return new LockOwnership(lease.toNanos(), UUID.randomUUID(), THIS_PROCESS);
+    static LockOwnership newOwner(Duration lease, Platform platform) {
+        return new LockOwnership(lease.toNanos(), platform.randomUuid(), THIS_PROCESS);
     }
 
     /**

@@ -8,6 +8,7 @@ import io.whorl.core.register.RegisterPage.ScannedRegister;
 import io.whorl.core.register.RegisterRange;
 import io.whorl.core.register.RegisterResult;
 import io.whorl.core.ring.KeyHash;
+import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.Op;
 import io.whorl.internal.request.RequestSender;
 import io.whorl.internal.request.SingleRequest;
@@ -60,6 +61,7 @@ final class LockQueue {
 
     private final RegisterOps<String, LockOwnership> ops;
     private final LocalLocks locks;
+    private final Platform platform;
     private final LockOwnership caller;
     private final String prefix;
     private final int partition;
@@ -96,6 +98,7 @@ final class LockQueue {
     LockQueue(RegisterOps<String, LockOwnership> ops, LocalLocks locks, byte[] lock, LockOwnership caller) {
         this.ops = ops;
         this.locks = locks;
+        this.platform = ops.requests().platform();
         this.caller = caller;
         this.prefix = KEY_START + HexFormat.of().toHexDigits(KeyHash.of(lock)) + "/";
         this.partition = ops.partition(lock);
@@ -137,7 +140,7 @@ final class LockQueue {
     }
 
     private RegisterPage readPage(RegisterRange range) {
-        long startedAt = System.nanoTime();
+        long startedAt = platform.nanoTime();
         RegisterPage page = new SingleRequest<>(
                         ops.requests(),
                         "acquiring a lock",
@@ -145,7 +148,7 @@ final class LockQueue {
                         ops.scanSender(partition, range),
                         Function.<RegisterPage>identity())
                 .await();
-        onRoundTrip(System.nanoTime() - startedAt);
+        onRoundTrip(platform.nanoTime() - startedAt);
         return page;
     }
 
@@ -172,7 +175,7 @@ final class LockQueue {
         if (ahead.isEmpty()) {
             return true;
         }
-        long now = System.nanoTime();
+        long now = platform.nanoTime();
         if (!ahead.get(0).equals(idleHead)) {
             idleHead = ahead.get(0);
             idleSince = now;

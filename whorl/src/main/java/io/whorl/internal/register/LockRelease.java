@@ -8,6 +8,7 @@ import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.register.RegisterResult;
+import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.FailureTranslator;
 import io.whorl.internal.request.RequestDispatcher;
 import java.util.concurrent.CompletableFuture;
@@ -33,6 +34,7 @@ final class LockRelease {
     private final RegisterOps<String, LockOwnership> ops;
     private final LocalLocks locks;
     private final RequestDispatcher requests;
+    private final Platform platform;
     private final String key;
     private final LockOwnership owner;
     private final long retryUntil;
@@ -44,9 +46,10 @@ final class LockRelease {
         this.ops = ops;
         this.locks = locks;
         this.requests = ops.requests();
+        this.platform = requests.platform();
         this.key = key;
         this.owner = owner;
-        this.retryUntil = System.nanoTime() + Math.min(owner.leaseNanos(), MAX_RETRY_NANOS);
+        this.retryUntil = platform.nanoTime() + Math.min(owner.leaseNanos(), MAX_RETRY_NANOS);
         locks.track(settled);
     }
 
@@ -87,7 +90,7 @@ final class LockRelease {
     }
 
     private void send(RequestKind kind, RegisterOperation request, Consumer<RegisterResult> next) {
-        long startedAt = System.nanoTime();
+        long startedAt = platform.nanoTime();
         requests.sendDirect(ops.sender(request), new Callback<>() {
             @Override
             public void onSuccess(RegisterResult result) {
@@ -123,7 +126,7 @@ final class LockRelease {
             case TIMED_OUT, OVERLOADED, REPLICAS_FAILED -> true;
             default -> false;
         };
-        retries &= retryUntil - System.nanoTime() > 0;
+        retries &= retryUntil - platform.nanoTime() > 0;
         if (retries) {
             requests.onTimer(RETRY_DELAY_NANOS, this::read);
         }

@@ -4,9 +4,9 @@ import io.whorl.api.Change;
 import io.whorl.api.Held;
 import io.whorl.api.Outcome;
 import io.whorl.api.RequestInterruptedException;
+import io.whorl.internal.platform.Platform;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * One call of {@code forceRelease}, on the caller's thread.
@@ -21,11 +21,13 @@ final class LockRevocation {
 
     private final RegisterOps<String, LockOwnership> ops;
     private final LocalLocks locks;
+    private final Platform platform;
     private final String key;
 
     LockRevocation(RegisterOps<String, LockOwnership> ops, LocalLocks locks, String key) {
         this.ops = ops;
         this.locks = locks;
+        this.platform = ops.requests().platform();
         this.key = key;
     }
 
@@ -55,13 +57,13 @@ final class LockRevocation {
 
     /** An interrupt ends the pause, and the next read throws. */
     private void removeAfterNotice(Held<LockOwnership> revocation) {
-        long noticeEnd = System.nanoTime() + revocation.value().leaseNanos();
+        long noticeEnd = platform.nanoTime() + revocation.value().leaseNanos();
         while (ops.get(key).await().equals(Optional.of(revocation))) {
-            if (System.nanoTime() - noticeEnd >= 0) {
+            if (platform.nanoTime() - noticeEnd >= 0) {
                 ops.changeAsStep(key, revocation.version(), null);
                 return;
             }
-            LockSupport.parkNanos(this, POLL_NANOS);
+            platform.parkNanos(this, POLL_NANOS);
         }
     }
 }

@@ -25,7 +25,6 @@ import io.whorl.internal.request.RequestSender;
 import io.whorl.internal.request.SingleRequest;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -79,8 +78,8 @@ public record RegisterOps<K, V>(
         return binding(bytes).token(newOperationId(), highestVersions.get(partition(bytes)));
     }
 
-    private static long newOperationId() {
-        return UUID.randomUUID().getMostSignificantBits();
+    private long newOperationId() {
+        return requests.platform().randomUuid().getMostSignificantBits();
     }
 
     private OperationBinding binding(byte[] key) {

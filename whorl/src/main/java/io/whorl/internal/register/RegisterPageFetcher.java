@@ -49,7 +49,7 @@ final class RegisterPageFetcher {
         this.withValues = withValues;
         this.gateway = gateway;
         this.callback = callback;
-        this.deadline = System.nanoTime() + scan.ops().timeoutNanos();
+        this.deadline = scan.ops().requests().platform().nanoTime() + scan.ops().timeoutNanos();
         this.halfTime = deadline - scan.ops().timeoutNanos() / 2;
     }
 
@@ -69,7 +69,9 @@ final class RegisterPageFetcher {
 
     /** If time is running out, a short page is better than a timeout. */
     private boolean isFullOrLate() {
-        return registers.size() == limit || bytes >= MAX_PAGE_BYTES || halfTime - System.nanoTime() < 0;
+        return registers.size() == limit
+                || bytes >= MAX_PAGE_BYTES
+                || halfTime - scan.ops().requests().platform().nanoTime() < 0;
     }
 
     /** One round of concurrent requests to consecutive partitions. */
@@ -97,7 +99,8 @@ final class RegisterPageFetcher {
 
         private void request(int index, RegisterRange range) {
             scan.ops()
-                    .withTimeout(Math.max(1, deadline - System.nanoTime()))
+                    .withTimeout(Math.max(
+                            1, deadline - scan.ops().requests().platform().nanoTime()))
                     .scanSender(start.partition() + index, range)
                     .send(gateway, new Callback<>() {
                         @Override

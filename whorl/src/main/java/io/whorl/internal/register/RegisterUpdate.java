@@ -9,11 +9,11 @@ import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.register.RegisterResult;
+import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.FailureTranslator;
 import io.whorl.internal.request.OpCompletion;
 import io.whorl.internal.request.PreparedOp;
 import io.whorl.internal.request.RequestDispatcher;
-import io.whorl.internal.request.UpdateQueues;
 import io.whorl.internal.request.UpdateQueues.UpdateTurn;
 import java.time.Duration;
 import java.util.Optional;
@@ -37,6 +37,7 @@ import java.util.function.Function;
 final class RegisterUpdate<K, V, R> implements PreparedOp<R> {
     private final RegisterOps<K, V> ops;
     private final RequestDispatcher requests;
+    private final Platform platform;
     private final K key;
     private final RegisterOperation read;
     private final RegisterEdit<V> edit;
@@ -79,10 +80,11 @@ final class RegisterUpdate<K, V, R> implements PreparedOp<R> {
         this.toFailure = toFailure;
         this.ops = ops;
         this.requests = ops.requests();
+        this.platform = requests.platform();
         this.edit = edit;
         this.toResult = toResult;
         this.read = ops.readRequest(key);
-        this.deadline = System.nanoTime() + ops.timeoutNanos();
+        this.deadline = platform.nanoTime() + ops.timeoutNanos();
     }
 
     /** Returns the request that follows a response, or empty if the update is complete. */
@@ -109,9 +111,9 @@ final class RegisterUpdate<K, V, R> implements PreparedOp<R> {
     }
 
     private Optional<RegisterOperation> callFunction() {
-        long startedAt = System.nanoTime();
+        long startedAt = platform.nanoTime();
         Optional<RegisterOperation> change = edit.change(current);
-        functionNanos = System.nanoTime() - startedAt;
+        functionNanos = platform.nanoTime() - startedAt;
         return change;
     }
 
@@ -129,7 +131,11 @@ final class RegisterUpdate<K, V, R> implements PreparedOp<R> {
         requests.requireMayBlock();
         requests.enter();
         Thread caller = Thread.currentThread();
-        turn = enqueue(() -> UpdateQueues.wake(caller));
+        turn = enqueue(() -> {
+            if (Thread.currentThread() != caller) {
+                platform.unpark(caller);
+            }
+        });
         try {
             turn.await();
             Optional<RegisterOperation> request = Optional.of(read);
@@ -215,7 +221,7 @@ final class RegisterUpdate<K, V, R> implements PreparedOp<R> {
 
     /** Returns the operations with the remaining time as their timeout. */
     private RegisterOps<K, V> remaining() {
-        long remainingNanos = deadline - System.nanoTime();
+        long remainingNanos = deadline - platform.nanoTime();
         if (remainingNanos <= 0) {
             throw new ReplicasFailedException(
                     Outcome.NOT_APPLIED, 0, 1, "update: nothing was put, because " + whyLate());
