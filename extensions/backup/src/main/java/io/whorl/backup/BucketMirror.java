@@ -7,6 +7,7 @@ import io.whorl.backup.mirror.MirrorFailures;
 import io.whorl.backup.mirror.MirrorGuard;
 import io.whorl.backup.mirror.MirrorProgress;
 import io.whorl.backup.mirror.MirrorSession;
+import io.whorl.internal.platform.Platform;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -22,9 +23,10 @@ final class BucketMirror {
     private static final Logger LOG = LoggerFactory.getLogger(BucketMirror.class);
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
     private static final Duration BLOCKED_PAUSE = Duration.ofSeconds(5);
-    private static final long SESSION_POLL_MILLIS = 20;
+    private static final long SESSION_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final MirrorGuard guard;
+    private final Platform platform;
     private final String name;
     private final MirrorProgress progress;
     private final Thread thread;
@@ -34,9 +36,11 @@ final class BucketMirror {
 
     BucketMirror(MirrorGuard guard, String name) {
         this.guard = guard;
+        this.platform = guard.platform();
         this.name = name;
-        this.progress = new MirrorProgress(name);
-        this.thread = new Thread(this::run, "whorl-mirror-" + name);
+        this.progress = new MirrorProgress(platform, name);
+        this.thread = platform.newThread(this::run);
+        thread.setName("whorl-mirror-" + name);
         thread.setDaemon(true);
     }
 
@@ -97,9 +101,9 @@ final class BucketMirror {
                 state, progress.lag(), progress.written(), progress.removed(), failure.map(MirrorFailures::describe));
     }
 
-    /** @param deadline in the time of {@link System#nanoTime} */
+    /** @param deadline in the time of {@link Platform#nanoTime} */
     void awaitCurrent(long deadline) throws InterruptedException {
-        long calledAt = System.nanoTime();
+        long calledAt = platform.nanoTime();
         while (true) {
             MirrorSession running = session;
             if (running != null && running.awaitCurrent(deadline)) {
@@ -107,7 +111,7 @@ final class BucketMirror {
             }
             // An operator may just have solved the problem, so a block counts only once it has been checked again.
             boolean isConfirmed = progress.hasFailedSince(calledAt);
-            boolean isOverdue = deadline - System.nanoTime() <= 0;
+            boolean isOverdue = deadline - platform.nanoTime() <= 0;
             MirrorStatus status = status();
             if (progress.isStopped()) {
                 throw new IllegalStateException("the mirror is closed");
@@ -122,7 +126,7 @@ final class BucketMirror {
                                                 ? "another mirror writes it"
                                                 : "changes are outstanding, or a cluster has not responded"));
             }
-            TimeUnit.MILLISECONDS.sleep(SESSION_POLL_MILLIS);
+            platform.sleep(SESSION_POLL_NANOS);
         }
     }
 
@@ -132,7 +136,7 @@ final class BucketMirror {
 
     void awaitStopped() {
         try {
-            thread.join();
+            platform.join(thread, Platform.FOREVER);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -6,15 +6,16 @@ import io.whorl.backup.mirror.CheckpointStore;
 import io.whorl.backup.mirror.MirrorFailures;
 import io.whorl.backup.mirror.MirrorGuard;
 import io.whorl.backup.mirror.MirrorSourceException;
+import io.whorl.internal.platform.Platform;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,19 +26,21 @@ import org.slf4j.LoggerFactory;
  */
 public final class RunningMirror implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RunningMirror.class);
-    private static final long DISCOVERY_SECONDS = 2;
+    private static final long DISCOVERY_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** Keeps the deadline from overflowing. */
     private static final Duration MAX_TIMEOUT = Duration.ofDays(3_650);
 
     private final MirrorGuard guard;
+    private final Platform platform;
     private final Set<String> named;
     private final SortedMap<String, BucketMirror> buckets = new ConcurrentSkipListMap<>();
     private final Set<String> reportedRegisters = ConcurrentHashMap.newKeySet();
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     private RunningMirror(MirrorGuard guard, Set<String> named) {
         this.guard = guard;
+        this.platform = guard.platform();
         this.named = named;
     }
 
@@ -46,7 +49,8 @@ public final class RunningMirror implements AutoCloseable {
         RunningMirror mirror = new RunningMirror(guard, named);
         mirror.discover();
         if (named.isEmpty()) {
-            Thread thread = new Thread(mirror::keepDiscovering, "whorl-mirror");
+            Thread thread = guard.platform().newThread(mirror::keepDiscovering);
+            thread.setName("whorl-mirror");
             thread.setDaemon(true);
             thread.start();
         }
@@ -55,7 +59,7 @@ public final class RunningMirror implements AutoCloseable {
 
     private void keepDiscovering() {
         try {
-            while (!closed.await(DISCOVERY_SECONDS, TimeUnit.SECONDS)) {
+            while (!platform.await(closed, DISCOVERY_INTERVAL_NANOS)) {
                 try {
                     discover();
                     forgetDroppedBuckets();
@@ -101,7 +105,7 @@ public final class RunningMirror implements AutoCloseable {
     private synchronized BucketMirror mirrorOf(String name) {
         return buckets.computeIfAbsent(name, absent -> {
             BucketMirror mirror = new BucketMirror(guard, name);
-            if (closed.getCount() > 0) {
+            if (!closed.isDone()) {
                 mirror.start();
             }
             return mirror;
@@ -137,10 +141,10 @@ public final class RunningMirror implements AutoCloseable {
         if (timeout.isNegative() || timeout.isZero()) {
             throw new IllegalArgumentException("timeout must be positive, but was " + timeout);
         }
-        if (closed.getCount() == 0) {
+        if (closed.isDone()) {
             throw new IllegalStateException("the mirror is closed");
         }
-        long deadline = System.nanoTime() + (timeout.compareTo(MAX_TIMEOUT) > 0 ? MAX_TIMEOUT : timeout).toNanos();
+        long deadline = platform.nanoTime() + (timeout.compareTo(MAX_TIMEOUT) > 0 ? MAX_TIMEOUT : timeout).toNanos();
         try {
             for (BucketMirror bucket : MirrorFailures.namingCluster(this::discover)) {
                 bucket.awaitCurrent(deadline);
@@ -158,7 +162,7 @@ public final class RunningMirror implements AutoCloseable {
     @Override
     public void close() {
         synchronized (this) {
-            closed.countDown();
+            closed.complete(null);
         }
         buckets.values().forEach(BucketMirror::stop);
         buckets.values().forEach(BucketMirror::awaitStopped);

@@ -8,6 +8,7 @@ import io.whorl.api.Codec;
 import io.whorl.api.Counters;
 import io.whorl.api.PartialFailureException;
 import io.whorl.api.WriteOptions;
+import io.whorl.internal.platform.Platform;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -122,7 +123,7 @@ public interface BucketWriter {
                 // Writes to a key with many siblings are throttled. Retry each put, because starting over would be
                 // throttled at the same sibling again.
                 byte[] value = values.get(i);
-                last = RequestRetrier.untilAdmitted(() -> bucket.put(key, value, context));
+                last = RequestRetrier.untilAdmitted(Platform.system(), () -> bucket.put(key, value, context));
             }
             return last;
         }

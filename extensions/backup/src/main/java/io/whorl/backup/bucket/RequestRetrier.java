@@ -5,6 +5,7 @@ import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.ReplicasFailedException;
 import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.WhorlException;
+import io.whorl.internal.platform.Platform;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -20,19 +21,19 @@ public final class RequestRetrier {
     private RequestRetrier() {}
 
     public static <T> T retry(Supplier<T> request) {
-        return retryIf(request, failure -> true);
+        return retryIf(Platform.system(), request, failure -> true);
     }
 
     /**
      * Retries only while the request is rejected for overload. A rejected request was not applied, so it need not be
      * idempotent.
      */
-    public static <T> T untilAdmitted(Supplier<T> request) {
-        return retryIf(request, failure -> failure instanceof OverloadedException);
+    public static <T> T untilAdmitted(Platform platform, Supplier<T> request) {
+        return retryIf(platform, request, failure -> failure instanceof OverloadedException);
     }
 
-    private static <T> T retryIf(Supplier<T> request, Predicate<WhorlException> isRetried) {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    private static <T> T retryIf(Platform platform, Supplier<T> request, Predicate<WhorlException> isRetried) {
+        long deadline = platform.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             try {
                 return request.get();
@@ -40,23 +41,23 @@ public final class RequestRetrier {
                     | QuorumUnavailableException
                     | ReplicasFailedException
                     | RequestTimedOutException e) {
-                if (!isRetried.test(e) || System.nanoTime() - deadline > 0) {
+                if (!isRetried.test(e) || platform.nanoTime() - deadline > 0) {
                     throw e;
                 }
                 if (e instanceof QuorumUnavailableException) {
-                    WARNING.onMissingQuorum(System.nanoTime());
+                    WARNING.onMissingQuorum(platform.nanoTime());
                 }
-                pause(e);
+                pause(platform, e);
             }
         }
     }
 
-    private static void pause(WhorlException failure) {
+    private static void pause(Platform platform, WhorlException failure) {
         long millis = failure instanceof OverloadedException overloaded
                 ? Math.max(1, overloaded.retryAfter().toMillis())
                 : PAUSE_MILLIS;
         try {
-            TimeUnit.MILLISECONDS.sleep(millis);
+            platform.sleep(TimeUnit.MILLISECONDS.toNanos(millis));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw failure;

@@ -1,5 +1,6 @@
 package io.whorl.backup.mirror;
 
+import io.whorl.internal.platform.Platform;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -7,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
@@ -19,6 +19,7 @@ final class ChangeBuffer {
     private static final long MAX_BYTES = 4 << 20;
     private static final int MAX_PREDICATES = 64;
 
+    private final Platform platform;
     private final Map<ByteBuffer, KeyCopy> copies = new LinkedHashMap<>();
     private final List<Predicate<ByteBuffer>> missed = new ArrayList<>();
     private final List<CompletableFuture<Boolean>> waiters = new ArrayList<>();
@@ -38,14 +39,18 @@ final class ChangeBuffer {
             Optional<String> token,
             List<CompletableFuture<Boolean>> waiters) {}
 
+    ChangeBuffer(Platform platform) {
+        this.platform = platform;
+    }
+
     synchronized void add(KeyCopy copy) {
         while (!closed && (copies.size() >= MAX_KEYS || bytes >= MAX_BYTES)) {
-            await(TimeUnit.DAYS.toMillis(1));
+            await(Platform.FOREVER);
         }
         if (!closed) {
             KeyCopy replaced = copies.put(copy.key(), copy);
             bytes += copy.heapBytes() - (replaced == null ? 0 : replaced.heapBytes());
-            notifyAll();
+            platform.notifyAllOn(this);
         }
     }
 
@@ -72,14 +77,14 @@ final class ChangeBuffer {
             waiter.complete(false);
         } else {
             waiters.add(waiter);
-            notifyAll();
+            platform.notifyAllOn(this);
         }
     }
 
     /** Waits at most this long for a change or a waiter. */
-    synchronized void awaitWork(long millis) {
+    synchronized void awaitWork(long nanos) {
         if (!closed && copies.isEmpty() && waiters.isEmpty()) {
-            await(millis);
+            await(nanos);
         }
     }
 
@@ -92,7 +97,7 @@ final class ChangeBuffer {
         waiters.clear();
         token = null;
         bytes = 0;
-        notifyAll();
+        platform.notifyAllOn(this);
         return batch;
     }
 
@@ -102,9 +107,9 @@ final class ChangeBuffer {
         take().waiters().forEach(waiter -> waiter.complete(false));
     }
 
-    private void await(long millis) {
+    private void await(long nanos) {
         try {
-            wait(millis);
+            platform.waitOn(this, nanos);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             // Returning would drop a change. A subscriber that throws is given the change again.

@@ -5,9 +5,9 @@ import io.whorl.api.Codec;
 import io.whorl.api.Held;
 import io.whorl.api.Lock;
 import io.whorl.api.Registers;
+import io.whorl.internal.platform.Platform;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.UUID;
 
 /** The checkpoint and the lock of one mirrored bucket. Both are registers in the spare, under the bucket's name. */
 public final class CheckpointStore {
@@ -53,7 +53,7 @@ public final class CheckpointStore {
      * @param minTurn the checkpoint's turn is raised to this, and never lowered
      */
     MirrorCheckpoint claim(String sourceId, String spareId, long minTurn, boolean keepsPosition) {
-        String owner = UUID.randomUUID().toString();
+        String owner = Platform.of(spare).randomUuid().toString();
         return registers()
                 .update(
                         bucket,

@@ -8,6 +8,7 @@ import io.whorl.Whorl;
 import io.whorl.WhorlClient;
 import io.whorl.api.AccessDeniedException;
 import io.whorl.api.BucketOptions;
+import io.whorl.internal.platform.Platform;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +47,11 @@ public final class MirrorGuard {
         this.source = source;
         this.spare = spare;
         this.overwrites = overwrites;
+    }
+
+    /** Returns the platform of the mirror's threads and clocks, which is that of the source's node or client. */
+    public Platform platform() {
+        return Platform.of(source);
     }
 
     public BucketOperations source() {

@@ -1,10 +1,10 @@
 package io.whorl.backup.mirror;
 
+import io.whorl.internal.platform.Platform;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,19 +16,22 @@ import org.slf4j.LoggerFactory;
 public final class MirrorProgress {
     private static final Logger LOG = LoggerFactory.getLogger(MirrorProgress.class);
 
+    private final Platform platform;
     private final String bucket;
-    private final CountDownLatch stopped = new CountDownLatch(1);
+    private final CompletableFuture<Void> stopped = new CompletableFuture<>();
     private final AtomicLong written = new AtomicLong();
     private final AtomicLong removed = new AtomicLong();
 
-    /** The spare has every change from before this {@link System#nanoTime}, or the mirror started then. */
-    private volatile long currentAsOf = System.nanoTime();
+    /** The spare has every change from before this {@link Platform#nanoTime}, or the mirror started then. */
+    private volatile long currentAsOf;
 
     private volatile RuntimeException failure;
     private volatile long failedAt;
 
-    public MirrorProgress(String bucket) {
+    public MirrorProgress(Platform platform, String bucket) {
+        this.platform = platform;
         this.bucket = bucket;
+        this.currentAsOf = platform.nanoTime();
     }
 
     void onWritten(List<KeyCopy> copies) {
@@ -47,7 +50,7 @@ public final class MirrorProgress {
     public void onFailure(RuntimeException thrown) {
         RuntimeException previous = failure;
         failure = thrown;
-        failedAt = System.nanoTime();
+        failedAt = platform.nanoTime();
         String problem = MirrorFailures.describe(thrown);
         if (MirrorFailures.isTransient(thrown)) {
             if (previous == null) {
@@ -76,14 +79,14 @@ public final class MirrorProgress {
         return Optional.ofNullable(failure);
     }
 
-    /** Returns true if the current failure has occurred, or was confirmed, after this {@link System#nanoTime}. */
+    /** Returns true if the current failure has occurred, or was confirmed, after this {@link Platform#nanoTime}. */
     public boolean hasFailedSince(long nanos) {
         return failure != null && failedAt - nanos > 0;
     }
 
     public Duration lag() {
         long asOf = currentAsOf;
-        return Duration.ofNanos(System.nanoTime() - asOf);
+        return Duration.ofNanos(platform.nanoTime() - asOf);
     }
 
     public long written() {
@@ -96,17 +99,17 @@ public final class MirrorProgress {
 
     /** Asks the bucket's thread to stop. The thread is not interrupted, because that would abandon writes in flight. */
     public void stop() {
-        stopped.countDown();
+        stopped.complete(null);
     }
 
     public boolean isStopped() {
-        return stopped.getCount() == 0;
+        return stopped.isDone();
     }
 
     /** Waits, and returns false as soon as the mirror should stop. An interrupt stops it too. */
     public boolean pause(Duration time) {
         try {
-            return !stopped.await(time.toNanos(), TimeUnit.NANOSECONDS);
+            return !platform.await(stopped, time.toNanos());
         } catch (InterruptedException e) {
             stop();
             return false;

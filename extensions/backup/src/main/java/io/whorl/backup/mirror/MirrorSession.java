@@ -13,14 +13,13 @@ import io.whorl.backup.mirror.MirrorCheckpoint.DueComparison;
 import io.whorl.backup.mirror.SpareComparison.ComparingSession;
 import io.whorl.internal.changes.FeedHealth;
 import io.whorl.internal.changes.KeyEventStream;
+import io.whorl.internal.platform.Platform;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,7 +48,7 @@ import org.slf4j.LoggerFactory;
 public final class MirrorSession implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MirrorSession.class);
 
-    private static final long IDLE_MILLIS = 100;
+    private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
     private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -61,6 +60,7 @@ public final class MirrorSession implements AutoCloseable {
     private static final int MAX_UNCERTAIN_KEYS = 100_000;
 
     private final MirrorGuard guard;
+    private final Platform platform;
     private final String name;
     private final CheckpointStore checkpoints;
     private final Lock lock;
@@ -69,7 +69,7 @@ public final class MirrorSession implements AutoCloseable {
     private final MirroredBucket<?> spare;
     private final LossGuard losses;
     private final SpareComparison comparison;
-    private final ChangeBuffer buffer = new ChangeBuffer();
+    private final ChangeBuffer buffer;
     private final KeyEventStream<?, ?> stream;
     private final long subscribedAt;
 
@@ -99,6 +99,8 @@ public final class MirrorSession implements AutoCloseable {
     private MirrorSession(
             MirrorGuard guard, String name, CheckpointStore checkpoints, Lock lock, MirrorProgress progress) {
         this.guard = guard;
+        this.platform = guard.platform();
+        this.buffer = new ChangeBuffer(platform);
         this.name = name;
         this.checkpoints = checkpoints;
         this.lock = lock;
@@ -128,13 +130,13 @@ public final class MirrorSession implements AutoCloseable {
         if (isEmpty && spare.isEmpty()) {
             checkpoint = checkpoint.at("", DueComparison.NONE);
         }
-        this.comparison = new SpareComparison(source, spare, new SessionForComparison());
+        this.comparison = new SpareComparison(platform, source, spare, new SessionForComparison());
         this.losses = new LossGuard(guard.source(), name, checkpoint.comparison());
         if (checkpoint.needsComparison()) {
             requireNoReportedLoss();
         }
         this.stream = fromSource(() -> subscribe(source));
-        this.subscribedAt = System.nanoTime();
+        this.subscribedAt = platform.nanoTime();
         this.checkedAt = subscribedAt;
         if (checkpoint.needsComparison()) {
             comparison.addMissed(key -> true);
@@ -190,7 +192,7 @@ public final class MirrorSession implements AutoCloseable {
     public void run() {
         try {
             while (true) {
-                buffer.awaitWork(IDLE_MILLIS);
+                buffer.awaitWork(IDLE_NANOS);
                 step();
             }
         } catch (SessionEndedException e) {
@@ -207,7 +209,7 @@ public final class MirrorSession implements AutoCloseable {
         stream.feed().latestDenial().ifPresent(denial -> {
             throw new MirrorSourceException(denial);
         });
-        long now = System.nanoTime();
+        long now = platform.nanoTime();
         long lag = stream.feed().lag().toNanos();
         ChangeBatch batch = buffer.take();
         boolean isCurrent = false;
@@ -326,7 +328,7 @@ public final class MirrorSession implements AutoCloseable {
                 spare.write(copies, stream.feed()::clusterMillis);
             } catch (WhorlException e) {
                 copies.forEach(comparison::addUncertain);
-                failedAt = System.nanoTime();
+                failedAt = platform.nanoTime();
                 throw e;
             }
             isWriteOpen = !lock.isHeld();
@@ -391,7 +393,7 @@ public final class MirrorSession implements AutoCloseable {
         requireUnchangedBuckets();
         if (health().outage().isPresent() || !comparison.compareMissed()) {
             isSuspended = true;
-            suspendedAt = System.nanoTime();
+            suspendedAt = platform.nanoTime();
             return;
         }
         losses.onCompared();
@@ -476,20 +478,18 @@ public final class MirrorSession implements AutoCloseable {
     /**
      * Waits until the spare has what the source has now.
      *
-     * @param deadline in the time of {@link System#nanoTime}
+     * @param deadline in the time of {@link Platform#nanoTime}
      * @return false if the deadline has passed, or the session has ended
      */
     public boolean awaitCurrent(long deadline) throws InterruptedException {
         try {
-            stream.feed().awaitCurrent(Duration.ofNanos(Math.max(1, deadline - System.nanoTime())));
+            stream.feed().awaitCurrent(Duration.ofNanos(Math.max(1, deadline - platform.nanoTime())));
             CompletableFuture<Boolean> written = new CompletableFuture<>();
             stream.afterPendingEvents(() -> buffer.addWaiter(written));
             // A stream that ends does not run the task.
-            while (stream.feed().isRunning() && deadline - System.nanoTime() > 0) {
-                try {
-                    return written.get(IDLE_MILLIS, TimeUnit.MILLISECONDS);
-                } catch (TimeoutException | ExecutionException e) {
-                    LOG.trace("The mirror of bucket '{}' is still writing", name);
+            while (stream.feed().isRunning() && deadline - platform.nanoTime() > 0) {
+                if (platform.await(written, IDLE_NANOS)) {
+                    return written.getNow(false);
                 }
             }
             return false;

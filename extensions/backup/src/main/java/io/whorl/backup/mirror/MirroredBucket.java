@@ -14,6 +14,7 @@ import io.whorl.api.WriteOptions;
 import io.whorl.backup.bucket.BucketWriter;
 import io.whorl.backup.bucket.RawKeyCodec;
 import io.whorl.backup.mirror.KeyCopy.ValueCopy;
+import io.whorl.internal.platform.Platform;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,9 +35,11 @@ abstract sealed class MirroredBucket<V> permits MirroredValues, MirroredCounters
     /** Hides the round trip to another region, without overloading a small cluster. */
     private static final int MAX_IN_FLIGHT = 128;
 
+    final Platform platform;
     private final BucketOptions options;
 
-    MirroredBucket(BucketOptions options) {
+    MirroredBucket(Platform platform, BucketOptions options) {
+        this.platform = platform;
         this.options = options;
     }
 
@@ -44,9 +47,11 @@ abstract sealed class MirroredBucket<V> permits MirroredValues, MirroredCounters
     static MirroredBucket<?> open(BucketOperations cluster, String name, BucketOptions options) {
         RawKeyCodec keys = new RawKeyCodec(options.partitionKeys());
         ReadOptions reading = ReadOptions.quorum(minReadQuorum(options)).strict();
+        Platform platform = Platform.of(cluster);
         return options.counters()
-                ? new MirroredCounters(cluster.counters(name, keys).with(reading), options)
-                : new MirroredValues(cluster.bucket(name, keys, Codec.bytes()).with(reading), options);
+                ? new MirroredCounters(platform, cluster.counters(name, keys).with(reading), options)
+                : new MirroredValues(
+                        platform, cluster.bucket(name, keys, Codec.bytes()).with(reading), options);
     }
 
     /** The smallest read quorum that overlaps the application's writes, and those of the mirror. */
@@ -135,19 +140,18 @@ abstract sealed class MirroredBucket<V> permits MirroredValues, MirroredCounters
     abstract boolean takesDefaultExpiry(ValueCopy value);
 
     /** Sends one request for each item, several at a time, and returns the results in the order of the items. */
-    static <T, R> List<R> forAll(List<T> items, Function<T, CompletableFuture<R>> request) {
+    final <T, R> List<R> forAll(List<T> items, Function<T, CompletableFuture<R>> request) {
         List<R> results = new ArrayList<>(items.size());
         for (int from = 0; from < items.size(); from += MAX_IN_FLIGHT) {
             List<CompletableFuture<R>> wave = items.subList(from, Math.min(items.size(), from + MAX_IN_FLIGHT)).stream()
                     .map(request)
                     .toList();
             try {
-                CompletableFuture.allOf(wave.toArray(CompletableFuture<?>[]::new))
-                        .join();
+                platform.join(CompletableFuture.allOf(wave.toArray(CompletableFuture<?>[]::new)));
             } catch (CompletionException e) {
                 throw e.getCause() instanceof RuntimeException cause ? cause : e;
             }
-            wave.forEach(response -> results.add(response.join()));
+            wave.forEach(response -> results.add(platform.join(response)));
         }
         return results;
     }

@@ -10,6 +10,7 @@ import io.whorl.api.ReadOptions;
 import io.whorl.api.Scan;
 import io.whorl.api.Versioned;
 import io.whorl.backup.mirror.KeyCopy.ValueCopy;
+import io.whorl.internal.platform.Platform;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,8 +20,8 @@ import java.util.function.LongSupplier;
 final class MirroredCounters extends MirroredBucket<Long> {
     private final Counters<ByteBuffer> counters;
 
-    MirroredCounters(Counters<ByteBuffer> counters, BucketOptions options) {
-        super(options);
+    MirroredCounters(Platform platform, Counters<ByteBuffer> counters, BucketOptions options) {
+        super(platform, options);
         this.counters = counters;
     }
 

@@ -12,6 +12,7 @@ import io.whorl.api.Versioned;
 import io.whorl.backup.bucket.BackupEntry;
 import io.whorl.backup.bucket.RequestRetrier;
 import io.whorl.backup.mirror.KeyCopy.ValueCopy;
+import io.whorl.internal.platform.Platform;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -28,8 +29,8 @@ final class MirroredValues extends MirroredBucket<byte[]> {
 
     private final Bucket<ByteBuffer, byte[]> bucket;
 
-    MirroredValues(Bucket<ByteBuffer, byte[]> bucket, BucketOptions options) {
-        super(options);
+    MirroredValues(Platform platform, Bucket<ByteBuffer, byte[]> bucket, BucketOptions options) {
+        super(platform, options);
         this.bucket = bucket;
     }
 
@@ -110,8 +111,10 @@ final class MirroredValues extends MirroredBucket<byte[]> {
         for (int i = count - 1; i >= 0; i--) {
             ValueCopy value = copy.values().get(i);
             // Writes to a key with many siblings are throttled, and starting over would be throttled again.
-            RequestRetrier.untilAdmitted(() -> bucket.with(writing(value, clock.getAsLong()))
-                    .put(copy.key(), value.bytes().array(), context));
+            RequestRetrier.untilAdmitted(
+                    platform,
+                    () -> bucket.with(writing(value, clock.getAsLong()))
+                            .put(copy.key(), value.bytes().array(), context));
         }
     }
 }

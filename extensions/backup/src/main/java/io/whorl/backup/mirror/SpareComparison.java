@@ -4,6 +4,7 @@ import static io.whorl.backup.mirror.MirrorSourceException.fromSource;
 
 import io.whorl.api.WhorlException;
 import io.whorl.backup.mirror.MirroredBucket.CopyPage;
+import io.whorl.internal.platform.Platform;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -29,6 +30,7 @@ final class SpareComparison {
     /** Bounds the values that are read at once from either side. */
     private static final long MAX_GROUP_BYTES = 4 << 20;
 
+    private final Platform platform;
     private final MirroredBucket<?> source;
     private final MirroredBucket<?> spare;
     private final ComparingSession session;
@@ -54,7 +56,8 @@ final class SpareComparison {
         boolean mayRemove();
     }
 
-    SpareComparison(MirroredBucket<?> source, MirroredBucket<?> spare, ComparingSession session) {
+    SpareComparison(Platform platform, MirroredBucket<?> source, MirroredBucket<?> spare, ComparingSession session) {
+        this.platform = platform;
         this.source = source;
         this.spare = spare;
         this.session = session;
@@ -62,7 +65,7 @@ final class SpareComparison {
 
     void addMissed(Predicate<ByteBuffer> concerns) {
         if (missed.isEmpty()) {
-            missedAt = System.nanoTime();
+            missedAt = platform.nanoTime();
         }
         ChangeBuffer.addBounded(missed, concerns);
         nextPage = Optional.empty();
@@ -72,7 +75,7 @@ final class SpareComparison {
         return !missed.isEmpty();
     }
 
-    /** Returns the {@link System#nanoTime} since which missed keys are due. */
+    /** Returns the {@link Platform#nanoTime} since which missed keys are due. */
     long missedAt() {
         return missedAt;
     }
