@@ -1,6 +1,7 @@
 package io.whorl.internal;
 
 import io.whorl.core.spi.StorageEngine;
+import io.whorl.internal.platform.Platform;
 import io.whorl.storage.CachingStorageEngine;
 import io.whorl.storage.RocksMemory;
 import io.whorl.storage.RocksOptions;
@@ -8,7 +9,6 @@ import io.whorl.storage.RocksStorageEngine;
 import io.whorl.transport.TransportOptions;
 import io.whorl.transport.netty.NettyMemory;
 import java.nio.file.Path;
-import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Divides a memory budget, which several nodes may share, among its uses, and derives the limits of each node from it.
@@ -84,7 +84,7 @@ public final class NodeMemory {
     public StorageEngine storage(Path directory) {
         RocksStorageEngine engine = RocksStorageEngine.open(directory, limit(RocksOptions.defaults()), rocks);
         try {
-            long seed = ThreadLocalRandom.current().nextLong();
+            long seed = Platform.system().random().nextLong();
             return new CachingStorageEngine(engine, cacheBytes() / nodes - rocks.journalBytesPerEngine(), seed);
         } catch (RuntimeException | Error e) {
             engine.close();

@@ -14,13 +14,13 @@ import io.whorl.core.ring.Address;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.spi.RandomSource;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.state.ChangePlan;
 import io.whorl.core.state.ClusterChange;
 import io.whorl.core.state.ClusterChange.ChangeBucket;
 import io.whorl.core.state.ClusterChange.ChangeRejected;
 import io.whorl.core.state.ClusterState;
-import io.whorl.internal.host.SystemRandom;
 import io.whorl.internal.request.RequestDispatcher;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,12 +39,13 @@ public final class ChangePlanner {
     private final NodeMonitor node;
     private final RequestDispatcher requests;
     private final ClusterChanges changes;
-    private final SystemRandom random = SystemRandom.withSystemSeed();
+    private final RandomSource random;
 
-    public ChangePlanner(NodeMonitor node, RequestDispatcher requests, ClusterChanges changes) {
+    public ChangePlanner(NodeMonitor node, RequestDispatcher requests, ClusterChanges changes, RandomSource random) {
         this.node = node;
         this.requests = requests;
         this.changes = changes;
+        this.random = random;
     }
 
     public ClusterPlan join(String zone, int weight) {

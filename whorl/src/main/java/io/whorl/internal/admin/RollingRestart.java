@@ -13,7 +13,6 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -30,7 +29,7 @@ public final class RollingRestart {
     private final Lane lane;
     private final RequestDispatcher requests;
     private final Object countLock = new Object();
-    private final Set<SafeStopCheck> pendingChecks = ConcurrentHashMap.newKeySet();
+    private final Set<SafeStopCheck> pendingChecks;
     private CompletableFuture<Void> firstCheck;
     private volatile boolean stopped;
 
@@ -39,6 +38,7 @@ public final class RollingRestart {
         this.dataReports = dataReports;
         this.lane = lane;
         this.requests = requests;
+        this.pendingChecks = requests.platform().newConcurrentSet();
     }
 
     /** Starts counting keys. Called when the node begins to serve. */
@@ -93,7 +93,7 @@ public final class RollingRestart {
         }
         SafeStopCheck check = startCheck();
         try {
-            check.done().get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+            requests.platform().get(check.done(), TimeUnit.NANOSECONDS.convert(timeout));
         } catch (TimeoutException e) {
             throw new RequestTimedOutException(
                     0,

@@ -18,6 +18,7 @@ import io.whorl.internal.changes.NearCaches;
 import io.whorl.internal.handle.BucketHandle;
 import io.whorl.internal.handle.BucketView;
 import io.whorl.internal.handle.CountersHandle;
+import io.whorl.internal.platform.Platform;
 import io.whorl.internal.register.LocalLocks;
 import io.whorl.internal.register.LockOwnership;
 import io.whorl.internal.register.LocksHandle;
@@ -32,16 +33,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.concurrent.locks.LockSupport;
 
 /** Opens and creates buckets. */
 public final class BucketCatalog {
     private static final long POLL_NANOS = 1_000_000L;
 
     private final RequestDispatcher requests;
+    private final Platform platform;
     private final LocalLocks localLocks;
     private final NearCaches nearCaches = new NearCaches();
     private final Duration requestTimeout;
@@ -60,6 +60,7 @@ public final class BucketCatalog {
             int maxValueSize,
             CompletableFuture<ClusterState> admitted) {
         this.requests = requests;
+        this.platform = requests.platform();
         this.localLocks = localLocks;
         this.requestTimeout = requestTimeout;
         this.maxValueSize = maxValueSize;
@@ -78,7 +79,7 @@ public final class BucketCatalog {
         Encoding.requireDeterministic(Objects.requireNonNull(keys, "keys"));
         Objects.requireNonNull(values, "values");
         requireName(name);
-        long deadline = System.nanoTime() + requestTimeout.toNanos();
+        long deadline = platform.nanoTime() + requestTimeout.toNanos();
         ClusterState state = awaitState(deadline);
         BucketOptions options = BucketOptions.builder().linearizable().build();
         BucketDefinition definition = findLocally(name).orElseGet(() -> createIfAbsent(name, options, deadline));
@@ -104,7 +105,7 @@ public final class BucketCatalog {
         Encoding.requireDeterministic(Objects.requireNonNull(keys, "keys"));
         Objects.requireNonNull(values, "values");
         requireName(name);
-        long deadline = System.nanoTime() + requestTimeout.toNanos();
+        long deadline = platform.nanoTime() + requestTimeout.toNanos();
         ClusterState state = awaitState(deadline);
         BucketDefinition definition =
                 findLocally(name).orElseGet(() -> createWithDefaults(name, keys.isComposite(), counters, deadline));
@@ -143,7 +144,7 @@ public final class BucketCatalog {
     public void create(String name, BucketOptions options) {
         Objects.requireNonNull(options, "options");
         requireName(name);
-        long deadline = System.nanoTime() + requestTimeout.toNanos();
+        long deadline = platform.nanoTime() + requestTimeout.toNanos();
         awaitState(deadline);
         propose(name, options, deadline);
     }
@@ -151,7 +152,7 @@ public final class BucketCatalog {
     public void define(String name, BucketOptions options, BucketDefiner.ChangeSender changes) {
         Objects.requireNonNull(options, "options");
         requireName(name);
-        long deadline = System.nanoTime() + requestTimeout.toNanos();
+        long deadline = platform.nanoTime() + requestTimeout.toNanos();
         awaitState(deadline);
         new BucketDefiner(requests, changes, name, options, deadline).run();
     }
@@ -172,9 +173,9 @@ public final class BucketCatalog {
     }
 
     private ClusterState newestState() {
-        long deadline = System.nanoTime() + requestTimeout.toNanos();
+        long deadline = platform.nanoTime() + requestTimeout.toNanos();
         awaitState(deadline);
-        return requests.newestState("listing the buckets", Math.max(1, deadline - System.nanoTime()));
+        return requests.newestState("listing the buckets", Math.max(1, deadline - platform.nanoTime()));
     }
 
     private Optional<BucketDefinition> findLocally(String name) {
@@ -182,7 +183,7 @@ public final class BucketCatalog {
     }
 
     private BucketDefinition propose(String name, BucketOptions options, long deadline) {
-        long nanos = Math.max(1, deadline - System.nanoTime());
+        long nanos = Math.max(1, deadline - platform.nanoTime());
         return requests.<BucketDefinition>await(
                 "creating bucket '" + name + "'",
                 nanos,
@@ -209,8 +210,8 @@ public final class BucketCatalog {
             return propose(name, options, deadline);
         } catch (BucketMismatchException e) {
             Optional<BucketDefinition> existing = findLocally(name);
-            while (existing.isEmpty() && deadline - System.nanoTime() > 0 && !requests.isClosed()) {
-                LockSupport.parkNanos(this, POLL_NANOS);
+            while (existing.isEmpty() && deadline - platform.nanoTime() > 0 && !requests.isClosed()) {
+                platform.parkNanos(this, POLL_NANOS);
                 if (Thread.interrupted()) {
                     Thread.currentThread().interrupt();
                     throw new RequestInterruptedException(
@@ -228,7 +229,7 @@ public final class BucketCatalog {
             throw requests.closedException();
         }
         try {
-            return admitted.get(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
+            return platform.get(admitted, Math.max(0, deadline - platform.nanoTime()));
         } catch (TimeoutException e) {
             throw new QuorumUnavailableException(
                     1, 0, "this node does not belong to a cluster yet; wait for ready() before opening buckets");

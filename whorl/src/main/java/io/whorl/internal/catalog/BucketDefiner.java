@@ -11,10 +11,10 @@ import io.whorl.core.message.Callback;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.OptionDifferences;
 import io.whorl.core.state.ClusterState;
+import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.RequestDispatcher;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * One call of {@code defineBucket}: reads the cluster state, and creates or changes the bucket until it has the
@@ -35,16 +35,18 @@ public final class BucketDefiner {
     }
 
     private final RequestDispatcher requests;
+    private final Platform platform;
     private final ChangeSender changes;
     private final String name;
     private final BucketOptions requested;
     private final long deadline;
     private final String description;
 
-    /** @param deadline an instant of {@link System#nanoTime} */
+    /** @param deadline an instant of {@link Platform#nanoTime} */
     BucketDefiner(
             RequestDispatcher requests, ChangeSender changes, String name, BucketOptions requested, long deadline) {
         this.requests = requests;
+        this.platform = requests.platform();
         this.changes = changes;
         this.name = name;
         this.requested = requested;
@@ -69,7 +71,7 @@ public final class BucketDefiner {
                 pause();
                 ClusterState before = state;
                 state = readState();
-                boolean mayRetry = System.nanoTime() - lastRetry < 0 && isTransient(e, before, state);
+                boolean mayRetry = platform.nanoTime() - lastRetry < 0 && isTransient(e, before, state);
                 if (!mayRetry && !isDefinedIn(state)) {
                     throw e;
                 }
@@ -125,11 +127,11 @@ public final class BucketDefiner {
     }
 
     private long nanosLeft() {
-        return Math.max(1, deadline - System.nanoTime());
+        return Math.max(1, deadline - platform.nanoTime());
     }
 
     private void pause() {
-        LockSupport.parkNanos(this, Math.min(RETRY_NANOS, nanosLeft() / 8));
+        platform.parkNanos(this, Math.min(RETRY_NANOS, nanosLeft() / 8));
         if (Thread.currentThread().isInterrupted()) {
             throw new RequestInterruptedException(description + ": the calling thread was interrupted");
         }

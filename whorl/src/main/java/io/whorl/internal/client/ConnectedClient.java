@@ -14,6 +14,7 @@ import io.whorl.api.Outcome;
 import io.whorl.api.Registers;
 import io.whorl.api.Sets;
 import io.whorl.api.StartFailedException;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.Callback;
@@ -27,9 +28,9 @@ import io.whorl.internal.call.NodeCall.ChangeBucketCall;
 import io.whorl.internal.catalog.BucketCatalog;
 import io.whorl.internal.handle.SetsHandle;
 import io.whorl.internal.host.NodeThreads;
-import io.whorl.internal.host.SystemRandom;
-import io.whorl.internal.lane.CombiningLaneGroup;
 import io.whorl.internal.lane.LaneGroup;
+import io.whorl.internal.platform.OnPlatform;
+import io.whorl.internal.platform.Platform;
 import io.whorl.internal.register.LocalLocks;
 import io.whorl.internal.request.CallbackExecutor;
 import io.whorl.internal.request.InFlightCounter;
@@ -42,11 +43,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,46 +52,48 @@ import org.slf4j.LoggerFactory;
  * Implements {@link WhorlClient} with the same handles as a node has, on top of a gateway that forwards requests to
  * members.
  */
-public final class ConnectedClient implements WhorlClient {
+public final class ConnectedClient implements WhorlClient, OnPlatform {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectedClient.class);
     private static final long DRAIN_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long CONNECT_ALL_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final int INBOX_CAPACITY = 1 << 16;
 
     private final Config config;
+    private final Platform platform;
     private final LaneGroup lanes;
     private final Transport transport;
     private final MemberConnections connections;
     private final CallbackExecutor callbacks;
-    private final InFlightCounter inFlight = new InFlightCounter();
+    private final InFlightCounter inFlight;
     private final RequestDispatcher requests;
     private final LocalLocks localLocks = new LocalLocks();
     private final BucketCatalog buckets;
     private final CompletableFuture<ClusterState> discovered = new CompletableFuture<>();
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    private ConnectedClient(Config config, NodeThreads threads, Transport transport) {
+    private ConnectedClient(Config config, ClientEnvironment environment, NodeThreads threads) {
         this.config = config;
-        this.transport = transport;
-        this.lanes = new CombiningLaneGroup(
-                0,
-                threads.named("timer"),
-                INBOX_CAPACITY,
-                thrown -> LOG.error("a task of this client threw an exception", thrown));
+        this.platform = environment.platform();
+        this.inFlight = new InFlightCounter(platform);
+        this.transport = environment.transport(threads.named(NodeThreads.NETWORK));
+        this.lanes = environment.lanes(
+                threads.named("timer"), thrown -> LOG.error("a task of this client threw an exception", thrown));
         this.connections = new MemberConnections(
                 config.get(NodeOptions.CLUSTER_NAME),
                 config.get(NodeOptions.CONTACT_POINTS),
                 transport,
                 lanes.cluster(),
-                SystemRandom.withSystemSeed());
+                environment.random());
         this.callbacks = new CallbackExecutor(
+                platform,
                 config.find(HostOptions.CALLBACK_EXECUTOR),
                 threads.named("callback"),
                 config.nanos(HostOptions.REQUEST_TIMEOUT),
                 lanes.cluster()::schedule,
                 lanes::afterTask);
         this.requests = new RequestDispatcher(
+                platform,
+                PlantedBugs.of(config.find(NodeOptions.PLANTED_BUG)),
                 new RemoteGateway(connections, lanes.cluster(), config.get(NodeOptions.SKIPPED_TIME)),
                 lanes,
                 callbacks,
@@ -107,7 +107,7 @@ public final class ConnectedClient implements WhorlClient {
                 discovered);
     }
 
-    /** Connects over TCP; see {@link #open(Config, Function)}. */
+    /** Connects over TCP; see {@link #open(Config, ClientEnvironment)}. */
     public static ConnectedClient open(Config config) {
         try {
             return open(
@@ -126,14 +126,14 @@ public final class ConnectedClient implements WhorlClient {
      * Connects, waits until a member has sent the cluster state, and then waits up to a second for connections to the
      * other members.
      *
-     * @param transport creates the transport, given the factory for its threads
      * @throws StartFailedException if no member responds within the start timeout; nothing is left open
      */
-    public static ConnectedClient open(Config config, Function<ThreadFactory, Transport> transport) {
+    public static ConnectedClient open(Config config, ClientEnvironment environment) {
         NodeThreads threads = new NodeThreads(
-                config.get(NodeOptions.CLUSTER_NAME) + "-client", config.find(HostOptions.THREAD_FACTORY));
-        ConnectedClient client =
-                new ConnectedClient(config, threads, transport.apply(threads.named(NodeThreads.NETWORK)));
+                environment.platform(),
+                config.get(NodeOptions.CLUSTER_NAME) + "-client",
+                config.find(HostOptions.THREAD_FACTORY));
+        ConnectedClient client = new ConnectedClient(config, environment, threads);
         try {
             client.transport.start(client.connections);
             client.discover();
@@ -145,13 +145,13 @@ public final class ConnectedClient implements WhorlClient {
     }
 
     private void discover() {
-        long deadline = System.nanoTime() + config.nanos(HostOptions.START_TIMEOUT);
+        long deadline = platform.nanoTime() + config.nanos(HostOptions.START_TIMEOUT);
         while (connections.state().isEmpty()) {
-            if (System.nanoTime() - deadline >= 0) {
+            if (platform.nanoTime() - deadline >= 0) {
                 throw new StartFailedException(describeConnectTimeout(), null);
             }
             connections.discover();
-            LockSupport.parkNanos(this, POLL_NANOS);
+            platform.parkNanos(this, POLL_NANOS);
             if (Thread.interrupted()) {
                 Thread.currentThread().interrupt();
                 throw new StartFailedException("the calling thread was interrupted while the client connected", null);
@@ -160,11 +160,11 @@ public final class ConnectedClient implements WhorlClient {
         ClusterState state = connections.state().get();
         discovered.complete(state);
         // Some members may be down.
-        long connectDeadline = System.nanoTime() + CONNECT_ALL_NANOS;
-        while (connectDeadline - System.nanoTime() > 0
+        long connectDeadline = platform.nanoTime() + CONNECT_ALL_NANOS;
+        while (connectDeadline - platform.nanoTime() > 0
                 && !Thread.currentThread().isInterrupted()
                 && !state.members().stream().map(Member::id).allMatch(connections::isConnected)) {
-            LockSupport.parkNanos(this, POLL_NANOS);
+            platform.parkNanos(this, POLL_NANOS);
         }
     }
 
@@ -177,6 +177,11 @@ public final class ConnectedClient implements WhorlClient {
                 .map(reason -> "could not connect to " + cluster + attempt + ": " + reason)
                 .orElse("no member of " + cluster + " responded" + attempt
                         + ". Check that they are running and can be reached from here");
+    }
+
+    @Override
+    public Platform platform() {
+        return platform;
     }
 
     /** Returns the connections, for tests that send calls which no handle would send. */
@@ -263,11 +268,11 @@ public final class ConnectedClient implements WhorlClient {
      * new options.
      */
     private void changeBucket(String name, BucketOptions options, long nanos, Callback<ClusterState> callback) {
-        long deadline = System.nanoTime() + nanos;
+        long deadline = platform.nanoTime() + nanos;
         connections.call(new ChangeBucketCall(name, options), List.of(), nanos, new Callback<>() {
             @Override
             public void onSuccess(Void changed) {
-                connections.refresh(Math.max(1, deadline - System.nanoTime()), callback);
+                connections.refresh(Math.max(1, deadline - platform.nanoTime()), callback);
             }
 
             @Override

@@ -11,6 +11,7 @@ import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Lane;
+import io.whorl.core.spi.RandomSource;
 import io.whorl.core.spi.Transport;
 import io.whorl.core.spi.Transport.SendResult;
 import io.whorl.core.state.ClusterState;
@@ -20,7 +21,6 @@ import io.whorl.internal.call.ClientCall;
 import io.whorl.internal.call.DataCall;
 import io.whorl.internal.call.DataCall.StateCall;
 import io.whorl.internal.call.UnknownRetirementException;
-import io.whorl.internal.host.SystemRandom;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -65,7 +65,7 @@ public final class MemberConnections implements Transport.Sink {
     private volatile Optional<String> lastRejection = Optional.empty();
 
     MemberConnections(
-            String clusterName, List<Address> contactPoints, Transport transport, Lane timer, SystemRandom random) {
+            String clusterName, List<Address> contactPoints, Transport transport, Lane timer, RandomSource random) {
         this.contactPoints = contactPoints;
         this.nextDiscovery = new AtomicLong(timer.nanoTime());
         this.transport = transport;

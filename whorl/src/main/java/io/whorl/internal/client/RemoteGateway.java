@@ -32,12 +32,14 @@ final class RemoteGateway implements Gateway {
             new Failure(FailureType.NODE_CLOSED, Outcome.NOT_APPLIED, 0, 0, "this client has no cluster state yet");
 
     private final MemberConnections connections;
+    private final Lane timer;
     private final ClusterClock clock;
     private final Meters meters = new Meters();
     private final AtomicLong newestTimestamp = new AtomicLong();
 
     RemoteGateway(MemberConnections connections, Lane timer, SkippedTime skipped) {
         this.connections = connections;
+        this.timer = timer;
         this.clock = new ClusterClock(timer::nanoTime, timer::wallMillis, skipped);
     }
 
@@ -89,7 +91,7 @@ final class RemoteGateway implements Gateway {
             List<NodeId> connected =
                     replicaNodes.stream().filter(connections::isConnected).toList();
             sendUntilComplete(
-                    call, bucket, isPartial.get(), connected, System.nanoTime() + options.timeoutNanos(), observed);
+                    call, bucket, isPartial.get(), connected, timer.nanoTime() + options.timeoutNanos(), observed);
         } else {
             connections.call(call, bucket, replicaNodes, options.timeoutNanos(), observed);
         }
@@ -106,7 +108,7 @@ final class RemoteGateway implements Gateway {
             List<NodeId> replicaNodes,
             long deadline,
             Callback<R> callback) {
-        connections.call(call, bucket, replicaNodes, Math.max(1, deadline - System.nanoTime()), new Callback<>() {
+        connections.call(call, bucket, replicaNodes, Math.max(1, deadline - timer.nanoTime()), new Callback<>() {
             @Override
             public void onSuccess(R result) {
                 if (isPartial.test(result) && replicaNodes.size() > 1) {

@@ -34,6 +34,7 @@ import io.whorl.internal.call.NodeCall.RemoveCall;
 import io.whorl.internal.call.NodeCall.ReplaceCall;
 import io.whorl.internal.call.NodeCall.ReweighCall;
 import io.whorl.internal.call.NodeCall.StatusCall;
+import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.FailureTranslator;
 import io.whorl.internal.request.RequestDispatcher;
 import io.whorl.internal.status.RingStatuses;
@@ -44,6 +45,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -105,16 +107,16 @@ final class RemoteNode implements NodeOperations {
     @Override
     public void awaitNextMayStop(Duration timeout) {
         requirePositive(timeout);
-        long start = System.nanoTime();
+        long start = requests.platform().nanoTime();
         while (true) {
-            Duration left = timeout.minusNanos(System.nanoTime() - start);
+            Duration left = timeout.minusNanos(requests.platform().nanoTime() - start);
             long millis = Math.max(1, Math.min(TimeUnit.MILLISECONDS.convert(left), AwaitNextMayStopCall.MAX_MILLIS));
             try {
                 call(new AwaitNextMayStopCall(millis), timeoutNanos + TimeUnit.MILLISECONDS.toNanos(millis));
                 return;
             } catch (RequestTimedOutException e) {
                 // A last call of a few milliseconds would end before the member has found out what to report.
-                if (timeout.minusNanos(System.nanoTime() - start).compareTo(MIN_WAIT_PER_CALL) < 0) {
+                if (timeout.minusNanos(requests.platform().nanoTime() - start).compareTo(MIN_WAIT_PER_CALL) < 0) {
                     throw e;
                 }
             }
@@ -147,11 +149,8 @@ final class RemoteNode implements NodeOperations {
         requests.requireMayBlock();
         CompletableFuture<Void> hasLeft = leaveAsync();
         try {
-            if (timeout.isPresent()) {
-                hasLeft.get(TimeUnit.NANOSECONDS.convert(timeout.get()), TimeUnit.NANOSECONDS);
-            } else {
-                hasLeft.get();
-            }
+            requests.platform()
+                    .get(hasLeft, timeout.map(TimeUnit.NANOSECONDS::convert).orElse(Platform.FOREVER));
         } catch (TimeoutException e) {
             throw new RequestTimedOutException(
                     0,
@@ -247,7 +246,7 @@ final class RemoteNode implements NodeOperations {
 
     @Override
     public void recoverFrom(Set<String> survivors) {
-        call(new RecoverFromCall(Set.copyOf(survivors)));
+        call(new RecoverFromCall(new TreeSet<>(survivors)));
     }
 
     @Override

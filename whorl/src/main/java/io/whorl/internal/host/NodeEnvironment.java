@@ -1,7 +1,10 @@
 package io.whorl.internal.host;
 
 import io.whorl.core.config.Config;
+import io.whorl.core.runtime.NodeListener;
+import io.whorl.core.spi.RandomSource;
 import io.whorl.internal.HostOptions;
+import io.whorl.internal.platform.Platform;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -21,6 +24,21 @@ public interface NodeEnvironment {
      */
     NodeResources open(Config config, Function<String, ThreadFactory> threads, Consumer<Throwable> failures);
 
+    /** Returns the host's clocks and threads. */
+    default Platform platform() {
+        return Platform.system();
+    }
+
+    /** Returns the protocol's random source. Called once for each start of a node. */
+    default RandomSource random() {
+        return SystemRandom.withSystemSeed();
+    }
+
+    /** Returns the listener that the protocol calls, given the host's own. The simulator wraps it. */
+    default NodeListener listener(NodeListener own) {
+        return own;
+    }
+
     /** Returns the configuration for the protocol. Tests override this method to shorten intervals. */
     default Config tune(Config config) {
         return config;
@@ -36,6 +54,6 @@ public interface NodeEnvironment {
      * without a listen address.
      */
     static NodeEnvironment production() {
-        return new ProductionEnvironment(Runtime.getRuntime().availableProcessors());
+        return new ProductionEnvironment(Platform.system().availableProcessors());
     }
 }

@@ -1,5 +1,6 @@
 package io.whorl.internal.host;
 
+import io.whorl.internal.platform.Platform;
 import io.whorl.transport.netty.NettyTransport;
 import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
@@ -13,10 +14,12 @@ public final class NodeThreads {
     /** The purpose of a transport's threads. */
     public static final String NETWORK = "network";
 
+    private final Platform platform;
     private final String node;
     private final Optional<ThreadFactory> configured;
 
-    public NodeThreads(String node, Optional<ThreadFactory> configured) {
+    public NodeThreads(Platform platform, String node, Optional<ThreadFactory> configured) {
+        this.platform = platform;
         this.node = node;
         this.configured = configured;
     }
@@ -24,7 +27,7 @@ public final class NodeThreads {
     /** Returns a factory of threads named {@code whorl-NODE-PURPOSE-1}, {@code -2}, and so on. */
     public ThreadFactory named(String purpose) {
         ThreadFactory factory =
-                configured.orElse(purpose.equals(NETWORK) ? NettyTransport::newLoopThread : Thread::new);
+                configured.orElse(purpose.equals(NETWORK) ? NettyTransport::newLoopThread : platform::newThread);
         AtomicInteger counter = new AtomicInteger();
         return task -> {
             Thread thread = factory.newThread(task);

@@ -24,6 +24,7 @@ import io.whorl.internal.call.ClientCall;
 import io.whorl.internal.call.DataCall;
 import io.whorl.internal.call.NodeCall;
 import io.whorl.internal.call.OlderClients;
+import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.FailureTranslator;
 import io.whorl.internal.request.RequestDispatcher;
 import java.util.Optional;
@@ -48,6 +49,7 @@ final class ClientCallServer {
     private final Gateway node;
     private final LongConsumer observeTimestamp;
     private final RequestDispatcher requests;
+    private final Platform platform;
     private final Lane timer;
     private final ThreadFactory threads;
     private final AccessGate gate;
@@ -73,6 +75,7 @@ final class ClientCallServer {
         this.node = node;
         this.observeTimestamp = observeTimestamp;
         this.requests = requests;
+        this.platform = requests.platform();
         this.timer = timer;
         this.threads = threads;
         this.gate = gate;
@@ -80,7 +83,7 @@ final class ClientCallServer {
 
     /** Handles a call from a client. Runs on a transport thread. */
     void onCall(ClientSession client, ClientMessage.Call message) {
-        long deadline = System.nanoTime() + message.timeoutNanos();
+        long deadline = platform.nanoTime() + message.timeoutNanos();
         Optional<ClientCall<?>> call;
         try {
             call = LazyCallFormat.FORMAT.decodeCall(message.body());
@@ -123,7 +126,7 @@ final class ClientCallServer {
                 state.isEmpty() ? Optional.empty() : state.get().bucket(call.bucket());
         if (state.isEmpty() || call.bucket() > state.get().epoch()) {
             // The bucket was created a moment ago, and this node will learn of it soon.
-            if (System.nanoTime() + RETRY_NANOS < incoming.deadline) {
+            if (incoming.deadline - platform.nanoTime() > RETRY_NANOS) {
                 timer.schedule(RETRY_NANOS, () -> submit(call, incoming));
             } else {
                 incoming.onFailure(notApplied(
@@ -150,7 +153,7 @@ final class ClientCallServer {
                             call,
                             incoming.client,
                             name -> state.get().bucket(name).map(BucketDefinition::options));
-            long nanos = Math.max(1, incoming.deadline - System.nanoTime());
+            long nanos = Math.max(1, incoming.deadline - platform.nanoTime());
             if (call instanceof DataCall.FollowCall && !requests.isClosed()) {
                 // A poll may be parked for seconds, and a closing node does not wait for it.
                 submitCall(call, bucket, nanos, incoming);
@@ -218,7 +221,7 @@ final class ClientCallServer {
         Optional<ClusterState> state = node.state();
         long epoch = state.isPresent() ? state.get().epoch() : 0;
         SendResult sent = client.respond(new Envelope(0, epoch, new ClientMessage.CallResponse(request, body)));
-        if (sent == SendResult.FULL && System.nanoTime() < deadline) {
+        if (sent == SendResult.FULL && deadline - platform.nanoTime() > 0) {
             timer.schedule(RETRY_NANOS, () -> respond(client, request, body, deadline));
         }
     }

@@ -12,7 +12,7 @@ import io.whorl.internal.request.RequestRecorder;
  * Counts a client's read or write in the request metrics of the node that serves it. A client has no metrics of its own,
  * and a server has no other requests.
  *
- * @param startedAt when the call arrived, by {@link System#nanoTime}
+ * @param startedAt when the call arrived, by {@link RequestRecorder#nanoTime}
  */
 record ClientRequestRecorder<R>(RequestRecorder recorder, RequestKind kind, long startedAt, Callback<R> callback)
         implements Callback<R> {
@@ -31,7 +31,7 @@ record ClientRequestRecorder<R>(RequestRecorder recorder, RequestKind kind, long
         } else {
             return callback;
         }
-        return new ClientRequestRecorder<>(recorder, kind, System.nanoTime(), callback);
+        return new ClientRequestRecorder<>(recorder, kind, recorder.nanoTime(), callback);
     }
 
     private static RequestKind kindOf(RegisterOperationType type) {

@@ -14,6 +14,7 @@ import io.whorl.core.ring.NodeId;
 import io.whorl.core.state.ClusterChange;
 import io.whorl.core.state.ClusterState;
 import io.whorl.internal.admin.ClusterChanges;
+import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.FailureTranslator;
 import io.whorl.internal.request.RequestDispatcher;
 import java.time.Duration;
@@ -61,15 +62,15 @@ final class Decommission {
         if (timeout.filter(time -> time.isNegative() || time.isZero()).isPresent()) {
             throw new IllegalArgumentException("timeout must be positive, but was " + DurationText.of(timeout.get()));
         }
-        long startedAt = System.nanoTime();
+        Platform platform = requests.platform();
+        long startedAt = platform.nanoTime();
         request();
         try {
             CompletableFuture<StopReason> stopped = shutdown.stopped().toCompletableFuture();
-            StopReason reason = timeout.isEmpty()
-                    ? stopped.get()
-                    : stopped.get(
-                            TimeUnit.NANOSECONDS.convert(timeout.get()) - (System.nanoTime() - startedAt),
-                            TimeUnit.NANOSECONDS);
+            long nanos = timeout.isEmpty()
+                    ? Platform.FOREVER
+                    : TimeUnit.NANOSECONDS.convert(timeout.get()) - (platform.nanoTime() - startedAt);
+            StopReason reason = platform.get(stopped, nanos);
             shutdown.await();
             failureOf(reason).ifPresent(failure -> {
                 throw failure;

@@ -22,6 +22,7 @@ import io.whorl.api.StartFailedException;
 import io.whorl.api.StorageFailureException;
 import io.whorl.api.Subscription;
 import io.whorl.api.WhorlException;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.membership.CopiedCluster;
@@ -34,6 +35,7 @@ import io.whorl.core.ring.Member;
 import io.whorl.core.runtime.NodeListener;
 import io.whorl.core.runtime.Ports;
 import io.whorl.core.spi.Lane;
+import io.whorl.core.spi.RandomSource;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.Transport;
 import io.whorl.core.state.ClusterChange.ChangeBucket;
@@ -51,7 +53,8 @@ import io.whorl.internal.handle.SetsHandle;
 import io.whorl.internal.host.NodeEnvironment;
 import io.whorl.internal.host.NodeResources;
 import io.whorl.internal.host.NodeThreads;
-import io.whorl.internal.host.SystemRandom;
+import io.whorl.internal.platform.OnPlatform;
+import io.whorl.internal.platform.Platform;
 import io.whorl.internal.register.LocalLocks;
 import io.whorl.internal.request.CallbackExecutor;
 import io.whorl.internal.request.InFlightCounter;
@@ -70,7 +73,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -81,11 +83,12 @@ import org.slf4j.LoggerFactory;
  * A running node. Wires the protocol's {@link Node} to its environment, and manages its lifecycle from start to
  * shutdown.
  */
-public final class EmbeddedNode extends ClusterOperationsDelegate {
+public final class EmbeddedNode extends ClusterOperationsDelegate implements OnPlatform {
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedNode.class);
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(10);
 
     private final Config config;
+    private final Platform platform;
     private final NodeThreads threads;
     private final Address address;
     private final Node node;
@@ -115,16 +118,19 @@ public final class EmbeddedNode extends ClusterOperationsDelegate {
 
     private EmbeddedNode(Config config, NodeEnvironment environment, NodeThreads threads, NodeResources resources) {
         this.config = config;
+        this.platform = environment.platform();
         this.threads = threads;
         this.address = config.find(NodeOptions.ADVERTISE)
                 .orElseGet(() -> resources.transport().map(Transport::address).orElse(new Address("localhost", 0)));
         this.callbacks = new CallbackExecutor(
+                platform,
                 config.find(HostOptions.CALLBACK_EXECUTOR),
                 threads.named("callback"),
                 config.nanos(HostOptions.REQUEST_TIMEOUT),
                 resources.lanes().cluster()::schedule,
                 resources.lanes()::afterTask);
         this.subscribers = new EventSubscribers(callbacks);
+        RandomSource random = environment.random();
         this.node = Node.create(
                 environment.tune(HostOptions.withDerivedOptions(config, address)
                         .with(NodeOptions.PERSISTENT, environment.isPersistent(config))),
@@ -133,13 +139,20 @@ public final class EmbeddedNode extends ClusterOperationsDelegate {
                         resources.lanes().data(),
                         resources.storage(),
                         resources.transport(),
-                        SystemRandom.withSystemSeed()),
-                new ProtocolListener());
+                        random),
+                environment.listener(new ProtocolListener()));
         this.lane = resources.lanes().cluster();
         this.openedAt = lane.nanoTime();
         this.metrics = new MetricsCollector(node.monitor(), resources, config.find(HostOptions.ACCESS));
-        InFlightCounter inFlight = new InFlightCounter();
-        this.requests = new RequestDispatcher(node, resources.lanes(), callbacks, inFlight, this::closedException);
+        InFlightCounter inFlight = new InFlightCounter(platform);
+        this.requests = new RequestDispatcher(
+                platform,
+                PlantedBugs.of(config.find(NodeOptions.PLANTED_BUG)),
+                node,
+                resources.lanes(),
+                callbacks,
+                inFlight,
+                this::closedException);
         this.buckets = new BucketCatalog(
                 requests,
                 localLocks,
@@ -149,7 +162,7 @@ public final class EmbeddedNode extends ClusterOperationsDelegate {
         this.shutdown = new NodeShutdown(node, resources, callbacks, subscribers, requests, localLocks, inFlight);
         ClusterChanges changes = new ClusterChanges(
                 node.monitor(), node.changeSubmitter(), requests, config.nanos(HostOptions.REQUEST_TIMEOUT));
-        this.planner = new ChangePlanner(node.monitor(), requests, changes);
+        this.planner = new ChangePlanner(node.monitor(), requests, changes, random.fork("plans"));
         this.admin = new ClusterAdmin(node.monitor(), requests, changes);
         this.decommission = new Decommission(requests, changes, shutdown);
         this.rollingRestart = new RollingRestart(node.monitor(), node.dataReports(), lane, requests);
@@ -181,7 +194,9 @@ public final class EmbeddedNode extends ClusterOperationsDelegate {
         String listenAddress =
                 config.find(HostOptions.LISTEN).map(Address::toString).orElse("local");
         NodeThreads threads = new NodeThreads(
-                config.get(NodeOptions.CLUSTER_NAME) + "-" + listenAddress, config.find(HostOptions.THREAD_FACTORY));
+                environment.platform(),
+                config.get(NodeOptions.CLUSTER_NAME) + "-" + listenAddress,
+                config.find(HostOptions.THREAD_FACTORY));
         CompletableFuture<EmbeddedNode> opening = new CompletableFuture<>();
         NodeResources resources = openResources(config, environment, threads, opening);
         EmbeddedNode opened;
@@ -226,9 +241,9 @@ public final class EmbeddedNode extends ClusterOperationsDelegate {
         String reason;
         Throwable cause;
         try {
-            admitted.get(config.nanos(HostOptions.START_TIMEOUT), TimeUnit.NANOSECONDS);
+            platform.get(admitted, config.nanos(HostOptions.START_TIMEOUT));
             // Needs no timeout: RebuildMonitor completes it by the start timeout at the latest.
-            rebuilt.get();
+            platform.get(rebuilt, Platform.FOREVER);
             return this;
         } catch (TimeoutException e) {
             reason = describeStartTimeout();
@@ -447,6 +462,11 @@ public final class EmbeddedNode extends ClusterOperationsDelegate {
         requests.crash();
         disconnect.run();
         stop(new StopReason(StopReason.Kind.FAILED, "crashed by a test", Optional.empty()));
+    }
+
+    @Override
+    public Platform platform() {
+        return platform;
     }
 
     /** Returns the protocol's node, for the testkit. */

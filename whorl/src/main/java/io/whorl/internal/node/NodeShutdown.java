@@ -6,6 +6,7 @@ import io.whorl.api.NodeEvent;
 import io.whorl.core.node.ShutdownControl;
 import io.whorl.internal.flight.FlightEvents;
 import io.whorl.internal.host.NodeResources;
+import io.whorl.internal.platform.Platform;
 import io.whorl.internal.register.LocalLocks;
 import io.whorl.internal.request.CallbackExecutor;
 import io.whorl.internal.request.InFlightCounter;
@@ -13,11 +14,9 @@ import io.whorl.internal.request.RequestDispatcher;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +33,7 @@ final class NodeShutdown {
     /** The minimum time for draining the requests of other nodes, even if local requests are given less. */
     private static final long MIN_PEER_DRAIN_NANOS = 1_000_000_000L;
 
+    private final Platform platform;
     private final ShutdownControl node;
     private final NodeResources resources;
     private final CallbackExecutor callbacks;
@@ -44,7 +44,7 @@ final class NodeShutdown {
     private final AtomicReference<StopReason> reason = new AtomicReference<>();
     private final AtomicBoolean started = new AtomicBoolean();
     private final CompletableFuture<StopReason> stopped = new CompletableFuture<>();
-    private final CountDownLatch finished = new CountDownLatch(1);
+    private final CompletableFuture<Void> finished = new CompletableFuture<>();
     /** Volatile, so that the compiler cannot eliminate the test allocation. */
     private volatile byte[] probe;
 
@@ -56,6 +56,7 @@ final class NodeShutdown {
             RequestDispatcher requests,
             LocalLocks localLocks,
             InFlightCounter inFlight) {
+        this.platform = requests.platform();
         this.node = node;
         this.resources = resources;
         this.callbacks = callbacks;
@@ -116,7 +117,7 @@ final class NodeShutdown {
             stopped.complete(first); // no thread or no memory is available for the callback
         }
         step("closing the callback executor", callbacks::close);
-        finished.countDown();
+        finished.complete(null);
     }
 
     /**
@@ -141,14 +142,14 @@ final class NodeShutdown {
      * application has freed some.
      */
     private void awaitMemory() {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(MAX_WAIT_SECONDS);
-        while (deadline - System.nanoTime() > 0) {
+        long deadline = platform.nanoTime() + TimeUnit.SECONDS.toNanos(MAX_WAIT_SECONDS);
+        while (deadline - platform.nanoTime() > 0) {
             try {
                 probe = new byte[PROBE_BYTES];
                 probe = null;
                 return;
             } catch (OutOfMemoryError e) {
-                LockSupport.parkNanos(this, PROBE_NANOS);
+                platform.parkNanos(this, PROBE_NANOS);
             }
         }
     }
@@ -157,11 +158,11 @@ final class NodeShutdown {
      * Drains the requests in flight: those of the local application, and those that other nodes make through this one.
      */
     private void drainRequests(StopReason cause, Duration drain) {
-        long startedAt = System.nanoTime();
-        CountDownLatch peersDrained = new CountDownLatch(1);
+        long startedAt = platform.nanoTime();
+        CompletableFuture<Void> peersDrained = new CompletableFuture<>();
         boolean graceful = cause.kind() == StopReason.Kind.CLOSED || cause.kind() == StopReason.Kind.LEFT;
         if (graceful) {
-            node.drain(peersDrained::countDown);
+            node.drain(() -> peersDrained.complete(null));
         }
         if (!drain.isZero() && !inFlight.awaitEmpty(drain.toNanos())) {
             LOG.warn(
@@ -174,13 +175,13 @@ final class NodeShutdown {
         }
     }
 
-    /** Waits for the latch until the given {@link System#nanoTime}, ignoring interrupts. Returns false on timeout. */
-    private static boolean await(CountDownLatch latch, long deadline) {
+    /** Waits for the step until the given {@link Platform#nanoTime}, ignoring interrupts. Returns false on timeout. */
+    private boolean await(CompletableFuture<Void> step, long deadline) {
         boolean interrupted = false;
-        boolean opened = false;
-        while (!opened && deadline - System.nanoTime() > 0) {
+        boolean done = false;
+        while (!done && deadline - platform.nanoTime() > 0) {
             try {
-                opened = latch.await(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+                done = platform.await(step, deadline - platform.nanoTime());
             } catch (InterruptedException e) {
                 interrupted = true;
             }
@@ -188,7 +189,7 @@ final class NodeShutdown {
         if (interrupted) {
             Thread.currentThread().interrupt();
         }
-        return opened;
+        return done;
     }
 
     /**
@@ -196,24 +197,15 @@ final class NodeShutdown {
      * threads.
      */
     void await() {
-        boolean interrupted = false;
-        while (!callbacks.isOwnThread()) {
-            try {
-                finished.await();
-                break;
-            } catch (InterruptedException e) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
+        if (!callbacks.isOwnThread()) {
+            platform.join(finished);
         }
     }
 
     private void closeNode() {
-        CountDownLatch closed = new CountDownLatch(1);
-        node.close(closed::countDown);
-        if (!await(closed, System.nanoTime() + TimeUnit.SECONDS.toNanos(MAX_WAIT_SECONDS))) {
+        CompletableFuture<Void> closed = new CompletableFuture<>();
+        node.close(() -> closed.complete(null));
+        if (!await(closed, platform.nanoTime() + TimeUnit.SECONDS.toNanos(MAX_WAIT_SECONDS))) {
             LOG.warn("node {} was still busy after {} s; closing its ports anyway", node.id(), MAX_WAIT_SECONDS);
         }
     }

@@ -6,7 +6,7 @@ import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.RequestTimedOutException;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
-import java.util.concurrent.locks.LockSupport;
+import io.whorl.internal.platform.Platform;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -23,10 +23,15 @@ final class BlockingCallback<T> implements Callback<T> {
     /** Represents a null result in {@link #outcome}. */
     private static final Object NULL_RESULT = new Object();
 
+    private final Platform platform;
     private final Thread thread = Thread.currentThread();
 
     /** Null until the request has ended; then its result or its {@link Failure}. */
     private volatile Object outcome;
+
+    BlockingCallback(Platform platform) {
+        this.platform = platform;
+    }
 
     @Override
     public void onSuccess(T result) {
@@ -51,7 +56,7 @@ final class BlockingCallback<T> implements Callback<T> {
      */
     private void wake() {
         if (Thread.currentThread() != thread) {
-            LockSupport.unpark(thread);
+            platform.unpark(thread);
         }
     }
 
@@ -61,9 +66,9 @@ final class BlockingCallback<T> implements Callback<T> {
      * @param hasNodeEnded tests whether the node has stopped, in which case no response will arrive
      */
     T await(long timeoutNanos, String name, BooleanSupplier hasNodeEnded) {
-        long deadline = System.nanoTime() + timeoutNanos + GRACE_NANOS;
+        long deadline = platform.nanoTime() + timeoutNanos + GRACE_NANOS;
         while (outcome == null) {
-            long remainingNanos = deadline - System.nanoTime();
+            long remainingNanos = deadline - platform.nanoTime();
             if (remainingNanos <= 0) {
                 throw new RequestTimedOutException(
                         0,
@@ -77,7 +82,7 @@ final class BlockingCallback<T> implements Callback<T> {
                 throw new NodeClosedException(
                         Outcome.UNKNOWN, name + ": the node was closed while the request was in flight");
             }
-            LockSupport.parkNanos(this, Math.min(remainingNanos, END_CHECK_NANOS));
+            platform.parkNanos(this, Math.min(remainingNanos, END_CHECK_NANOS));
             if (outcome == null && Thread.interrupted()) {
                 Thread.currentThread().interrupt();
                 throw new RequestInterruptedException(name + ": the calling thread was interrupted while it waited;"

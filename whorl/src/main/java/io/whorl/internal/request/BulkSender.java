@@ -10,6 +10,7 @@ import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.request.Gateway;
+import io.whorl.internal.platform.Platform;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -18,7 +19,6 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReferenceArray;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
@@ -47,6 +47,7 @@ public final class BulkSender<T> {
     private static final int ALL_COMPLETED = -2;
 
     private final RequestDispatcher requests;
+    private final Platform platform;
     private final RequestKind kind;
     private final KeySender<T> sender;
     private final long deadline;
@@ -57,7 +58,7 @@ public final class BulkSender<T> {
      */
     private final AtomicReferenceArray<Object> outcomes;
 
-    private final RequestWindow window = new RequestWindow();
+    private final RequestWindow window;
     private final Queue<RejectedKey> rejected = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean released = new AtomicBoolean();
 
@@ -66,7 +67,7 @@ public final class BulkSender<T> {
     private int nextIndex;
     private int limit = MAX_IN_FLIGHT;
 
-    private volatile long backoffEnd = System.nanoTime();
+    private volatile long backoffEnd;
 
     /** Sends one of the requests. */
     public interface KeySender<T> {
@@ -83,7 +84,11 @@ public final class BulkSender<T> {
         this.requests = requests;
         this.kind = kind;
         this.sender = sender;
-        this.deadline = System.nanoTime() + timeoutNanos;
+        this.platform = requests.platform();
+        this.window = new RequestWindow(platform);
+        long now = platform.nanoTime();
+        this.backoffEnd = now;
+        this.deadline = now + timeoutNanos;
         this.outcomes = new AtomicReferenceArray<>(count);
     }
 
@@ -112,7 +117,7 @@ public final class BulkSender<T> {
     }
 
     private void awaitAll(Thread caller) {
-        window.wakeBy(() -> LockSupport.unpark(caller));
+        window.wakeBy(() -> platform.unpark(caller));
         boolean stuck = false;
         while (!stuck && !caller.isInterrupted()) {
             int resumeAt = send();
@@ -166,7 +171,7 @@ public final class BulkSender<T> {
     /** Sends until the sender has to wait. Returns true if all requests have completed. */
     private boolean sendUntilBlocked() {
         for (int resumeAt = send(); resumeAt != ALL_COMPLETED; resumeAt = send()) {
-            long backoffNanos = backoffEnd - System.nanoTime();
+            long backoffNanos = backoffEnd - platform.nanoTime();
             if (window.sleep(resumeAt)) {
                 // From here on, another thread may be the sender.
                 if (resumeAt == RESUME_AFTER_BACKOFF) {
@@ -180,7 +185,7 @@ public final class BulkSender<T> {
 
     /** Ends the backoff early because the node is stopping, so that the call learns of the shutdown. */
     private void endBackoff() {
-        backoffEnd = System.nanoTime();
+        backoffEnd = platform.nanoTime();
         window.wake();
     }
 
@@ -190,13 +195,13 @@ public final class BulkSender<T> {
      */
     private int send() {
         handleRejections();
-        if (backoffEnd - System.nanoTime() > 0) {
+        if (backoffEnd - platform.nanoTime() > 0) {
             return RESUME_AFTER_BACKOFF;
         }
         for (int sent = 0;
                 sent < MAX_IN_FLIGHT && hasNext() && window.inFlight() < limit && rejected.isEmpty();
                 sent++) {
-            long remainingNanos = deadline - System.nanoTime();
+            long remainingNanos = deadline - platform.nanoTime();
             if (remainingNanos > 0) {
                 sendNext(remainingNanos);
             } else {
@@ -224,7 +229,7 @@ public final class BulkSender<T> {
         }
         if (backoffNanos > 0) {
             limit = Math.max(1, limit / 2);
-            backoffEnd = System.nanoTime() + backoffNanos;
+            backoffEnd = platform.nanoTime() + backoffNanos;
         } else {
             limit = Math.min(MAX_IN_FLIGHT, limit + 1 + limit / 8);
         }
@@ -281,7 +286,7 @@ public final class BulkSender<T> {
 
     private final class KeyCallback implements Callback<T> {
         private final int index;
-        private final long startedAt = System.nanoTime();
+        private final long startedAt = platform.nanoTime();
 
         KeyCallback(int index) {
             this.index = index;
@@ -298,7 +303,7 @@ public final class BulkSender<T> {
         @Override
         public void onFailure(Failure failure) {
             // The count of an OVERLOADED failure is the suggested retry delay in nanoseconds.
-            if (failure.kind() == FailureType.OVERLOADED && deadline - System.nanoTime() > failure.count()) {
+            if (failure.kind() == FailureType.OVERLOADED && deadline - platform.nanoTime() > failure.count()) {
                 rejected.add(new RejectedKey(index, Math.max(1, failure.count())));
             } else {
                 outcomes.compareAndSet(index, null, failure);

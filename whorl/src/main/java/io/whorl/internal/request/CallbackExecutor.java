@@ -2,13 +2,12 @@ package io.whorl.internal.request;
 
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
+import io.whorl.internal.platform.Platform;
+import io.whorl.internal.platform.WorkerPool;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
@@ -26,8 +25,10 @@ public final class CallbackExecutor {
     private static final long CLOSE_SECONDS = 10;
     private static final long STALL_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    private final Set<Thread> ownThreads = ConcurrentHashMap.newKeySet();
-    private final Optional<ThreadPoolExecutor> ownPool;
+    private final Platform platform;
+    private final int poolSize;
+    private final Set<Thread> ownThreads;
+    private final Optional<WorkerPool> ownPool;
     private final Executor executor;
     private final ThreadFactory threads;
     private final CallbackWatchdog watchdog;
@@ -47,25 +48,38 @@ public final class CallbackExecutor {
      *     requests that one task completes
      */
     public CallbackExecutor(
+            Platform platform,
             Optional<Executor> applicationExecutor,
             ThreadFactory threads,
             long timeoutNanos,
             BiConsumer<Long, Runnable> timer,
             Executor afterTask) {
+        this.platform = platform;
+        this.poolSize = Math.min(MAX_THREADS, Math.max(2, platform.availableProcessors()));
+        this.ownThreads = platform.newConcurrentSet();
         this.afterTask = afterTask;
         this.threads = threads;
         this.ownPool = applicationExecutor.isPresent() ? Optional.empty() : Optional.of(pool());
         this.executor = applicationExecutor.orElseGet(ownPool::get);
         this.watchdog = new CallbackWatchdog(
-                this::poolThread, applicationExecutor.isPresent() ? timeoutNanos : STALL_TIMEOUT_NANOS, timer);
+                platform,
+                this::poolThread,
+                applicationExecutor.isPresent() ? timeoutNanos : STALL_TIMEOUT_NANOS,
+                timer);
     }
 
-    private ThreadPoolExecutor pool() {
-        int size = Math.min(MAX_THREADS, Math.max(2, Runtime.getRuntime().availableProcessors()));
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                size, size, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), this::poolThread);
-        pool.allowCoreThreadTimeOut(true);
-        return pool;
+    /** Creates an executor on the JDK's platform. */
+    public CallbackExecutor(
+            Optional<Executor> applicationExecutor,
+            ThreadFactory threads,
+            long timeoutNanos,
+            BiConsumer<Long, Runnable> timer,
+            Executor afterTask) {
+        this(Platform.system(), applicationExecutor, threads, timeoutNanos, timer, afterTask);
+    }
+
+    private WorkerPool pool() {
+        return platform.newPool(poolSize, TimeUnit.SECONDS.toNanos(IDLE_SECONDS), this::poolThread);
     }
 
     private Thread poolThread(Runnable work) {
@@ -94,11 +108,10 @@ public final class CallbackExecutor {
      * next.
      */
     private void wake() {
-        ThreadPoolExecutor pool = ownPool.orElseThrow();
+        WorkerPool pool = ownPool.orElseThrow();
         int added = pendingWakeups.getAndSet(0);
         // A drain task that has not started yet will find the new callbacks too.
-        int capacity = pool.getCorePoolSize()
-                - (pool.isShutdown() ? 0 : pool.getQueue().size());
+        int capacity = poolSize - (pool.isShutdown() ? 0 : pool.queued());
         for (int remaining = Math.min(added, capacity); remaining > 0; remaining--) {
             execute(watchdog::drain);
         }
@@ -142,15 +155,15 @@ public final class CallbackExecutor {
         if (ownPool.isEmpty()) {
             return;
         }
-        ThreadPoolExecutor pool = ownPool.get();
+        WorkerPool pool = ownPool.get();
         pool.shutdown();
         boolean interrupted = false;
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(CLOSE_SECONDS);
+        long deadline = platform.nanoTime() + TimeUnit.SECONDS.toNanos(CLOSE_SECONDS);
         for (Thread thread : ownThreads) {
-            while (!isOwnThread() && thread.isAlive() && deadline - System.nanoTime() > 0) {
+            while (!isOwnThread() && thread.isAlive() && deadline - platform.nanoTime() > 0) {
                 try {
                     watchdog.check(); // The timer has stopped with the node.
-                    thread.join(TimeUnit.NANOSECONDS.toMillis(STALL_TIMEOUT_NANOS));
+                    platform.join(thread, STALL_TIMEOUT_NANOS);
                 } catch (InterruptedException e) {
                     interrupted = true;
                 }

@@ -1,5 +1,6 @@
 package io.whorl.internal.request;
 
+import io.whorl.internal.platform.Platform;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadFactory;
@@ -23,6 +24,7 @@ final class CallbackWatchdog {
     private static final int MAX_THREADS_PER_CHECK = 256;
     private static final long WARN_THREADS = 64;
 
+    private final Platform platform;
     private final ThreadFactory threads;
     private final long stallTimeoutNanos;
     private final BiConsumer<Long, Runnable> timer;
@@ -32,7 +34,7 @@ final class CallbackWatchdog {
 
     // Guarded by this.
     private long finishedBefore;
-    private long progressAt = System.nanoTime();
+    private long progressAt;
     private int threadsToAdd = 1;
     private long threadsAdded;
 
@@ -41,7 +43,10 @@ final class CallbackWatchdog {
      * @param stallTimeoutNanos how long a callback may be queued while none finishes
      * @param timer runs a task after a delay in nanoseconds
      */
-    CallbackWatchdog(ThreadFactory threads, long stallTimeoutNanos, BiConsumer<Long, Runnable> timer) {
+    CallbackWatchdog(
+            Platform platform, ThreadFactory threads, long stallTimeoutNanos, BiConsumer<Long, Runnable> timer) {
+        this.platform = platform;
+        this.progressAt = platform.nanoTime();
         this.threads = threads;
         this.stallTimeoutNanos = stallTimeoutNanos;
         this.timer = timer;
@@ -52,7 +57,7 @@ final class CallbackWatchdog {
      */
     private final class WatchedCallback implements Runnable {
         private final AtomicBoolean started = new AtomicBoolean();
-        private final long queuedAt = System.nanoTime();
+        private final long queuedAt = platform.nanoTime();
         private final Runnable work;
 
         WatchedCallback(Runnable work) {
@@ -73,7 +78,7 @@ final class CallbackWatchdog {
         }
 
         boolean isOverdue() {
-            return System.nanoTime() - queuedAt >= stallTimeoutNanos;
+            return platform.nanoTime() - queuedAt >= stallTimeoutNanos;
         }
     }
 
@@ -134,7 +139,7 @@ final class CallbackWatchdog {
 
     /** Starts extra threads if callbacks are queued and none has finished for a while. */
     synchronized void check() {
-        long now = System.nanoTime();
+        long now = platform.nanoTime();
         long finishedNow = finished.get();
         if (finishedNow != finishedBefore) {
             finishedBefore = finishedNow;

@@ -1,14 +1,24 @@
 package io.whorl.internal.request;
 
+import io.whorl.internal.platform.Platform;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 
 /** Counts the requests in flight, and rejects new ones once it is closed. */
 public final class InFlightCounter {
+    private final Platform platform;
     private final AtomicLong count = new AtomicLong();
     private volatile boolean closed;
     private volatile Thread waiter;
     private volatile Runnable whenEmpty;
+
+    public InFlightCounter(Platform platform) {
+        this.platform = platform;
+    }
+
+    /** Creates a counter on the JDK's platform. */
+    public InFlightCounter() {
+        this(Platform.system());
+    }
 
     /**
      * Admits a request. Returns false if the counter is closed, in which case the caller must not call {@link #leave}.
@@ -30,7 +40,10 @@ public final class InFlightCounter {
     /** Records that an admitted request has completed. */
     void leave() {
         if (count.decrementAndGet() == 0 && closed) {
-            LockSupport.unpark(waiter);
+            Thread waiting = waiter;
+            if (waiting != null) {
+                platform.unpark(waiting);
+            }
             runWhenEmpty();
         }
     }
@@ -68,11 +81,11 @@ public final class InFlightCounter {
      * a time.
      */
     public boolean awaitEmpty(long nanos) {
-        long deadline = System.nanoTime() + nanos;
+        long deadline = platform.nanoTime() + nanos;
         boolean interrupted = false;
         waiter = Thread.currentThread();
-        while (count.get() > 0 && deadline - System.nanoTime() > 0) {
-            LockSupport.parkNanos(this, deadline - System.nanoTime());
+        while (count.get() > 0 && deadline - platform.nanoTime() > 0) {
+            platform.parkNanos(this, deadline - platform.nanoTime());
             interrupted |= Thread.interrupted();
         }
         waiter = null;

@@ -63,7 +63,7 @@ public final class Op<R> {
      * show the caller.
      */
     public R await() {
-        long startedAt = System.nanoTime();
+        long startedAt = startTime();
         R result;
         try {
             result = prepare.get().await();
@@ -92,6 +92,11 @@ public final class Op<R> {
         return completion.future;
     }
 
+    /** Reads the clock only for a call whose latency is recorded. */
+    private long startTime() {
+        return accounting == Accounting.PER_CALL ? recorder.nanoTime() : 0;
+    }
+
     private void recordSuccess(long startedAt) {
         if (accounting == Accounting.PER_CALL) {
             recorder.succeeded(kind, startedAt);
@@ -115,7 +120,7 @@ public final class Op<R> {
      */
     private final class FutureCompletion implements OpCompletion<R> {
         private final CompletableFuture<R> future = new CompletableFuture<>();
-        private final long startedAt = System.nanoTime();
+        private final long startedAt = startTime();
 
         @Override
         public void complete(R result) {

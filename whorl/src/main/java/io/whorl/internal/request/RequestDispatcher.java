@@ -3,6 +3,7 @@ package io.whorl.internal.request;
 import io.whorl.api.Outcome;
 import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.WhorlException;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
@@ -13,8 +14,6 @@ import io.whorl.internal.lane.LaneGroup;
 import io.whorl.internal.platform.Platform;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -29,16 +28,18 @@ public final class RequestDispatcher {
     /** How often a thread that waits for background work checks whether the node has ended. */
     private static final long END_CHECK_NANOS = 50_000_000L;
 
+    private final Platform platform;
+    private final PlantedBugs bugs;
     private final Gateway gateway;
     private final LaneGroup lanes;
     private final CallbackExecutor callbacks;
     private final InFlightCounter inFlight;
     private final RequestRecorder recorder;
     private final Supplier<WhorlException> closedException;
-    private final Set<Runnable> abandonments = ConcurrentHashMap.newKeySet();
-    private final Set<Runnable> stopListeners = ConcurrentHashMap.newKeySet();
-    private final Set<UnawaitedCallback<?>> pending = ConcurrentHashMap.newKeySet();
-    private final UpdateQueues updates = new UpdateQueues(this);
+    private final Set<Runnable> abandonments;
+    private final Set<Runnable> stopListeners;
+    private final Set<UnawaitedCallback<?>> pending;
+    private final UpdateQueues updates;
     private volatile boolean crashed;
     private volatile boolean abandoning;
     private volatile boolean stopped;
@@ -48,21 +49,54 @@ public final class RequestDispatcher {
      * @param closedException creates the exception for calls that arrive after the node has stopped accepting requests
      */
     public RequestDispatcher(
+            Platform platform,
+            PlantedBugs bugs,
             Gateway gateway,
             LaneGroup lanes,
             CallbackExecutor callbacks,
             InFlightCounter inFlight,
             Supplier<WhorlException> closedException) {
+        this.platform = platform;
+        this.bugs = bugs;
         this.gateway = gateway;
         this.lanes = lanes;
         this.callbacks = callbacks;
         this.inFlight = inFlight;
-        this.recorder = new RequestRecorder(gateway);
+        this.recorder = new RequestRecorder(platform, gateway);
         this.closedException = closedException;
+        this.abandonments = platform.newConcurrentSet();
+        this.stopListeners = platform.newConcurrentSet();
+        this.pending = platform.newConcurrentSet();
+        this.updates = new UpdateQueues(this);
+    }
+
+    /** Creates a dispatcher on the JDK's platform. */
+    public RequestDispatcher(
+            Gateway gateway,
+            LaneGroup lanes,
+            CallbackExecutor callbacks,
+            InFlightCounter inFlight,
+            Supplier<WhorlException> closedException) {
+        this(Platform.system(), PlantedBugs.NONE, gateway, lanes, callbacks, inFlight, closedException);
     }
 
     public Platform platform() {
-        return Platform.system();
+        return platform;
+    }
+
+    /** Returns the planted bugs of this node or client: none in production. */
+    public PlantedBugs bugs() {
+        return bugs;
+    }
+
+    /**
+     * Unparks a waiting thread, unless it is the current thread. An unused permit would wake it from a later, unrelated
+     * wait.
+     */
+    public void wake(Thread caller) {
+        if (Thread.currentThread() != caller) {
+            platform.unpark(caller);
+        }
     }
 
     public Gateway node() {
@@ -139,7 +173,7 @@ public final class RequestDispatcher {
         requireMayBlock();
         requireNoInterrupt(name);
         enter();
-        return await(name, timeoutNanos, sender, new BlockingCallback<>());
+        return await(name, timeoutNanos, sender, new BlockingCallback<>(platform));
     }
 
     /**
@@ -155,7 +189,7 @@ public final class RequestDispatcher {
         requireMayBlock();
         requireNoInterrupt(name);
         inFlight.enterWithin();
-        return await(name, timeoutNanos, sender, new BlockingCallback<>());
+        return await(name, timeoutNanos, sender, new BlockingCallback<>(platform));
     }
 
     private <T> T await(String name, long timeoutNanos, RequestSender<T> sender, BlockingCallback<T> waiter) {
@@ -233,13 +267,13 @@ public final class RequestDispatcher {
      * the interrupt flag remains set.
      */
     public void awaitUninterruptibly(CompletableFuture<?> work, long nanos) {
-        long deadline = System.nanoTime() + nanos;
+        long deadline = platform.nanoTime() + nanos;
         Thread caller = Thread.currentThread();
-        work.thenRun(() -> UpdateQueues.wake(caller));
+        work.thenRun(() -> wake(caller));
         boolean interrupted = false;
-        while (!work.isDone() && !stopped && deadline - System.nanoTime() > 0) {
+        while (!work.isDone() && !stopped && deadline - platform.nanoTime() > 0) {
             interrupted |= Thread.interrupted();
-            LockSupport.parkNanos(this, Math.min(deadline - System.nanoTime(), END_CHECK_NANOS));
+            platform.parkNanos(this, Math.min(deadline - platform.nanoTime(), END_CHECK_NANOS));
         }
         if (interrupted) {
             caller.interrupt();

@@ -4,18 +4,26 @@ import io.whorl.api.RequestKind;
 import io.whorl.api.RequestResult;
 import io.whorl.core.request.Gateway;
 import io.whorl.internal.flight.FlightEvents;
+import io.whorl.internal.platform.Platform;
 
 /** Records the outcome of the application's requests in the metrics and in the flight recorder. Thread-safe. */
 public final class RequestRecorder {
+    private final Platform platform;
     private final Gateway gateway;
 
-    RequestRecorder(Gateway gateway) {
+    RequestRecorder(Platform platform, Gateway gateway) {
+        this.platform = platform;
         this.gateway = gateway;
     }
 
-    /** @param startedAt when the request started, by {@link System#nanoTime} */
+    /** Reads the clock by which requests are timed. */
+    public long nanoTime() {
+        return platform.nanoTime();
+    }
+
+    /** @param startedAt when the request started, by {@link #nanoTime} */
     public void succeeded(RequestKind kind, long startedAt) {
-        long nanos = System.nanoTime() - startedAt;
+        long nanos = platform.nanoTime() - startedAt;
         gateway.meters().requests().record(kind, RequestResult.OK, nanos);
         FlightEvents.succeeded(gateway.id(), kind, nanos);
     }

@@ -1,8 +1,8 @@
 package io.whorl.internal.request;
 
+import io.whorl.internal.platform.Platform;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Counts the requests in flight of one bulk call, and lets the sender sleep until enough of them have completed.
@@ -12,10 +12,15 @@ import java.util.concurrent.locks.LockSupport;
  * again, or it would miss the real wakeup.
  */
 final class RequestWindow {
+    private final Platform platform;
     private final AtomicInteger inFlight = new AtomicInteger();
     private final AtomicBoolean asleep = new AtomicBoolean();
     private volatile int wakeThreshold;
     private volatile Runnable wake = () -> {};
+
+    RequestWindow(Platform platform) {
+        this.platform = platform;
+    }
 
     /** @param wake resumes the sender; called on any thread */
     void wakeBy(Runnable wake) {
@@ -60,14 +65,14 @@ final class RequestWindow {
      * Parks the calling thread until at most {@code threshold} requests are in flight, or the thread is interrupted.
      * The action of {@link #wakeBy} must unpark it.
      *
-     * @param deadline the deadline, by {@link System#nanoTime}
+     * @param deadline the deadline, by {@link Platform#nanoTime}
      * @return false if the deadline has passed
      */
     boolean await(int threshold, long deadline) {
-        long remainingNanos = deadline - System.nanoTime();
+        long remainingNanos = deadline - platform.nanoTime();
         while (remainingNanos > 0 && !Thread.currentThread().isInterrupted() && sleep(threshold)) {
-            LockSupport.parkNanos(this, remainingNanos);
-            remainingNanos = deadline - System.nanoTime();
+            platform.parkNanos(this, remainingNanos);
+            remainingNanos = deadline - platform.nanoTime();
         }
         asleep.set(false);
         return remainingNanos > 0;

@@ -4,6 +4,7 @@ import io.whorl.api.Outcome;
 import io.whorl.api.ReplicasFailedException;
 import io.whorl.api.RequestInterruptedException;
 import io.whorl.core.store.ByteKey;
+import io.whorl.internal.platform.Platform;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -14,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -52,9 +52,11 @@ public final class UpdateQueues {
     private final Map<Thread, KeyQueue> awaitedQueues = new HashMap<>();
 
     private final RequestDispatcher requests;
+    private final Platform platform;
 
     UpdateQueues(RequestDispatcher requests) {
         this.requests = requests;
+        this.platform = requests.platform();
     }
 
     /** Identifies a queue by bucket number and key. */
@@ -64,7 +66,7 @@ public final class UpdateQueues {
     private record SharedUpdateResult(Object request, long entered, Object result) {}
 
     /** The updates of one key. The queue and its turns are guarded by {@link #queues}. */
-    private static final class KeyQueue {
+    private final class KeyQueue {
         private final QueueKey key;
         private final Queue<UpdateTurn> waiting = new ArrayDeque<>();
         private final List<UpdateTurn> running = new ArrayList<>(1);
@@ -72,7 +74,7 @@ public final class UpdateQueues {
         /** The threads that are in a function of this key. All but the last wait for an update that they have called. */
         private final Deque<Thread> inFunction = new ArrayDeque<>(1);
 
-        private long progressAt = System.nanoTime();
+        private long progressAt = platform.nanoTime();
         private boolean watched;
         private long entered;
         private SharedUpdateResult shared;
@@ -86,12 +88,12 @@ public final class UpdateQueues {
             waiting.remove(turn);
             running.add(turn);
             turn.isWaiting = false;
-            progressAt = System.nanoTime();
+            progressAt = platform.nanoTime();
         }
 
         /** Returns true if the queue has stalled, and no running turn excludes this waiting one. */
         boolean mayOvertake(UpdateTurn turn) {
-            return System.nanoTime() - progressAt >= STALL_TIMEOUT_NANOS
+            return platform.nanoTime() - progressAt >= STALL_TIMEOUT_NANOS
                     && running.stream().noneMatch(other -> other.excludes(turn));
         }
     }
@@ -104,7 +106,7 @@ public final class UpdateQueues {
     /**
      * Joins the queue of a key.
      *
-     * @param deadline the {@link System#nanoTime} at which the turn is granted at the latest, if only so that the
+     * @param deadline the {@link Platform#nanoTime} at which the turn is granted at the latest, if only so that the
      *     update can fail
      * @param onGranted called when the turn is granted: immediately, or later on a thread that must not block
      */
@@ -140,7 +142,7 @@ public final class UpdateQueues {
         List<UpdateTurn> due = new ArrayList<>();
         boolean empty;
         synchronized (queues) {
-            long now = System.nanoTime();
+            long now = platform.nanoTime();
             for (UpdateTurn turn : List.copyOf(queue.waiting)) {
                 if (closed || turn.deadline - now <= 0 || queue.mayOvertake(turn)) {
                     queue.start(turn);
@@ -173,7 +175,7 @@ public final class UpdateQueues {
      */
     public static void wake(Thread caller) {
         if (Thread.currentThread() != caller) {
-            LockSupport.unpark(caller);
+            Platform.system().unpark(caller);
         }
     }
 
@@ -276,7 +278,7 @@ public final class UpdateQueues {
         private boolean blockUntil(BooleanSupplier attempt, long intervalNanos) {
             Thread caller = Thread.currentThread();
             while (true) {
-                long remainingNanos = deadline - System.nanoTime();
+                long remainingNanos = deadline - platform.nanoTime();
                 synchronized (queues) {
                     awaitedQueues.remove(caller);
                     if (attempt.getAsBoolean()) {
@@ -293,7 +295,7 @@ public final class UpdateQueues {
                     }
                     awaitedQueues.put(caller, queue);
                 }
-                LockSupport.parkNanos(this, Math.min(intervalNanos, remainingNanos));
+                platform.parkNanos(this, Math.min(intervalNanos, remainingNanos));
             }
         }
 
@@ -316,7 +318,7 @@ public final class UpdateQueues {
 
         private void becomeIdle() {
             isBusy = false;
-            queue.progressAt = System.nanoTime();
+            queue.progressAt = platform.nanoTime();
         }
 
         /**
@@ -355,7 +357,7 @@ public final class UpdateQueues {
                     queue.waiting.remove(this);
                 } else {
                     queue.running.remove(this);
-                    queue.progressAt = System.nanoTime();
+                    queue.progressAt = platform.nanoTime();
                 }
                 if (queue.running.isEmpty() && !queue.waiting.isEmpty()) {
                     next = queue.waiting.element();

@@ -15,7 +15,6 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -60,15 +59,11 @@ public final class StatusCollector {
     public NodeStatus await() {
         requests.requireMayBlock();
         Queue<LaneStatus> reports = new ConcurrentLinkedQueue<>();
-        CountDownLatch pending = new CountDownLatch(lanes + 1);
         if (stopped.get().isEmpty()) {
-            node.collectStatus(report -> {
-                reports.add(report);
-                pending.countDown();
-            });
-            gateway.findNewest(TIMEOUT_NANOS, onCompletion(pending::countDown));
+            CompletableFuture<Void> reported = new CompletableFuture<>();
+            collect(reports, () -> reported.complete(null));
             try {
-                if (!pending.await(TIMEOUT_NANOS, TimeUnit.NANOSECONDS)) {
+                if (!requests.platform().await(reported, TIMEOUT_NANOS)) {
                     LOG.debug(
                             "{} of {} lanes of node {} reported their status in time",
                             reports.size(),
@@ -90,13 +85,19 @@ public final class StatusCollector {
      */
     public CompletableFuture<NodeStatus> collectAsync() {
         Queue<LaneStatus> reports = new ConcurrentLinkedQueue<>();
-        AtomicInteger pending = new AtomicInteger(lanes + 1);
         CompletableFuture<NodeStatus> future = new CompletableFuture<>();
         Runnable finish = () -> future.complete(of(reports));
         requests.schedule(TIMEOUT_NANOS, finish, finish);
+        collect(reports, () -> requests.callbacks().run(finish));
+        return future;
+    }
+
+    /** Asks the lanes for their status and the cluster for its state, and runs the action once all have responded. */
+    private void collect(Queue<LaneStatus> reports, Runnable onReported) {
+        AtomicInteger pending = new AtomicInteger(lanes + 1);
         Runnable countDown = () -> {
             if (pending.decrementAndGet() == 0) {
-                requests.callbacks().run(finish);
+                onReported.run();
             }
         };
         node.collectStatus(report -> {
@@ -104,7 +105,6 @@ public final class StatusCollector {
             countDown.run();
         });
         gateway.findNewest(TIMEOUT_NANOS, onCompletion(countDown));
-        return future;
     }
 
     /**

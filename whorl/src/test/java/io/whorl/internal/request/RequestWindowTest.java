@@ -2,6 +2,7 @@ package io.whorl.internal.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.internal.platform.Platform;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class RequestWindowTest {
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    private final RequestWindow window = new RequestWindow();
+    private final RequestWindow window = new RequestWindow(Platform.system());
 
     @Test
     void a_sender_woken_spuriously_is_woken_again_when_capacity_is_free() throws Exception {
