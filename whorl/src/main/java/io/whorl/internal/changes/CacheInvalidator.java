@@ -10,6 +10,7 @@ import io.whorl.core.changes.KeyChange;
 import io.whorl.core.changes.ListingCause;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.message.Failure;
+import io.whorl.internal.platform.Platform;
 import java.lang.ref.WeakReference;
 import java.util.Arrays;
 import java.util.List;
@@ -44,20 +45,33 @@ final class CacheInvalidator implements ChangeListener {
     private final Map<CacheShape, WeakReference<NearCache>> caches = new ConcurrentHashMap<>();
     private final AtomicLongArray stamps = new AtomicLongArray(STAMPS);
 
-    // Set under this object's monitor, before the first cache exists.
+    /** Serializes opening and ending. It is held while the feed starts. */
+    private final PlatformLock lock;
+
+    // Set under the lock, before the first cache exists.
     private ChangeFeed feed;
     private FollowedBucket<?, ?> bucket;
 
     private boolean ended;
 
     /** @param onEnd called when the invalidator stops opening caches */
-    CacheInvalidator(NearCacheBudget budget, Consumer<CacheInvalidator> onEnd) {
+    CacheInvalidator(Platform platform, NearCacheBudget budget, Consumer<CacheInvalidator> onEnd) {
+        this.lock = new PlatformLock(platform);
         this.budget = budget;
         this.onEnd = onEnd;
     }
 
     /** Returns a cache, or null if this invalidator has ended. The first call blocks until the feed has started. */
-    synchronized NearCache open(FollowedBucket<?, ?> followed, int capacity) {
+    NearCache open(FollowedBucket<?, ?> followed, int capacity) {
+        lock.lock();
+        try {
+            return openLocked(followed, capacity);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private NearCache openLocked(FollowedBucket<?, ?> followed, int capacity) {
         if (ended || (feed != null && !feed.isRunning())) {
             end();
             return null;
@@ -94,21 +108,31 @@ final class CacheInvalidator implements ChangeListener {
         }
     }
 
-    private synchronized void closeIfUnused() {
-        caches.values().removeIf(cache -> cache.refersTo(null));
-        if (caches.isEmpty()) {
-            end();
-        } else {
-            feed.schedule(UNUSED_CHECK_NANOS, this::closeIfUnused);
+    private void closeIfUnused() {
+        lock.lock();
+        try {
+            caches.values().removeIf(cache -> cache.refersTo(null));
+            if (caches.isEmpty()) {
+                end();
+            } else {
+                feed.schedule(UNUSED_CHECK_NANOS, this::closeIfUnused);
+            }
+        } finally {
+            lock.unlock();
         }
     }
 
-    private synchronized void end() {
-        ended = true;
-        if (feed != null) {
-            feed.close();
+    private void end() {
+        lock.lock();
+        try {
+            ended = true;
+            if (feed != null) {
+                feed.close();
+            }
+            onEnd.accept(this);
+        } finally {
+            lock.unlock();
         }
-        onEnd.accept(this);
     }
 
     // ---- reads and own writes, on any thread

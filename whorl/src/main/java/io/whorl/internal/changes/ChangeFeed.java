@@ -25,6 +25,7 @@ import io.whorl.core.spi.Lane;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.version.RetiredIncarnations;
 import io.whorl.core.version.Sibling;
+import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.FailureTranslator;
 import io.whorl.internal.request.RequestDispatcher;
 import java.time.Duration;
@@ -32,9 +33,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -53,7 +52,7 @@ public final class ChangeFeed implements AutoCloseable {
     private static final Duration DENIAL_WARNING_INTERVAL = Duration.ofMinutes(1);
 
     /** How long a closing node waits for the thread, which a subscriber may be blocking. */
-    private static final long JOIN_MILLIS = 200;
+    private static final long JOIN_NANOS = 200_000_000L;
 
     /** The follower reports its own timeouts, with their reasons, unless its thread is blocked for this much longer. */
     private static final long GRACE_NANOS = 250_000_000L;
@@ -63,18 +62,19 @@ public final class ChangeFeed implements AutoCloseable {
 
     private final FollowedBucket<?, ?> bucket;
     private final RequestDispatcher requests;
+    private final Platform platform;
     private final FollowScope scope;
     private final FeedThread thread;
     private final Follower follower;
     private final Runnable onNodeStop = this::onNodeStop;
     private final LongSupplier lagNanos = () -> lag().toNanos();
-    private final Set<CompletableFuture<Optional<Failure>>> waiters = ConcurrentHashMap.newKeySet();
+    private final Set<CompletableFuture<Optional<Failure>>> waiters;
 
     /** Why the feed has ended; null while it runs. */
     private final AtomicReference<Failure> ended = new AtomicReference<>();
 
     private final AtomicLong listedPages = new AtomicLong();
-    private final AtomicLong nextDenialWarning = new AtomicLong(System.nanoTime());
+    private final AtomicLong nextDenialWarning;
     private volatile Failure latestDenial;
 
     private final FeedClock clock;
@@ -90,12 +90,16 @@ public final class ChangeFeed implements AutoCloseable {
     public ChangeFeed(FollowedBucket<?, ?> bucket, FollowScope scope, ChangeListener listener) {
         this.bucket = bucket;
         this.requests = bucket.requests();
+        this.platform = requests.platform();
+        this.waiters = platform.newConcurrentSet();
+        this.nextDenialWarning = new AtomicLong(platform.nanoTime());
         this.scope = scope;
         this.listener = listener;
-        this.thread = new FeedThread("whorl-changes-" + bucket.definition().name(), this::onTaskFailure);
+        this.thread =
+                new FeedThread(platform, "whorl-changes-" + bucket.definition().name(), this::onTaskFailure);
         this.follower = new Follower(
                 thread, this::send, scope, bucket.definition().options(), new EndingListener(), PlantedBugs.NONE);
-        this.clock = new FeedClock(requests.node().clock());
+        this.clock = new FeedClock(platform, requests.node().clock());
     }
 
     /** Starts after the writes that exist, and returns once every partition has its position. */
@@ -216,7 +220,7 @@ public final class ChangeFeed implements AutoCloseable {
 
     /** The follower keeps retrying, so without a warning a view would become stale unnoticed. */
     private void warnOfDenial(Failure failure) {
-        long now = System.nanoTime();
+        long now = platform.nanoTime();
         long due = nextDenialWarning.get();
         if (now - due >= 0 && nextDenialWarning.compareAndSet(due, now + DENIAL_WARNING_INTERVAL.toNanos())) {
             LOG.warn(
@@ -285,7 +289,7 @@ public final class ChangeFeed implements AutoCloseable {
         try {
             requireRunning();
             thread.execute(() -> step.accept(completing(outcome)));
-            Optional<Failure> failure = outcome.get(timeoutNanos + GRACE_NANOS, TimeUnit.NANOSECONDS);
+            Optional<Failure> failure = platform.get(outcome, timeoutNanos + GRACE_NANOS);
             if (failure.isPresent()) {
                 throw FailureTranslator.exception(failure.get());
             }
@@ -360,7 +364,7 @@ public final class ChangeFeed implements AutoCloseable {
     private void onNodeStop() {
         endAndNotify(closed(
                 "the node or client that follows bucket '" + bucket.definition().name() + "' has stopped"));
-        thread.join(JOIN_MILLIS);
+        thread.join(JOIN_NANOS);
     }
 
     private void onTaskFailure(Throwable thrown) {

@@ -3,6 +3,7 @@ package io.whorl.internal.changes;
 import io.whorl.core.replica.ClusterClock;
 import io.whorl.core.spi.SkippedTime;
 import io.whorl.core.version.Sibling;
+import io.whorl.internal.platform.Platform;
 import java.util.List;
 
 /**
@@ -16,15 +17,18 @@ final class FeedClock {
     /** After this time a lower sample replaces the highest, because the cluster's clock may have been set back. */
     private static final long MAX_SAMPLE_AGE_NANOS = 10_000_000_000L;
 
+    private final Platform platform;
     private final SkippedTime skipped;
 
     /** The cluster's time minus {@link #monotonicMillis}. */
     private volatile long offsetMillis;
 
-    private long sampledAt = System.nanoTime() - MAX_SAMPLE_AGE_NANOS;
+    private long sampledAt;
 
     /** @param local the clock of the node or client, which counts until the first sample */
-    FeedClock(ClusterClock local) {
+    FeedClock(Platform platform, ClusterClock local) {
+        this.platform = platform;
+        this.sampledAt = platform.nanoTime() - MAX_SAMPLE_AGE_NANOS;
         this.skipped = local.skipped();
         this.offsetMillis = local.lower() - monotonicMillis();
     }
@@ -46,7 +50,7 @@ final class FeedClock {
      *     whether the result includes that time, so the sample is ignored
      */
     synchronized void recordSample(long clusterMillis, long skippedAtSend) {
-        long now = System.nanoTime();
+        long now = platform.nanoTime();
         long offset = clusterMillis - now / NANOS_PER_MILLI - skippedAtSend;
         if (skippedMillis() == skippedAtSend && (offset >= offsetMillis || now - sampledAt >= MAX_SAMPLE_AGE_NANOS)) {
             offsetMillis = offset;
@@ -56,7 +60,7 @@ final class FeedClock {
 
     /** Returns a time that never goes back, for measuring ages. It includes skipped time. */
     long monotonicMillis() {
-        return System.nanoTime() / NANOS_PER_MILLI + skipped.totalMillis();
+        return platform.nanoTime() / NANOS_PER_MILLI + skipped.totalMillis();
     }
 
     /** Returns the cluster's time, with which expiries are compared. */

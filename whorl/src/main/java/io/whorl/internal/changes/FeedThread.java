@@ -1,38 +1,34 @@
 package io.whorl.internal.changes;
 
 import io.whorl.core.spi.Lane;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import io.whorl.internal.platform.Platform;
+import io.whorl.internal.platform.TimerWorker;
 import java.util.function.Consumer;
 
 /** The lane of one follower: a daemon thread that the follower's listener may block. */
 final class FeedThread implements Lane {
-    private final ScheduledThreadPoolExecutor executor;
+    private final Platform platform;
+    private final TimerWorker worker;
     private final Consumer<Throwable> onFailure;
     private volatile Thread thread;
 
     /** @param onFailure called on the thread when a task throws */
-    FeedThread(String name, Consumer<Throwable> onFailure) {
+    FeedThread(Platform platform, String name, Consumer<Throwable> onFailure) {
+        this.platform = platform;
         this.onFailure = onFailure;
-        this.executor = new ScheduledThreadPoolExecutor(
-                1,
-                work -> {
-                    Thread created = new Thread(work, name);
-                    created.setDaemon(true);
-                    thread = created;
-                    return created;
-                },
-                new ThreadPoolExecutor.DiscardPolicy());
-        executor.setRemoveOnCancelPolicy(true);
-        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        this.worker = platform.newTimerWorker(work -> {
+            Thread created = platform.newThread(work);
+            created.setName(name);
+            created.setDaemon(true);
+            thread = created;
+            return created;
+        });
     }
 
     @Override
     public boolean offer(Runnable task) {
         execute(task);
-        return !executor.isShutdown();
+        return !worker.isShutdown();
     }
 
     @Override
@@ -42,8 +38,7 @@ final class FeedThread implements Lane {
 
     @Override
     public Timer schedule(long delayNanos, Runnable task) {
-        ScheduledFuture<?> scheduled = executor.schedule(() -> run(task), delayNanos, TimeUnit.NANOSECONDS);
-        return () -> scheduled.cancel(false);
+        return worker.schedule(delayNanos, () -> run(task));
     }
 
     private void run(Runnable task) {
@@ -61,25 +56,25 @@ final class FeedThread implements Lane {
 
     @Override
     public long nanoTime() {
-        return System.nanoTime();
+        return platform.nanoTime();
     }
 
     @Override
     public long wallMillis() {
-        return System.currentTimeMillis();
+        return platform.currentTimeMillis();
     }
 
     /** Cancels the timers, and ends the thread after the tasks that are already due. */
     void shutdown() {
-        executor.shutdown();
+        worker.shutdown();
     }
 
     /** Waits for the thread to end, unless it is the calling thread. */
-    void join(long millis) {
+    void join(long nanos) {
         Thread running = thread;
         if (running != null && !isCurrent()) {
             try {
-                running.join(millis);
+                platform.join(running, nanos);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }

@@ -11,6 +11,7 @@ import io.whorl.core.request.KeyRequest.ReadRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.KeyHash;
 import io.whorl.core.state.ClusterState;
+import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.Encoding;
 import io.whorl.internal.request.RequestDispatcher;
 import java.util.Optional;
@@ -37,6 +38,10 @@ public record FollowedBucket<K, V>(
     public FollowedBucket<K, V> decodedBy(
             BiFunction<byte[], ReadResult, Versioned<V>> asVersions, Function<ReadResult, Optional<V>> asValue) {
         return new FollowedBucket<>(requests, cluster, definition, encoding, reading, asVersions, asValue);
+    }
+
+    Platform platform() {
+        return requests.platform();
     }
 
     /** Returns the number of partitions. */

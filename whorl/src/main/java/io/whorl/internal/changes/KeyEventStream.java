@@ -17,6 +17,7 @@ import io.whorl.core.ring.KeyHash;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.store.ByteKey;
 import io.whorl.core.version.Sibling;
+import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.Encoding;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -24,8 +25,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -57,12 +57,13 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
     private static final int READS_PER_RETRY = 256;
 
     private final FollowedBucket<K, V> bucket;
+    private final Platform platform;
     private final FollowScope scope;
     private final Consumer<? super KeyEvent<K, V>> subscriber;
     private final ThrottledWarning subscriberFailure;
     private final ThrottledWarning decodingFailure;
     private final ChangeFeed feed;
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     // By the index of the partition within the scope.
     private final FollowPosition[] delivered;
@@ -117,13 +118,16 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
 
     KeyEventStream(FollowedBucket<K, V> bucket, FollowScope scope, Consumer<? super KeyEvent<K, V>> subscriber) {
         this.bucket = bucket;
+        this.platform = bucket.platform();
         this.scope = scope;
         this.subscriber = subscriber;
         this.subscriberFailure = new ThrottledWarning(
+                platform,
                 LOG,
                 "A subscriber to the changes of bucket '" + bucket.definition().name()
                         + "' threw an exception; the event will be delivered again unless the subscription ends");
         this.decodingFailure = new ThrottledWarning(
+                platform,
                 LOG,
                 "A change of bucket '" + bucket.definition().name()
                         + "' cannot be decoded. Its subscriber lacks that key until it is written again or deleted");
@@ -157,14 +161,14 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
     @Override
     public long lagNanos() {
         long since = failingSince;
-        return since == NOT_FAILING ? 0 : System.nanoTime() - since;
+        return since == NOT_FAILING ? 0 : platform.nanoTime() - since;
     }
 
     private void updateFailingSince() {
         if (failed.isEmpty() && !missedHasFailed) {
             failingSince = NOT_FAILING;
         } else if (failingSince == NOT_FAILING) {
-            failingSince = System.nanoTime();
+            failingSince = platform.nanoTime();
         }
     }
 
@@ -292,7 +296,7 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
                 condition.getAsBoolean() && feed.isRunning();
                 pause = Math.min(CHECKPOINT_NANOS, 2 * pause)) {
             try {
-                if (!closed.await(pause, TimeUnit.NANOSECONDS)) {
+                if (!platform.await(closed, pause)) {
                     attempt.run();
                 }
             } catch (InterruptedException e) {
@@ -387,15 +391,15 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
         publishMissed();
         String next = positionsChanged ? currentToken() : token;
         boolean changed = !next.equals(token);
-        boolean isDue = changed || System.nanoTime() - tokenSentAt >= REPEAT_NANOS;
+        boolean isDue = changed || platform.nanoTime() - tokenSentAt >= REPEAT_NANOS;
         boolean sent = isDue && feed.isRunning() && publish(new KeyEvent.Reached<>(next));
         if (sent) {
             token = next;
-            tokenSentAt = System.nanoTime();
+            tokenSentAt = platform.nanoTime();
         }
         positionsChanged = !failed.isEmpty() || !missed.isEmpty() || (isDue && !sent);
         idle = !positionsChanged && !changed;
-        long untilRepeat = tokenSentAt + REPEAT_NANOS - System.nanoTime();
+        long untilRepeat = tokenSentAt + REPEAT_NANOS - platform.nanoTime();
         checkpointTimer = feed.schedule(Math.max(CHECKPOINT_NANOS, idle ? untilRepeat : 0), this::checkpoint);
     }
 
@@ -415,7 +419,7 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
 
     /** Returns false if the subscription is closed, or the subscriber has thrown. */
     private boolean publish(KeyEvent<K, V> event) {
-        if (closed.getCount() == 0) {
+        if (closed.isDone()) {
             return false;
         }
         try {
@@ -441,7 +445,7 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
 
     @Override
     public void close() {
-        closed.countDown();
+        closed.complete(null);
         feed.close();
     }
 }

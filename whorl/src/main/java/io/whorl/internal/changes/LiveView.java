@@ -15,13 +15,13 @@ import io.whorl.core.changes.ListingCause;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.spi.Lane;
+import io.whorl.internal.platform.Platform;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -46,11 +46,12 @@ final class LiveView<K, V> implements View<K, V> {
     private static final long MAX_TIMEOUT_NANOS = Long.MAX_VALUE / 4;
 
     private final FollowedBucket<K, V> bucket;
+    private final Platform platform;
     private final ChangeFeed feed;
     private final ViewContents<K, V> contents;
     private final Map<K, V> map;
     private final long maxBytes;
-    private final ReentrantLock lock = new ReentrantLock();
+    private final PlatformLock lock;
     private final List<ViewSubscription<K, V>> subscriptions = new CopyOnWriteArrayList<>();
 
     private Lane.Timer expiryTimer;
@@ -59,8 +60,10 @@ final class LiveView<K, V> implements View<K, V> {
 
     private LiveView(FollowedBucket<K, V> bucket, FollowScope scope, long maxBytes) {
         this.bucket = bucket;
+        this.platform = bucket.platform();
+        this.lock = new PlatformLock(platform);
         this.feed = new ChangeFeed(bucket, scope.with(true, ListingContent.ALL), new FeedListener());
-        this.contents = new ViewContents<>(bucket, scope, feed.clock(), maxBytes, this::publish);
+        this.contents = new ViewContents<>(platform, bucket, scope, feed.clock(), maxBytes, this::publish);
         this.map = contents.asMap();
         this.maxBytes = maxBytes;
     }
@@ -124,7 +127,7 @@ final class LiveView<K, V> implements View<K, V> {
     @Override
     public void awaitCurrent(Duration timeout) {
         Objects.requireNonNull(timeout, "timeout");
-        long deadline = System.nanoTime() + Math.min(MAX_TIMEOUT_NANOS, TimeUnit.NANOSECONDS.convert(timeout));
+        long deadline = platform.nanoTime() + Math.min(MAX_TIMEOUT_NANOS, TimeUnit.NANOSECONDS.convert(timeout));
         try {
             feed.awaitCurrent(timeout);
             removeExpired(deadline);
@@ -146,7 +149,7 @@ final class LiveView<K, V> implements View<K, V> {
         if (!contents.hasExpiredEntries()) {
             return;
         }
-        if (!lock.tryLock(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+        if (!lock.tryLock(deadline - platform.nanoTime())) {
             throw new RequestTimedOutException(
                     0, 1, "awaitCurrent timed out for " + this + ": a codec or the function of an index is still busy");
         }

@@ -1,11 +1,11 @@
 package io.whorl.internal.changes;
 
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
-import java.util.WeakHashMap;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -19,7 +19,7 @@ final class NearCacheBudget {
     private final long maxBytes;
 
     /** Guarded by this object's monitor, which is taken before that of a cache. */
-    private final Set<NearCache> caches = Collections.newSetFromMap(new WeakHashMap<>());
+    private final List<WeakReference<NearCache>> caches = new ArrayList<>();
 
     /** At least the size of the caches: what the latest trim has left, and everything that was added since. */
     private final AtomicLong charged = new AtomicLong();
@@ -29,7 +29,8 @@ final class NearCacheBudget {
     }
 
     synchronized void register(NearCache cache) {
-        caches.add(cache);
+        caches.removeIf(collected -> collected.refersTo(null));
+        caches.add(new WeakReference<>(cache));
     }
 
     /** Returns false for a result so large that it would displace many others. */
@@ -49,7 +50,8 @@ final class NearCacheBudget {
         if (chargedBefore <= maxBytes) {
             return;
         }
-        List<NearCache> live = new ArrayList<>(caches);
+        List<NearCache> live =
+                caches.stream().map(WeakReference::get).filter(Objects::nonNull).toList();
         long step = maxBytes / TRIM_DIVISOR;
         long total = totalOf(live);
         while (total > maxBytes - step) {

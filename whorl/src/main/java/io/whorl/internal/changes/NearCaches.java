@@ -24,7 +24,9 @@ public final class NearCaches {
         long number = bucket.definition().number();
         while (true) {
             CacheInvalidator invalidator = invalidators.computeIfAbsent(
-                    number, absent -> new CacheInvalidator(budget, ended -> invalidators.remove(number, ended)));
+                    number,
+                    absent -> new CacheInvalidator(
+                            bucket.platform(), budget, ended -> invalidators.remove(number, ended)));
             NearCache cache = invalidator.open(bucket, capacity);
             if (cache != null) {
                 return cache;

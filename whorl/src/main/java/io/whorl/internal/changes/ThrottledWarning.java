@@ -1,5 +1,6 @@
 package io.whorl.internal.changes;
 
+import io.whorl.internal.platform.Platform;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 
@@ -7,17 +8,20 @@ import org.slf4j.Logger;
 final class ThrottledWarning {
     private static final long INTERVAL_NANOS = 10_000_000_000L;
 
+    private final Platform platform;
     private final Logger log;
     private final String message;
-    private final AtomicLong loggedAt = new AtomicLong(System.nanoTime() - INTERVAL_NANOS);
+    private final AtomicLong loggedAt;
 
-    ThrottledWarning(Logger log, String message) {
+    ThrottledWarning(Platform platform, Logger log, String message) {
+        this.platform = platform;
         this.log = log;
         this.message = message;
+        this.loggedAt = new AtomicLong(platform.nanoTime() - INTERVAL_NANOS);
     }
 
     void log(Throwable cause) {
-        long now = System.nanoTime();
+        long now = platform.nanoTime();
         long last = loggedAt.get();
         if (now - last >= INTERVAL_NANOS && loggedAt.compareAndSet(last, now)) {
             log.warn(message, cause);

@@ -8,6 +8,7 @@ import io.whorl.core.changes.KeyChange;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Sibling;
+import io.whorl.internal.platform.Platform;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -40,6 +41,7 @@ final class ViewContents<K, V> {
         void onDifference(Object identity, K key, V before, V after, boolean expired);
     }
 
+    private final Platform platform;
     private final FollowedBucket<K, V> bucket;
     private final FeedClock clock;
     private final long maxBytes;
@@ -71,7 +73,13 @@ final class ViewContents<K, V> {
     private volatile Supplier<RuntimeException> failure;
 
     ViewContents(
-            FollowedBucket<K, V> bucket, FollowScope scope, FeedClock clock, long maxBytes, DifferenceSink<K, V> sink) {
+            Platform platform,
+            FollowedBucket<K, V> bucket,
+            FollowScope scope,
+            FeedClock clock,
+            long maxBytes,
+            DifferenceSink<K, V> sink) {
+        this.platform = platform;
         this.bucket = bucket;
         this.clock = clock;
         this.maxBytes = maxBytes;
@@ -80,6 +88,7 @@ final class ViewContents<K, V> {
         this.firstEntries = new ArrayList<>(Collections.nCopies(scope.endPartition(), null));
         this.listings = new int[scope.endPartition()];
         this.decodeWarning = new ThrottledWarning(
+                platform,
                 LOG,
                 "A view of bucket '" + bucket.definition().name()
                         + "' leaves out a key, because the codec or the resolver threw an exception");
@@ -353,7 +362,8 @@ final class ViewContents<K, V> {
             }
         }
         requireCapacity(entryBytes, entries.size(), indexes.size() + 1);
-        ViewIndex<K, V> index = new ViewIndex<>(this, bucket.definition().name(), term);
+        ViewIndex<K, V> index =
+                new ViewIndex<>(platform, this, bucket.definition().name(), term);
         entries.values().forEach(index::put);
         indexes.add(index);
         return index;

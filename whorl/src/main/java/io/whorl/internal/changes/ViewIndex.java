@@ -1,6 +1,7 @@
 package io.whorl.internal.changes;
 
 import io.whorl.core.store.ByteKey;
+import io.whorl.internal.platform.Platform;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
@@ -24,10 +25,11 @@ final class ViewIndex<K, V> {
     /** The term under which each identity is stored, which the function might not return a second time. */
     private final Map<Object, Object> terms = new HashMap<>();
 
-    ViewIndex(ViewContents<K, V> contents, String bucket, Function<? super V, ?> termFunction) {
+    ViewIndex(Platform platform, ViewContents<K, V> contents, String bucket, Function<? super V, ?> termFunction) {
         this.contents = contents;
         this.termFunction = termFunction;
         this.termFailure = new ThrottledWarning(
+                platform,
                 LOG,
                 "The function of an index on bucket '" + bucket + "' threw an exception; the value is not indexed");
     }

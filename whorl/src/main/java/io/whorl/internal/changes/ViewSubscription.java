@@ -3,6 +3,7 @@ package io.whorl.internal.changes;
 import io.whorl.api.Codec;
 import io.whorl.api.Difference;
 import io.whorl.api.Subscription;
+import io.whorl.internal.platform.Platform;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -11,7 +12,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +34,7 @@ final class ViewSubscription<K, V> implements Subscription {
     /** {@link #awaitHandled} gives up on a subscriber that has been in one call, or has been failing, for this long. */
     private static final long STUCK_NANOS = 5_000_000_000L;
 
+    private final Platform platform;
     private final Consumer<? super Difference<K, V>> subscriber;
     private final Codec<V> values;
     private final Consumer<ViewSubscription<K, V>> onClose;
@@ -66,14 +67,17 @@ final class ViewSubscription<K, V> implements Subscription {
             Consumer<? super Difference<K, V>> subscriber,
             Consumer<ViewSubscription<K, V>> onClose) {
         String name = bucket.definition().name();
+        this.platform = bucket.platform();
         this.subscriber = subscriber;
         this.values = bucket.encoding().values();
         this.onClose = onClose;
         this.subscriberFailure = new ThrottledWarning(
+                platform,
                 LOG,
                 "A subscriber to a view of bucket '" + name
                         + "' threw an exception; the difference will be delivered again");
-        this.thread = new Thread(this::run, "whorl-view-" + name);
+        this.thread = platform.newThread(this::run);
+        thread.setName("whorl-view-" + name);
         thread.setDaemon(true);
     }
 
@@ -96,9 +100,9 @@ final class ViewSubscription<K, V> implements Subscription {
         }
         if (!isBehind(timedSequence)) {
             timedSequence = lastSequence;
-            timedSince = System.nanoTime();
+            timedSince = platform.nanoTime();
         }
-        notifyAll();
+        platform.notifyAllOn(this);
     }
 
     private void enqueue(Map<Object, PendingDifference<K, V>> queue, PendingDifference<K, V> difference) {
@@ -122,7 +126,7 @@ final class ViewSubscription<K, V> implements Subscription {
     /** Waits for the next difference, and returns null if the subscription has ended. */
     private synchronized PendingDifference<K, V> take() {
         while (!closed) {
-            long now = System.nanoTime();
+            long now = platform.nanoTime();
             if (!awaitingRetry.isEmpty() && now - retryAt >= 0 && !finishing) {
                 awaitingRetry.values().forEach(failed -> enqueue(ready, failed.at(++lastSequence)));
                 awaitingRetry.clear();
@@ -139,11 +143,7 @@ final class ViewSubscription<K, V> implements Subscription {
                 break;
             }
             try {
-                if (awaitingRetry.isEmpty()) {
-                    wait();
-                } else {
-                    TimeUnit.NANOSECONDS.timedWait(this, retryAt - now);
-                }
+                platform.waitOn(this, awaitingRetry.isEmpty() ? Platform.FOREVER : retryAt - now);
             } catch (InterruptedException e) {
                 LOG.debug("The subscriber on {} has left its thread interrupted", thread.getName());
             }
@@ -189,7 +189,7 @@ final class ViewSubscription<K, V> implements Subscription {
         if (failed == null) {
             failing.remove(identity);
         } else if (!closed) {
-            long now = System.nanoTime();
+            long now = platform.nanoTime();
             if (failing.isEmpty()) {
                 failingSince = now;
                 retryNanos = MIN_RETRY_NANOS;
@@ -201,7 +201,7 @@ final class ViewSubscription<K, V> implements Subscription {
             PendingDifference<K, V> newer = ready.remove(identity);
             enqueue(awaitingRetry, newer == null ? failed : failed.followedBy(newer));
         }
-        notifyAll();
+        platform.notifyAllOn(this);
     }
 
     // ---- waiting and ending
@@ -213,7 +213,7 @@ final class ViewSubscription<K, V> implements Subscription {
     synchronized void awaitHandled(long deadline) throws InterruptedException {
         long target = lastSequence;
         while (!closed && Thread.currentThread() != thread) {
-            long now = System.nanoTime();
+            long now = platform.nanoTime();
             long nanos;
             if (isBehind(target)) {
                 nanos = inCall == null ? STUCK_NANOS : callStartedAt + STUCK_NANOS - now;
@@ -224,7 +224,7 @@ final class ViewSubscription<K, V> implements Subscription {
             if (nanos <= 0) {
                 return;
             }
-            TimeUnit.NANOSECONDS.timedWait(this, nanos);
+            platform.waitOn(this, nanos);
         }
     }
 
@@ -235,7 +235,7 @@ final class ViewSubscription<K, V> implements Subscription {
 
     /** Returns for how long the subscriber has been behind, in one call, or throwing. */
     synchronized long lagNanos() {
-        long now = System.nanoTime();
+        long now = platform.nanoTime();
         long behind = isBehind(timedSequence) ? now - timedSince : inCall == null ? 0 : now - callStartedAt;
         return Math.max(behind, failing.isEmpty() ? 0 : now - failingSince);
     }
@@ -243,7 +243,7 @@ final class ViewSubscription<K, V> implements Subscription {
     /** Ends the subscription once the subscriber has been called for the differences that are ready. */
     synchronized void finish() {
         finishing = true;
-        notifyAll();
+        platform.notifyAllOn(this);
     }
 
     @Override
@@ -253,7 +253,7 @@ final class ViewSubscription<K, V> implements Subscription {
             ready.clear();
             awaitingRetry.clear();
             failing.clear();
-            notifyAll();
+            platform.notifyAllOn(this);
         }
         onClose.accept(this);
     }

@@ -15,6 +15,7 @@ import io.whorl.core.version.ActorRole;
 import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Sibling;
+import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.Encoding;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +28,7 @@ class ViewContentsTest {
     private final Encoding<String, String> encoding = new Encoding<>(Codec.utf8(), Codec.utf8(), 100);
     private final List<String> differences = new ArrayList<>();
     private final ViewContents<String, String> contents = new ViewContents<>(
+            Platform.system(),
             new FollowedBucket<>(
                     null,
                     1,
@@ -36,7 +38,7 @@ class ViewContentsTest {
                     null,
                     read -> Optional.of(encoding.decode(read.siblings().get(0).value()))),
             new FollowScope(0, 2, new byte[0], true, ListingContent.ALL),
-            new FeedClock(new ClusterClock(System::nanoTime, System::currentTimeMillis)),
+            new FeedClock(Platform.system(), new ClusterClock(System::nanoTime, System::currentTimeMillis)),
             Long.MAX_VALUE,
             (identity, key, before, after, expired) -> differences.add(key + ": " + before + " to " + after));
 
