@@ -1,5 +1,6 @@
 package io.whorl.internal.register;
 
+import io.whorl.api.Change;
 import io.whorl.api.DurationText;
 import io.whorl.api.Held;
 import io.whorl.api.Lock;
@@ -10,25 +11,15 @@ import io.whorl.api.OverloadedException;
 import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.ReplicasFailedException;
 import io.whorl.api.RequestInterruptedException;
-import io.whorl.api.RequestKind;
 import io.whorl.api.RequestTimedOutException;
-import io.whorl.api.StorageFullException;
-import io.whorl.core.message.Callback;
-import io.whorl.core.register.RegisterOperation;
-import io.whorl.core.register.RegisterResult;
+import io.whorl.api.WhorlException;
 import io.whorl.internal.platform.Platform;
 import io.whorl.internal.register.LocalLockTurns.LockName;
-import io.whorl.internal.request.Op;
-import io.whorl.internal.request.PreparedOp;
 import io.whorl.internal.request.RequestDispatcher;
-import io.whorl.internal.request.RequestSender;
-import io.whorl.internal.request.SingleRequest;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * One call of {@code acquire}, on the caller's thread.
@@ -42,7 +33,8 @@ import java.util.function.Function;
  * {@link LockQueue}. A caller leaves a free lock to an earlier waiter. It does so even past its own deadline, until
  * that waiter has taken the lock or counts as dead, so that the call fails only if the lock was really held.
  *
- * <p>A call that throws releases whatever its writes may have acquired.
+ * <p>Each attempt leads to an {@link AcquisitionPhase}, which decides when the next one is made and how the call fails.
+ * A call that throws withdraws its {@link LockClaim}.
  */
 final class LockAcquisition {
     private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -56,13 +48,8 @@ final class LockAcquisition {
     /** The pause between polls is at most this fraction of the time for which the lock has had its owner. */
     private static final int TENURE_PER_POLL = 4;
 
-    private static final long NO_VERSION = -1;
-
     /** Attempts after the end of the wait, made only while the last one did not show whether the lock is available. */
     private static final int MAX_EXTRA_ATTEMPTS = 3;
-
-    /** How long a call that throws waits for its release, which then continues in the background. */
-    private static final long RELEASE_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final RegisterOps<String, LockOwnership> ops;
     private final LocalLocks locks;
@@ -73,34 +60,45 @@ final class LockAcquisition {
     private final Duration wait;
     private final long deadline;
     private final LockQueue queue;
+    private final LockClaim claim;
     private int extraAttempts;
 
-    /** True while no other thread of this node or client comes before this one. */
-    private boolean isFirstLocally;
-
-    /** True if the last attempt found the lock free, and left it to an earlier waiter. */
-    private boolean deferring;
-
-    /** The register's version when this caller last deferred. */
-    private long deferredVersion = NO_VERSION;
-
-    /** True if the lock was taken and released again between the last two attempts that deferred. */
-    private boolean takenMeanwhile;
-
-    /** When this caller last saw the lock's owner change. */
-    private long ownerChangedAt;
-
-    /** The other owner that the last attempt found; null if it found none. */
-    private LockOwnership otherOwner;
+    /** What the caller knows after an attempt. */
+    private sealed interface AcquisitionPhase {}
 
     /**
-     * Completes when the last write has ended, even if the caller has stopped waiting for it; null before the first
-     * write.
+     * No attempt was made yet, or the last one did not show whether the lock is available. The next one follows at once.
      */
-    private CompletableFuture<Void> lastWrite;
+    private record Undecided() implements AcquisitionPhase {}
 
-    /** True if a write is in flight, was applied, or has an unknown outcome. */
-    private boolean mayOwn;
+    /**
+     * Another owner has the lock. The caller polls until its deadline.
+     *
+     * @param owner null if that owner has released the lock already
+     * @param since when the caller first saw this owner
+     */
+    private record BehindOwner(LockOwnership owner, long since) implements AcquisitionPhase {}
+
+    /**
+     * The lock is free, but an earlier waiter comes first. The caller polls, even past its deadline unless the lock was
+     * taken meanwhile.
+     *
+     * @param version the register's version
+     * @param since when the caller began to defer
+     * @param wasTaken true if the lock was taken and released again since the attempt before
+     */
+    private record Deferring(long version, long since, boolean wasTaken) implements AcquisitionPhase {}
+
+    /**
+     * A request failed for a reason that may pass. The caller keeps trying until its deadline, because a standby needs
+     * the lock most when the leader's node has just failed.
+     *
+     * @param mayHaveAcquired true if the request was a write of the lock with an unknown outcome
+     */
+    private record Unanswered(WhorlException failure, boolean mayHaveAcquired) implements AcquisitionPhase {}
+
+    /** The caller has the lock. */
+    private record Acquired(LockHandle lock) implements AcquisitionPhase {}
 
     LockAcquisition(
             RegisterOps<String, LockOwnership> ops, LocalLocks locks, String key, Duration lease, Duration wait) {
@@ -111,18 +109,23 @@ final class LockAcquisition {
         this.key = key;
         this.self = LockOwnership.newOwner(lease, platform);
         this.wait = wait;
-        this.ownerChangedAt = platform.nanoTime();
         this.deadline = platform.nanoTime() + TimeUnit.NANOSECONDS.convert(wait);
         this.queue = new LockQueue(ops, locks, ops.encoding().key(key), self);
+        this.claim = new LockClaim(ops, locks, key, self);
     }
 
     Lock acquire() {
         requests.requireMayBlock();
         LockName name = new LockName(ops.bucket().number(), key);
         // A caller that does not get the turn in time still makes one attempt, which shows why it cannot have the lock.
-        isFirstLocally = !wait.isZero() && locks.turns().enter(name, deadline - platform.nanoTime());
+        boolean isFirstLocally = !wait.isZero() && locks.turns().enter(name, remainingNanos());
         try {
-            return acquireOrRelease();
+            Lock lock = attemptUntilAcquired(isFirstLocally);
+            queue.removeOvertaken();
+            return lock;
+        } catch (RuntimeException | Error e) {
+            claim.withdraw();
+            throw e;
         } finally {
             if (isFirstLocally) {
                 locks.turns().leave(name);
@@ -131,179 +134,168 @@ final class LockAcquisition {
         }
     }
 
-    private Lock acquireOrRelease() {
-        try {
-            Lock lock = attemptUntilDeadline();
-            queue.removeOvertaken();
-            return lock;
-        } catch (RuntimeException | Error e) {
-            if (mayOwn) {
-                LockRelease release = new LockRelease(ops, locks, key, self);
-                release.startAfter(lastWrite);
-                release.await(RELEASE_WAIT_NANOS);
-            }
-            throw e;
-        }
-    }
-
-    private Lock attemptUntilDeadline() {
+    /** @param isFirstLocally true if no other thread of this node or client comes before this one */
+    private Lock attemptUntilAcquired(boolean isFirstLocally) {
+        AcquisitionPhase phase = new Undecided();
         while (true) {
-            Optional<LockHandle> lock;
-            CompletableFuture<Void> previousWrite = lastWrite;
-            try {
-                lock = attemptUnlessClosing();
-                if (lock.isEmpty() && isFirstLocally && !isPastDeadline()) {
-                    queue.join();
-                }
-            } catch (QuorumUnavailableException
-                    | RequestTimedOutException
-                    | OverloadedException
-                    | ReplicasFailedException
-                    | NodeClosedException e) {
-                // A client also gets this exception from the members that it calls.
-                if (e instanceof NodeClosedException && requests.isClosed()) {
-                    throw e;
-                }
-                boolean undecided = lastWrite != previousWrite && e.outcome() == Outcome.UNKNOWN;
-                if (undecided && mayRetryAtOnce()) {
-                    continue;
-                }
-                // A standby that waits to become leader must not give up because of the very failure that it exists
-                // for.
-                if (isPastDeadline()) {
-                    throw e;
-                }
-                pause(MAX_PAUSE_NANOS, deadline - platform.nanoTime());
-                continue;
+            phase = attemptAndQueue(phase, isFirstLocally);
+            if (phase instanceof Acquired acquired) {
+                return acquired.lock();
             }
-            if (lock.isPresent()) {
-                return lock.get();
-            }
-            if (deferring && !takenMeanwhile) {
-                pause(pollNanos(), Long.MAX_VALUE);
-                continue;
-            }
-            if (!deferring && otherOwner == null && mayRetryAtOnce()) {
-                continue;
-            }
-            if (isPastDeadline()) {
-                throw lockHeld();
-            }
-            pause(pollNanos(), deadline - platform.nanoTime());
+            awaitNextAttempt(phase);
         }
     }
 
-    /** Polls often while the lock changes hands quickly and this caller is next, and seldom while one owner keeps it. */
-    private long pollNanos() {
-        long nanos = Math.max(
-                MIN_POLL_NANOS_PER_WAITER * (1 + queue.position()),
-                (platform.nanoTime() - ownerChangedAt) / TENURE_PER_POLL);
-        return Math.min(nanos, Math.min(self.leaseNanos() / POLLS_PER_LEASE, MAX_POLL_NANOS));
+    /** Returns when the next attempt is due, or throws if the call is over. */
+    private void awaitNextAttempt(AcquisitionPhase phase) {
+        if (phase instanceof BehindOwner behind) {
+            pauseOrFail(pollNanos(behind.since()), () -> lockHeld(behind.owner()));
+        } else if (phase instanceof Deferring deferring) {
+            if (deferring.wasTaken()) {
+                pauseOrFail(pollNanos(deferring.since()), () -> lockHeld(null));
+            } else {
+                pause(pollNanos(deferring.since()), Long.MAX_VALUE);
+            }
+        } else if (phase instanceof Unanswered unanswered && !(unanswered.mayHaveAcquired() && mayRetryAtOnce())) {
+            pauseOrFail(MAX_PAUSE_NANOS, unanswered::failure);
+        }
     }
 
-    private boolean isPastDeadline() {
-        return platform.nanoTime() - deadline >= 0;
-    }
-
-    private boolean mayRetryAtOnce() {
-        return !isPastDeadline() || extraAttempts++ < MAX_EXTRA_ATTEMPTS;
+    private AcquisitionPhase attemptAndQueue(AcquisitionPhase previous, boolean isFirstLocally) {
+        try {
+            AcquisitionPhase phase = attemptUnlessClosing(previous, isFirstLocally);
+            boolean mustWait = !(phase instanceof Acquired || phase instanceof Unanswered);
+            if (mustWait && isFirstLocally && !isPastDeadline()) {
+                queue.join();
+            }
+            return phase;
+        } catch (WhorlException e) {
+            return unanswered(e, false);
+        }
     }
 
     /**
      * The attempt counts as in flight until its lock is registered, so that a closing node waits for it and releases
      * the lock.
      */
-    private Optional<LockHandle> attemptUnlessClosing() {
+    private AcquisitionPhase attemptUnlessClosing(AcquisitionPhase previous, boolean isFirstLocally) {
         requests.enter();
         try {
-            Optional<LockHandle> lock = attempt();
-            lock.ifPresent(this::start);
-            return lock;
+            queue.refresh(isFirstLocally);
+            return attempt(previous);
         } finally {
             requests.leave();
         }
     }
 
-    private Optional<LockHandle> attempt() {
-        queue.refresh(isFirstLocally);
+    private AcquisitionPhase attempt(AcquisitionPhase previous) {
         long readAt = platform.nanoTime();
         LockState state = LockState.read(ops, locks, key);
         queue.onRoundTrip(platform.nanoTime() - readAt);
-        if (!mayWrite(state)) {
-            return Optional.empty();
-        }
-        RegisterOperation write = ops.writeRequest(key, state.stored(), self);
-        long sent = platform.nanoTime();
-        RegisterResult written = send(write);
-        otherOwner = otherOwner(ops.toHeld(write, written));
-        if (!written.applied()) {
-            return Optional.empty();
-        }
-        LockHandle lock = new LockHandle(ops, locks, key, new Held<>(self, written.version()), sent);
-        // A write can take longer than a short lease, for example while the register's writer changes.
-        return lock.isHeld() || !mayRetryAtOnce() ? Optional.of(lock) : Optional.empty();
-    }
-
-    /** Returns true if the register holds this caller already, or the lock is free and it is this caller's turn. */
-    private boolean mayWrite(LockState state) {
-        LockOwnership previousOwner = otherOwner;
-        otherOwner = otherOwner(state.stored());
-        if (!Objects.equals(previousOwner, otherOwner)) {
-            ownerChangedAt = platform.nanoTime();
-        }
-        deferring = false;
-        if (state.stored().isPresent() && otherOwner == null) {
-            return true;
+        if (state.stored().map(Held::value).equals(Optional.of(self))) {
+            return write(state);
         }
         if (state.owner().isPresent()) {
-            return false;
+            return behind(state.owner().get().value(), previous);
         }
-        deferring = !queue.mayTakeFreeLock();
-        if (deferring) {
-            takenMeanwhile = deferredVersion != NO_VERSION && deferredVersion != state.version();
-            deferredVersion = state.version();
-        }
-        return !deferring;
+        return queue.mayTakeFreeLock() ? write(state) : deferring(state.version(), previous);
     }
 
-    private RegisterResult send(RegisterOperation write) {
-        boolean mayOwnBefore = mayOwn;
-        RequestSender<RegisterResult> sender =
-                (gateway, callback) -> ops.sender(write).send(gateway, watch(callback));
-        PreparedOp<RegisterResult> request =
-                new SingleRequest<>(requests, "acquiring a lock", ops.timeoutNanos(), sender, Function.identity());
+    private BehindOwner behind(LockOwnership owner, AcquisitionPhase previous) {
+        return previous instanceof BehindOwner behind && owner.equals(behind.owner())
+                ? behind
+                : new BehindOwner(owner, platform.nanoTime());
+    }
+
+    private Deferring deferring(long version, AcquisitionPhase previous) {
+        return previous instanceof Deferring deferring
+                ? new Deferring(version, deferring.since(), version != deferring.version())
+                : new Deferring(version, platform.nanoTime(), false);
+    }
+
+    private AcquisitionPhase write(LockState state) {
+        long sentAt = platform.nanoTime();
+        Change<LockOwnership> change;
         try {
-            RegisterResult result =
-                    Op.counted(requests, RequestKind.PUT, () -> request).await();
-            mayOwn = mayOwnBefore || result.applied();
-            return result;
-        } catch (QuorumUnavailableException | OverloadedException | StorageFullException e) {
-            mayOwn = mayOwnBefore || mayOwn && e.outcome() != Outcome.NOT_APPLIED;
-            throw e;
+            change = claim.write(state.stored());
+        } catch (WhorlException e) {
+            return unanswered(e, e.outcome() == Outcome.UNKNOWN);
         }
+        if (!change.applied()) {
+            LockOwnership winner = change.current()
+                    .map(Held::value)
+                    .filter(owner -> !owner.equals(self))
+                    .orElse(null);
+            return winner == null && mayRetryAtOnce() ? new Undecided() : new BehindOwner(winner, platform.nanoTime());
+        }
+        LockHandle lock = new LockHandle(ops, locks, key, change.current().orElseThrow(), sentAt);
+        // A write can take longer than a short lease, for example while the register's writer changes.
+        return !lock.isHeld() && mayRetryAtOnce() ? new Undecided() : start(lock);
     }
 
-    private LockOwnership otherOwner(Optional<Held<LockOwnership>> current) {
-        return current.map(Held::value).filter(owner -> !owner.equals(self)).orElse(null);
-    }
-
-    /** Wraps the callback of a write that is about to be sent. */
-    private Callback<RegisterResult> watch(Callback<RegisterResult> callback) {
-        WatchedCallback<RegisterResult> watched = new WatchedCallback<>(callback);
-        lastWrite = watched.ended();
-        mayOwn = true;
-        return watched;
-    }
-
-    private void start(LockHandle lock) {
+    private Acquired start(LockHandle lock) {
         if (!locks.add(self, lock)) {
             locks.remove(self);
             throw requests.closedException();
         }
         lock.start();
+        return new Acquired(lock);
     }
 
-    private LockHeldException lockHeld() {
+    /** Throws the failure, unless a later attempt may succeed. */
+    private Unanswered unanswered(WhorlException failure, boolean mayHaveAcquired) {
+        boolean mayPass = failure instanceof QuorumUnavailableException
+                || failure instanceof RequestTimedOutException
+                || failure instanceof OverloadedException
+                || failure instanceof ReplicasFailedException
+                // A client also gets this exception from the members that it calls.
+                || failure instanceof NodeClosedException && !requests.isClosed();
+        if (!mayPass) {
+            throw failure;
+        }
+        return new Unanswered(failure, mayHaveAcquired);
+    }
+
+    /** Polls often while the lock changes hands quickly and this caller is next, and seldom while one owner keeps it. */
+    private long pollNanos(long unchangedSince) {
+        long nanos = Math.max(
+                MIN_POLL_NANOS_PER_WAITER * (1 + queue.position()),
+                (platform.nanoTime() - unchangedSince) / TENURE_PER_POLL);
+        return Math.min(nanos, Math.min(self.leaseNanos() / POLLS_PER_LEASE, MAX_POLL_NANOS));
+    }
+
+    private long remainingNanos() {
+        return deadline - platform.nanoTime();
+    }
+
+    private boolean isPastDeadline() {
+        return remainingNanos() <= 0;
+    }
+
+    private boolean mayRetryAtOnce() {
+        return !isPastDeadline() || extraAttempts++ < MAX_EXTRA_ATTEMPTS;
+    }
+
+    private void pauseOrFail(long maxNanos, Supplier<WhorlException> failure) {
+        if (isPastDeadline()) {
+            throw failure.get();
+        }
+        pause(maxNanos, remainingNanos());
+    }
+
+    /** Waits for a random time up to {@code maxNanos}, but no longer than {@code remainingNanos}. */
+    private void pause(long maxNanos, long remainingNanos) {
+        long nanos = 1 + platform.random().nextLong(maxNanos);
+        platform.parkNanos(this, Math.min(nanos, remainingNanos));
+        if (Thread.currentThread().isInterrupted()) {
+            throw new RequestInterruptedException(
+                    claim.mayBeStored() ? Outcome.UNKNOWN : Outcome.NOT_APPLIED,
+                    "waiting for a lock: the calling thread was interrupted");
+        }
+    }
+
+    /** @param otherOwner null if the caller did not see the owner */
+    private LockHeldException lockHeld(LockOwnership otherOwner) {
         String lock = "lock '" + key + "' of '" + ops.bucket().name() + "'";
         String waited = wait.isZero() ? "" : " after a wait of " + DurationText.of(wait);
         Optional<LockHandle> local = Optional.ofNullable(otherOwner).flatMap(locks::find);
@@ -317,16 +309,5 @@ final class LockAcquisition {
                 ? "another owner in the same JVM"
                 : "another process";
         return new LockHeldException(lock + " is held by " + owner + waited + "; wait longer, or do without it");
-    }
-
-    /** Waits for a random time up to {@code maxNanos}, but no longer than {@code remainingNanos}. */
-    private void pause(long maxNanos, long remainingNanos) {
-        long nanos = 1 + platform.random().nextLong(maxNanos);
-        platform.parkNanos(this, Math.min(nanos, remainingNanos));
-        if (Thread.currentThread().isInterrupted()) {
-            throw new RequestInterruptedException(
-                    mayOwn ? Outcome.UNKNOWN : Outcome.NOT_APPLIED,
-                    "waiting for a lock: the calling thread was interrupted");
-        }
     }
 }
