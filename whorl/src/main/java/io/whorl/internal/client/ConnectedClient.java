@@ -66,7 +66,7 @@ public final class ConnectedClient implements WhorlClient, OnPlatform {
     private final CallbackExecutor callbacks;
     private final InFlightCounter inFlight;
     private final RequestDispatcher requests;
-    private final LocalLocks localLocks = new LocalLocks();
+    private final LocalLocks localLocks;
     private final BucketCatalog buckets;
     private final CompletableFuture<ClusterState> discovered = new CompletableFuture<>();
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -99,6 +99,7 @@ public final class ConnectedClient implements WhorlClient, OnPlatform {
                 callbacks,
                 inFlight,
                 () -> new NodeClosedException(Outcome.NOT_APPLIED, "this client is closing or closed"));
+        this.localLocks = new LocalLocks(platform);
         this.buckets = new BucketCatalog(
                 requests,
                 localLocks,

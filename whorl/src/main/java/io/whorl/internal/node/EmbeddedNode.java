@@ -95,7 +95,7 @@ public final class EmbeddedNode extends ClusterOperationsDelegate implements OnP
     private final CallbackExecutor callbacks;
     private final EventSubscribers subscribers;
     private final RequestDispatcher requests;
-    private final LocalLocks localLocks = new LocalLocks();
+    private final LocalLocks localLocks;
     private final BucketCatalog buckets;
     private final NodeShutdown shutdown;
     private final MetricsCollector metrics;
@@ -153,6 +153,7 @@ public final class EmbeddedNode extends ClusterOperationsDelegate implements OnP
                 callbacks,
                 inFlight,
                 this::closedException);
+        this.localLocks = new LocalLocks(platform);
         this.buckets = new BucketCatalog(
                 requests,
                 localLocks,

@@ -68,16 +68,6 @@ public final class CallbackExecutor {
                 timer);
     }
 
-    /** Creates an executor on the JDK's platform. */
-    public CallbackExecutor(
-            Optional<Executor> applicationExecutor,
-            ThreadFactory threads,
-            long timeoutNanos,
-            BiConsumer<Long, Runnable> timer,
-            Executor afterTask) {
-        this(Platform.system(), applicationExecutor, threads, timeoutNanos, timer, afterTask);
-    }
-
     private WorkerPool pool() {
         return platform.newPool(poolSize, TimeUnit.SECONDS.toNanos(IDLE_SECONDS), this::poolThread);
     }

@@ -15,11 +15,6 @@ public final class InFlightCounter {
         this.platform = platform;
     }
 
-    /** Creates a counter on the JDK's platform. */
-    public InFlightCounter() {
-        this(Platform.system());
-    }
-
     /**
      * Admits a request. Returns false if the counter is closed, in which case the caller must not call {@link #leave}.
      */

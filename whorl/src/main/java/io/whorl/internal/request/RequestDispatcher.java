@@ -70,16 +70,6 @@ public final class RequestDispatcher {
         this.updates = new UpdateQueues(this);
     }
 
-    /** Creates a dispatcher on the JDK's platform. */
-    public RequestDispatcher(
-            Gateway gateway,
-            LaneGroup lanes,
-            CallbackExecutor callbacks,
-            InFlightCounter inFlight,
-            Supplier<WhorlException> closedException) {
-        this(Platform.system(), PlantedBugs.NONE, gateway, lanes, callbacks, inFlight, closedException);
-    }
-
     public Platform platform() {
         return platform;
     }

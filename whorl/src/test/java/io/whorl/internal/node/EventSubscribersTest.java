@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.NodeEvent;
 import io.whorl.api.Subscription;
+import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.CallbackExecutor;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -24,7 +25,12 @@ class EventSubscribersTest {
 
     private static CallbackExecutor callbacks(Executor executor) {
         return new CallbackExecutor(
-                Optional.of(executor), Thread::new, Long.MAX_VALUE, (nanos, task) -> {}, Runnable::run);
+                Platform.system(),
+                Optional.of(executor),
+                Thread::new,
+                Long.MAX_VALUE,
+                (nanos, task) -> {},
+                Runnable::run);
     }
 
     private static NodeEvent event(int number) {
@@ -119,6 +125,7 @@ class EventSubscribersTest {
         AtomicReference<Thread> ran = new AtomicReference<>();
         AtomicReference<Thread> created = new AtomicReference<>();
         CallbackExecutor rejecting = new CallbackExecutor(
+                Platform.system(),
                 Optional.of(task -> {
                     throw new RejectedExecutionException("deliberate");
                 }),

@@ -8,6 +8,7 @@ import io.whorl.api.Codec;
 import io.whorl.api.Locks;
 import io.whorl.api.NodeClosedException;
 import io.whorl.api.Outcome;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
@@ -20,6 +21,7 @@ import io.whorl.core.ring.NodeId;
 import io.whorl.core.state.ClusterChange;
 import io.whorl.core.state.ClusterState;
 import io.whorl.internal.lane.CombiningLaneGroup;
+import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.CallbackExecutor;
 import io.whorl.internal.request.Encoding;
 import io.whorl.internal.request.InFlightCounter;
@@ -40,8 +42,13 @@ class LockAcquisitionTest {
 
     private final CombiningLaneGroup lanes = new CombiningLaneGroup(0, Thread::new, 1, thrown -> {});
     private final CallbackExecutor callbacks = new CallbackExecutor(
-            Optional.of(Runnable::run), Thread::new, HOUR.toNanos(), lanes.cluster()::schedule, lanes::afterTask);
-    private final InFlightCounter inFlight = new InFlightCounter();
+            Platform.system(),
+            Optional.of(Runnable::run),
+            Thread::new,
+            HOUR.toNanos(),
+            lanes.cluster()::schedule,
+            lanes::afterTask);
+    private final InFlightCounter inFlight = new InFlightCounter(Platform.system());
     private final AtomicInteger sent = new AtomicInteger();
 
     @AfterEach
@@ -68,6 +75,8 @@ class LockAcquisitionTest {
 
     private Locks locks() {
         RequestDispatcher requests = new RequestDispatcher(
+                Platform.system(),
+                PlantedBugs.NONE,
                 closingMembers(),
                 lanes,
                 callbacks,
@@ -82,7 +91,7 @@ class LockAcquisitionTest {
         Encoding<String, LockOwnership> encoding = new Encoding<>(Codec.utf8(), LockOwnership.codec(), 1_000);
         return new LocksHandle(
                 new RegisterOps<>(requests, bucket, encoding, new AtomicLongArray(1), HOUR.toNanos(), null),
-                new LocalLocks());
+                new LocalLocks(Platform.system()));
     }
 
     /** Rejects every request, and closes the client after a few. */

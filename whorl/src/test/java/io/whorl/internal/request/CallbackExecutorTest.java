@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.internal.lane.CombiningLaneGroup;
 import io.whorl.internal.lane.LaneGroup;
+import io.whorl.internal.platform.Platform;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -17,8 +18,8 @@ import org.junit.jupiter.api.Timeout;
 class CallbackExecutorTest {
     private final CompletableFuture<Throwable> thrown = new CompletableFuture<>();
     private final LaneGroup lanes = new CombiningLaneGroup(1, Thread::new, 10, thrown::complete);
-    private final CallbackExecutor callbacks =
-            new CallbackExecutor(Optional.empty(), Thread::new, Long.MAX_VALUE, (nanos, task) -> {}, lanes::afterTask);
+    private final CallbackExecutor callbacks = new CallbackExecutor(
+            Platform.system(), Optional.empty(), Thread::new, Long.MAX_VALUE, (nanos, task) -> {}, lanes::afterTask);
 
     @AfterEach
     void close() {

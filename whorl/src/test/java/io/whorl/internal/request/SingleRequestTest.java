@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.whorl.api.Outcome;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
 import io.whorl.internal.lane.CombiningLaneGroup;
+import io.whorl.internal.platform.Platform;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -20,14 +22,21 @@ class SingleRequestTest {
         CombiningLaneGroup lanes = new CombiningLaneGroup(0, Thread::new, 1, thrown -> {});
         try {
             CallbackExecutor callbacks = new CallbackExecutor(
+                    Platform.system(),
                     Optional.of(Runnable::run),
                     Thread::new,
                     TIMEOUT_NANOS,
                     lanes.cluster()::schedule,
                     lanes::afterTask);
             // The sender fails without a gateway, and an uncounted operation needs none either.
-            RequestDispatcher requests =
-                    new RequestDispatcher(null, lanes, callbacks, new InFlightCounter(), () -> null);
+            RequestDispatcher requests = new RequestDispatcher(
+                    Platform.system(),
+                    PlantedBugs.NONE,
+                    null,
+                    lanes,
+                    callbacks,
+                    new InFlightCounter(Platform.system()),
+                    () -> null);
             Op<Object> op = Op.uncounted(() -> new SingleRequest<Object, Object>(
                     requests,
                     "get",
