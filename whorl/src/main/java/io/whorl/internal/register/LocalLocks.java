@@ -33,10 +33,6 @@ public final class LocalLocks {
     private final long id;
     private volatile boolean closed;
 
-    public LocalLocks() {
-        this(Platform.system());
-    }
-
     public LocalLocks(Platform platform) {
         this.platform = platform;
         this.releases = platform.newConcurrentSet();
