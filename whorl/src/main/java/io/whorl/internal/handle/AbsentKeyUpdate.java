@@ -20,8 +20,8 @@ final class AbsentKeyUpdate<V> extends ReadModifyWrite<V> {
 
     private V value;
 
-    AbsentKeyUpdate(BucketView<?, V> view, Supplier<? extends V> function) {
-        super(view, "computeIfAbsent");
+    AbsentKeyUpdate(BucketView<?, V> view, byte[] key, Supplier<? extends V> function) {
+        super(view, key, "computeIfAbsent");
         this.view = view;
         this.function = function;
     }

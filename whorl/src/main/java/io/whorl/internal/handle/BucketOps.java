@@ -13,6 +13,7 @@ import io.whorl.core.request.KeyRequest.WriteRequest;
 import io.whorl.internal.changes.CachedAccess;
 import io.whorl.internal.request.Op;
 import io.whorl.internal.request.PreparedOp;
+import io.whorl.internal.update.UpdateLoop;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
@@ -136,13 +137,13 @@ final class BucketOps<K, V> {
     Op<V> update(K key, Function<? super Optional<V>, ? extends V> function) {
         return counted(
                 RequestKind.UPDATE,
-                () -> new ReadModifyWriteOp<>(view, encode(key), FunctionUpdate.update(view, function)));
+                () -> new UpdateLoop<>(view.requests(), FunctionUpdate.update(view, encode(key), function)));
     }
 
     Op<Optional<V>> compute(K key, Function<? super Optional<V>, Optional<V>> function) {
         return counted(
                 RequestKind.UPDATE,
-                () -> new ReadModifyWriteOp<>(view, encode(key), FunctionUpdate.compute(view, function)));
+                () -> new UpdateLoop<>(view.requests(), FunctionUpdate.compute(view, encode(key), function)));
     }
 
     Op<V> computeIfAbsent(K key, Function<? super K, ? extends V> function) {
@@ -151,14 +152,14 @@ final class BucketOps<K, V> {
             byte[] bytes = encode(key);
             return new GetOrElseOp<>(
                     view.readOp("computeIfAbsent", new ReadRequest(bytes), resolve),
-                    new ReadModifyWriteOp<>(view, bytes, new AbsentKeyUpdate<>(view, () -> function.apply(key))));
+                    new UpdateLoop<>(view.requests(), new AbsentKeyUpdate<>(view, bytes, () -> function.apply(key))));
         });
     }
 
     Op<Boolean> touch(K key, Duration expireAfter) {
         return counted(
                 RequestKind.UPDATE,
-                () -> new ReadModifyWriteOp<>(view, encode(key), new ExpiryUpdate(view, expireAfter)));
+                () -> new UpdateLoop<>(view.requests(), new ExpiryUpdate(view, encode(key), expireAfter)));
     }
 
     Op<Map<K, V>> getAll(Collection<? extends K> keys) {

@@ -25,7 +25,6 @@ import io.whorl.internal.request.Encoding;
 import io.whorl.internal.request.PreparedOp;
 import io.whorl.internal.request.ReplicaLocator;
 import io.whorl.internal.request.RequestDispatcher;
-import io.whorl.internal.request.RequestSender;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -173,11 +172,6 @@ public record BucketView<K, V>(
                 writing.quorums(),
                 nanos,
                 writing.zones().orElse(1));
-    }
-
-    /** Returns a sender that submits the request to this bucket. */
-    <T> RequestSender<T> sender(KeyRequest<T> request, CoordinatorOptions options) {
-        return (gateway, callback) -> submit(gateway, request, options, callback);
     }
 
     /** Submits a request to this bucket. Every write goes through here, so that the near cache learns of it. */

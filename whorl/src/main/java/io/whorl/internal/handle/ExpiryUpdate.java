@@ -22,8 +22,8 @@ final class ExpiryUpdate extends ReadModifyWrite<Boolean> {
     private List<Sibling> pending = List.of();
 
     /** @throws IllegalArgumentException if the duration is out of bounds */
-    ExpiryUpdate(BucketView<?, ?> view, Duration expireAfter) {
-        super(view, "touch");
+    ExpiryUpdate(BucketView<?, ?> view, byte[] key, Duration expireAfter) {
+        super(view, key, "touch");
         this.view = view.expireAfter(expireAfter);
     }
 

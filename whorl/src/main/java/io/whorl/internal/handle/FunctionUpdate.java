@@ -23,20 +23,23 @@ final class FunctionUpdate<V, R> extends ReadModifyWrite<R> {
 
     private FunctionUpdate(
             BucketView<?, V> view,
+            byte[] key,
             String name,
             Function<Optional<V>, Optional<V>> function,
             Function<Optional<V>, R> toResult) {
-        super(view, name);
+        super(view, key, name);
         this.view = view;
         this.function = function;
         this.toResult = toResult;
     }
 
     /** Returns an update, which always writes a value. */
-    static <V> FunctionUpdate<V, V> update(BucketView<?, V> view, Function<? super Optional<V>, ? extends V> function) {
+    static <V> FunctionUpdate<V, V> update(
+            BucketView<?, V> view, byte[] key, Function<? super Optional<V>, ? extends V> function) {
         Objects.requireNonNull(function, "function");
         return new FunctionUpdate<>(
                 view,
+                key,
                 "update",
                 current -> Optional.of(Objects.requireNonNull(
                         function.apply(current),
@@ -46,10 +49,11 @@ final class FunctionUpdate<V, R> extends ReadModifyWrite<R> {
 
     /** Returns a compute, which may also delete the key or write nothing. */
     static <V> FunctionUpdate<V, Optional<V>> compute(
-            BucketView<?, V> view, Function<? super Optional<V>, Optional<V>> function) {
+            BucketView<?, V> view, byte[] key, Function<? super Optional<V>, Optional<V>> function) {
         Objects.requireNonNull(function, "function");
         return new FunctionUpdate<>(
                 view,
+                key,
                 "compute",
                 current -> Objects.requireNonNull(
                         function.apply(current),

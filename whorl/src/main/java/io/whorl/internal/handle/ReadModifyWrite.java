@@ -3,31 +3,42 @@ package io.whorl.internal.handle;
 import io.whorl.api.Outcome;
 import io.whorl.api.ReplicasFailedException;
 import io.whorl.api.RequestInterruptedException;
+import io.whorl.api.WhorlException;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.WriteResult;
+import io.whorl.core.message.Callback;
 import io.whorl.core.message.Mutation;
+import io.whorl.core.request.Gateway;
+import io.whorl.core.request.KeyRequest.ReadRequest;
+import io.whorl.core.request.KeyRequest.WriteRequest;
 import io.whorl.core.version.Record;
 import io.whorl.internal.request.UpdateQueues.UpdateTurn;
+import io.whorl.internal.update.KeyUpdate;
+import io.whorl.internal.update.UpdateStep;
+import io.whorl.internal.update.UpdateStep.BackoffStep;
+import io.whorl.internal.update.UpdateStep.ReturnStep;
+import io.whorl.internal.update.UpdateStep.SendStep;
 import java.util.Optional;
 
 /**
- * The state of a call that reads a key and then writes something that depends on the result: a {@link FunctionUpdate},
- * an {@link AbsentKeyUpdate} or an {@link ExpiryUpdate}. If the key has changed in between, the write is not applied, and the call retries with
- * the values that the coordinator returned. The blocking and the asynchronous handle send the requests. Not
- * thread-safe.
+ * A call that reads a key of a bucket and then writes something that depends on the result: a {@link FunctionUpdate}, an
+ * {@link AbsentKeyUpdate} or an {@link ExpiryUpdate}. If the key has changed in between, the write is not applied, and the
+ * call retries with the values that the coordinator returned. Not thread-safe.
  *
  * @param <R> the result of the call
  */
-abstract class ReadModifyWrite<R> {
+abstract class ReadModifyWrite<R> implements KeyUpdate<R> {
     private final BucketView<?, ?> view;
+    private final byte[] key;
     private final String name;
     private final UpdateRetryPolicy retryPolicy;
-    private ReadResult lastRead;
+    private UpdateTurn turn;
     private long conflicts;
 
     /** @param name the name of the call, for messages */
-    ReadModifyWrite(BucketView<?, ?> view, String name) {
+    ReadModifyWrite(BucketView<?, ?> view, byte[] key, String name) {
         this.view = view;
+        this.key = key;
         this.name = name;
         this.retryPolicy = new UpdateRetryPolicy(view.requests().platform(), view.writeNanos());
     }
@@ -61,94 +72,149 @@ abstract class ReadModifyWrite<R> {
         return this;
     }
 
-    /**
-     * Returns the result of an equal call that has made this one unnecessary. Call this method first when the turn is
-     * granted.
-     */
-    @SuppressWarnings("unchecked") // equal requests have the same type of result
-    final Optional<R> sharedResult(UpdateTurn turn) {
-        return (Optional<R>) turn.sharedResult(request());
-    }
-
-    /** Returns the result of the completed call, and offers it to equal calls that are queued. */
-    final R shareResult(UpdateTurn turn) {
-        turn.share(request(), result());
-        return result();
-    }
-
     final String name() {
         return name;
     }
 
-    final UpdateRetryPolicy retryPolicy() {
-        return retryPolicy;
+    @Override
+    public final UpdateTurn enqueue(Runnable onGranted) {
+        return view.requests()
+                .updates()
+                .enter(view.definition().number(), key, isExclusive(), retryPolicy.deadline(), onGranted);
     }
 
-    /**
-     * Starts the call once its turn is granted.
-     *
-     * @throws ReplicasFailedException if the turn was granted too late
-     */
-    final void begin() {
+    /** @throws ReplicasFailedException if the turn was granted too late */
+    @Override
+    public final UpdateStep<R> begin(UpdateTurn granted) {
+        turn = granted;
+        @SuppressWarnings("unchecked") // equal requests have the same type of result
+        Optional<R> shared = (Optional<R>) turn.sharedResult(request());
+        if (shared.isPresent()) {
+            return new ReturnStep<>(shared.get());
+        }
         if (!retryPolicy.hasTimeForWrite()) {
             throw nothingWritten("other updates of the key on this node were queued ahead of it");
         }
+        return new KeyReadStep();
     }
 
-    /** Returns true if the key has to be read before the next write. */
-    final boolean needsRead() {
-        return lastRead == null;
+    /** Reads the key. */
+    private final class KeyReadStep implements SendStep<ReadResult, R> {
+        private final long timeoutNanos = retryPolicy.atMost(view.readNanos());
+
+        @Override
+        public String name() {
+            return name;
+        }
+
+        @Override
+        public long timeoutNanos() {
+            return timeoutNanos;
+        }
+
+        @Override
+        public void send(Gateway gateway, Callback<ReadResult> callback) {
+            view.submit(gateway, new ReadRequest(key), view.reading(timeoutNanos), callback);
+        }
+
+        @Override
+        public UpdateStep<R> onResult(ReadResult result) {
+            return afterRead(result);
+        }
+
+        @Override
+        public UpdateStep<R> onFailure(RuntimeException failure) {
+            if (failure instanceof RequestInterruptedException) {
+                throw interrupted();
+            }
+            if (!retryPolicy.isRetrying()) {
+                throw failure;
+            }
+            return retryAfter(failure);
+        }
     }
 
-    /** Handles the result of a read. */
-    final void onReadResult(ReadResult result) {
-        lastRead = accepts(result) ? result : null;
-    }
-
-    /**
-     * Returns the next write, or empty if the call is complete.
-     *
-     * @throws ReplicasFailedException if the key had changed, and there is no time for another attempt
-     */
-    final Optional<Mutation> next(UpdateTurn turn) {
+    /** @throws ReplicasFailedException if the key had changed, and there is no time for another attempt */
+    private UpdateStep<R> afterRead(ReadResult seen) {
+        if (!accepts(seen)) {
+            return new KeyReadStep();
+        }
         long calledAt = view.requests().platform().nanoTime();
-        Optional<Mutation> write = turn.callFunction(() -> writeAfter(lastRead));
+        Optional<Mutation> write = turn.callFunction(() -> writeAfter(seen));
         retryPolicy.onFunctionReturned(calledAt);
-        if (write.isPresent()) {
-            requireTimeForRetry();
-            retryPolicy.onWriteSent();
+        if (write.isEmpty()) {
+            return complete();
         }
-        return write;
+        requireTimeForRetry();
+        retryPolicy.onWriteSent();
+        return new KeyWriteStep(seen, write.get());
     }
 
-    /** Records that the write has failed without being applied. */
-    final void onWriteFailure() {
-        lastRead = null;
-    }
+    /** Writes the key, on the condition that it has not changed since it was read. */
+    private final class KeyWriteStep implements SendStep<WriteResult, R> {
+        private final long timeoutNanos = retryPolicy.remainingNanos();
+        private final ReadResult seen;
+        private final Mutation write;
 
-    /**
-     * Handles the result of the write.
-     *
-     * @return true if the call is complete
-     * @throws ReplicasFailedException if the key had changed, and there is no time for another attempt
-     */
-    final boolean onWriteResult(WriteResult result) {
-        if (result.conflict().isPresent()) {
-            onConflict(result.conflict().get());
-            return false;
+        KeyWriteStep(ReadResult seen, Mutation write) {
+            this.seen = seen;
+            this.write = write;
         }
-        lastRead = null;
-        return isCompletedBy(result);
+
+        @Override
+        public String name() {
+            return name;
+        }
+
+        @Override
+        public long timeoutNanos() {
+            return timeoutNanos;
+        }
+
+        @Override
+        public void send(Gateway gateway, Callback<WriteResult> callback) {
+            view.submit(gateway, new WriteRequest(key, write), view.writing(timeoutNanos), callback);
+        }
+
+        @Override
+        public UpdateStep<R> onResult(WriteResult result) {
+            if (result.conflict().isPresent()) {
+                return afterConflict(seen, result.conflict().get());
+            }
+            return isCompletedBy(result) ? complete() : new KeyReadStep();
+        }
+
+        @Override
+        public UpdateStep<R> onFailure(RuntimeException failure) {
+            if (failure instanceof RequestInterruptedException e && e.outcome() == Outcome.NOT_APPLIED) {
+                throw interrupted();
+            }
+            return retryAfter(failure);
+        }
     }
 
-    private void onConflict(Record current) {
+    private UpdateStep<R> afterConflict(ReadResult seen, Record current) {
         conflicts++;
         retryPolicy.onConflict();
         requireTimeForRetry();
-        Optional<ReadResult> joined = lastRead.merge(
+        Optional<ReadResult> joined = seen.merge(
                 current, view.definition().options(), view.requests().node().clock()::lower);
-        lastRead = null;
-        joined.ifPresent(this::onReadResult);
+        return joined.isPresent() ? afterRead(joined.get()) : new KeyReadStep();
+    }
+
+    /** Returns the backoff before the key is read again, or throws the failure if it is not retried. */
+    private UpdateStep<R> retryAfter(RuntimeException failure) {
+        if (failure instanceof WhorlException known && retryPolicy.mayRetry(known)) {
+            return new BackoffStep<>(retryPolicy.nextBackoff(), failure, KeyReadStep::new);
+        }
+        throw failure;
+    }
+
+    /** Completes the call, and offers its result to equal calls that are queued. */
+    private UpdateStep<R> complete() {
+        R result = result();
+        turn.share(request(), result);
+        return new ReturnStep<>(result);
     }
 
     private void requireTimeForRetry() {
@@ -162,7 +228,7 @@ abstract class ReadModifyWrite<R> {
      * Returns the exception for a call that was interrupted while none of its writes was in flight. A read that continues
      * in the background has no effect on the outcome.
      */
-    final RequestInterruptedException interrupted() {
+    private RequestInterruptedException interrupted() {
         return isPartlyApplied()
                 ? new RequestInterruptedException(
                         Outcome.UNKNOWN, name + ": the calling thread was interrupted after some siblings were written")

@@ -98,12 +98,4 @@ final class UpdateRetryPolicy {
         backoffNanos = Math.min(MAX_BACKOFF_NANOS, backoffNanos * 2);
         return current;
     }
-
-    /** Sleeps for {@link #nextBackoff}. An interrupt ends the sleep, and fails the next request. */
-    void sleep() {
-        long end = platform.nanoTime() + nextBackoff();
-        while (end - platform.nanoTime() > 0 && !Thread.currentThread().isInterrupted()) {
-            platform.parkNanos(this, end - platform.nanoTime());
-        }
-    }
 }

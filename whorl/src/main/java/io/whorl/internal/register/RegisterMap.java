@@ -10,6 +10,7 @@ import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.register.RegisterResult;
 import io.whorl.internal.request.Op;
+import io.whorl.internal.update.UpdateLoop;
 import java.util.AbstractMap;
 import java.util.Arrays;
 import java.util.Collection;
@@ -231,8 +232,10 @@ final class RegisterMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap
         return Op.counted(
                         ops.requests(),
                         RequestKind.UPDATE,
-                        () -> new RegisterUpdate<>(
-                                ops, key, edit, result -> lastAttempt.get(), (failure, request) -> failure))
+                        () -> new UpdateLoop<>(
+                                ops.requests(),
+                                new RegisterUpdate<>(
+                                        ops, key, edit, result -> lastAttempt.get(), (failure, request) -> failure)))
                 .await();
     }
 

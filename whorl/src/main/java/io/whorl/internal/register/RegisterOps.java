@@ -23,6 +23,7 @@ import io.whorl.internal.request.PreparedOp;
 import io.whorl.internal.request.RequestDispatcher;
 import io.whorl.internal.request.RequestSender;
 import io.whorl.internal.request.SingleRequest;
+import io.whorl.internal.update.UpdateLoop;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -113,7 +114,9 @@ public record RegisterOps<K, V>(
             }
             RegisterEdit<V> edit =
                     current -> Optional.of(writeRequest(key, current, function.apply(current.map(Held::value))));
-            return new RegisterUpdate<K, V, Held<V>>(this, key, edit, Optional::orElseThrow, this::withRetryToken);
+            return new UpdateLoop<>(
+                    requests,
+                    new RegisterUpdate<K, V, Held<V>>(this, key, edit, Optional::orElseThrow, this::withRetryToken));
         });
     }
 

@@ -4,25 +4,23 @@ import io.whorl.api.DurationText;
 import io.whorl.api.Held;
 import io.whorl.api.Outcome;
 import io.whorl.api.ReplicasFailedException;
-import io.whorl.api.RequestTimedOutException;
 import io.whorl.core.message.Callback;
-import io.whorl.core.message.Failure;
 import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.register.RegisterResult;
+import io.whorl.core.request.Gateway;
 import io.whorl.internal.platform.Platform;
-import io.whorl.internal.request.FailureTranslator;
-import io.whorl.internal.request.OpCompletion;
-import io.whorl.internal.request.PreparedOp;
-import io.whorl.internal.request.RequestDispatcher;
 import io.whorl.internal.request.UpdateQueues.UpdateTurn;
+import io.whorl.internal.update.KeyUpdate;
+import io.whorl.internal.update.UpdateStep;
+import io.whorl.internal.update.UpdateStep.ReturnStep;
+import io.whorl.internal.update.UpdateStep.SendStep;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * One update of a register, blocking or asynchronous: read, apply the function, compare-and-set, and retry with the
+ * One update of a register: read, apply the function, compare-and-set, and retry with the
  * value that won.
  *
  * <p>Updates of one register on a node or client take turns in {@code UpdateQueues}, so only different processes
@@ -34,9 +32,8 @@ import java.util.function.Function;
  *
  * @param <R> the result of the update
  */
-final class RegisterUpdate<K, V, R> implements PreparedOp<R> {
+final class RegisterUpdate<K, V, R> implements KeyUpdate<R> {
     private final RegisterOps<K, V> ops;
-    private final RequestDispatcher requests;
     private final Platform platform;
     private final K key;
     private final RegisterOperation read;
@@ -44,7 +41,7 @@ final class RegisterUpdate<K, V, R> implements PreparedOp<R> {
     private final Function<Optional<Held<V>>, R> toResult;
     private final BiFunction<RuntimeException, RegisterOperation, RuntimeException> toFailure;
     private final long deadline;
-    private volatile UpdateTurn turn;
+    private UpdateTurn turn;
 
     /** The state of the register in the last response. */
     private Optional<Held<V>> current = Optional.empty();
@@ -79,8 +76,7 @@ final class RegisterUpdate<K, V, R> implements PreparedOp<R> {
         this.key = key;
         this.toFailure = toFailure;
         this.ops = ops;
-        this.requests = ops.requests();
-        this.platform = requests.platform();
+        this.platform = ops.requests().platform();
         this.edit = edit;
         this.toResult = toResult;
         this.read = ops.readRequest(key);
@@ -127,96 +123,54 @@ final class RegisterUpdate<K, V, R> implements PreparedOp<R> {
     }
 
     @Override
-    public R await() {
-        requests.requireMayBlock();
-        requests.enter();
-        Thread caller = Thread.currentThread();
-        turn = enqueue(() -> {
-            if (Thread.currentThread() != caller) {
-                platform.unpark(caller);
-            }
-        });
-        try {
-            turn.await();
-            Optional<RegisterOperation> request = Optional.of(read);
-            while (request.isPresent()) {
-                request = next(request.get(), await(request.get()));
-            }
-            return toResult.apply(current);
-        } finally {
-            turn.end();
-            requests.leave();
-        }
-    }
-
-    private RegisterResult await(RegisterOperation request) {
-        RegisterOps<K, V> remaining = remaining();
-        try {
-            return requests.awaitWithin("update", remaining.timeoutNanos(), remaining.sender(request));
-        } catch (RequestTimedOutException e) {
-            throw toFailure.apply(e, request);
-        }
-    }
-
-    /** Starts the update, whose steps run on the callback executor. */
-    @Override
-    public void start(OpCompletion<R> completion) {
-        requests.enter();
-        CompletableFuture<R> outcome = new CompletableFuture<>();
-        CompletableFuture<Void> turnGranted = new CompletableFuture<>();
-        turn = enqueue(() -> turnGranted.complete(null));
-        outcome.whenComplete((result, thrown) -> {
-            turn.end();
-            requests.leave();
-            if (thrown == null) {
-                completion.complete(result);
-            } else {
-                completion.fail(thrown);
-            }
-        });
-        turnGranted.thenRun(() -> requests.callbacks().run(() -> step(outcome, () -> send(read, outcome))));
-    }
-
-    private void proceed(RegisterOperation request, RegisterResult result, CompletableFuture<R> outcome) {
-        next(request, result)
-                .ifPresentOrElse(
-                        following -> send(following, outcome), () -> outcome.complete(toResult.apply(current)));
-    }
-
-    private void send(RegisterOperation request, CompletableFuture<R> outcome) {
-        RegisterOps<K, V> remaining = remaining();
-        turn.requestSent();
-        // The turn is notified directly, because the callback executor may be blocked by an update that waits for it.
-        requests.sendDirect(remaining.sender(request), new Callback<>() {
-            @Override
-            public void onSuccess(RegisterResult result) {
-                turn.requestEnded();
-                requests.callbacks().run(() -> step(outcome, () -> proceed(request, result, outcome)));
-            }
-
-            @Override
-            public void onFailure(Failure failure) {
-                turn.requestEnded();
-                requests.callbacks()
-                        .run(() -> outcome.completeExceptionally(
-                                toFailure.apply(FailureTranslator.forCaller(failure), request)));
-            }
-        });
-    }
-
-    /** Runs a step. Any exception, including one from the application's function, fails the update. */
-    private static void step(CompletableFuture<?> outcome, Runnable step) {
-        try {
-            step.run();
-        } catch (RuntimeException | Error e) {
-            outcome.completeExceptionally(e);
-        }
-    }
-
-    private UpdateTurn enqueue(Runnable onTurn) {
-        UpdateTurn entered = requests.updates().enter(ops.bucket().number(), read.key(), deadline, onTurn);
+    public UpdateTurn enqueue(Runnable onGranted) {
+        UpdateTurn entered = ops.requests().updates().enter(ops.bucket().number(), read.key(), deadline, onGranted);
         contended = !entered.isGranted();
         return entered;
+    }
+
+    @Override
+    public UpdateStep<R> begin(UpdateTurn granted) {
+        turn = granted;
+        return new RegisterStep(read);
+    }
+
+    /** Sends one request. A failure is not retried. */
+    private final class RegisterStep implements SendStep<RegisterResult, R> {
+        private final RegisterOps<K, V> remaining = remaining();
+        private final RegisterOperation request;
+
+        RegisterStep(RegisterOperation request) {
+            this.request = request;
+        }
+
+        @Override
+        public String name() {
+            return "update";
+        }
+
+        @Override
+        public long timeoutNanos() {
+            return remaining.timeoutNanos();
+        }
+
+        @Override
+        public void send(Gateway gateway, Callback<RegisterResult> callback) {
+            remaining.sender(request).send(gateway, callback);
+        }
+
+        @Override
+        public UpdateStep<R> onResult(RegisterResult result) {
+            Optional<RegisterOperation> following = next(request, result);
+            return following.isPresent()
+                    ? new RegisterStep(following.get())
+                    : new ReturnStep<>(toResult.apply(current));
+        }
+
+        @Override
+        public UpdateStep<R> onFailure(RuntimeException failure) {
+            throw toFailure.apply(failure, request);
+        }
     }
 
     /** Returns the operations with the remaining time as their timeout. */

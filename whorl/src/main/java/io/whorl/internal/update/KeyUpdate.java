@@ -1,0 +1,18 @@
+package io.whorl.internal.update;
+
+import io.whorl.internal.request.UpdateQueues.UpdateTurn;
+
+/**
+ * The state machine of one call that reads a key and then writes it. It sends nothing and never waits for a response:
+ * an {@link UpdateLoop} takes the steps that it returns, one at a time. An exception from any method of the update or of
+ * its steps fails the call.
+ *
+ * @param <R> the result of the call
+ */
+public interface KeyUpdate<R> {
+    /** Joins the queue of the key; see {@code UpdateQueues.enter}. */
+    UpdateTurn enqueue(Runnable onGranted);
+
+    /** Returns the first step, once the turn is granted or the deadline has passed. */
+    UpdateStep<R> begin(UpdateTurn turn);
+}

@@ -1,0 +1,39 @@
+package io.whorl.internal.update;
+
+import io.whorl.internal.request.RequestSender;
+import java.util.function.Supplier;
+
+/**
+ * What a {@link KeyUpdate} does next.
+ *
+ * @param <R> the result of the call
+ */
+public sealed interface UpdateStep<R> {
+    /**
+     * Sends a request, whose outcome determines the next step.
+     *
+     * @param <T> the result of the request
+     */
+    non-sealed interface SendStep<T, R> extends UpdateStep<R>, RequestSender<T> {
+        /** Returns the name of the call, for the messages of exceptions. */
+        String name();
+
+        /** Returns the timeout with which the request is sent. */
+        long timeoutNanos();
+
+        UpdateStep<R> onResult(T result);
+
+        /** Returns the step that recovers from the failure, or throws the exception with which the call fails. */
+        UpdateStep<R> onFailure(RuntimeException failure);
+    }
+
+    /**
+     * Waits before a retry. An interrupt of a blocked caller ends the wait, and fails the next request.
+     *
+     * @param cause the failure that is retried; it fails an asynchronous call if the node stops during the wait
+     */
+    record BackoffStep<R>(long nanos, RuntimeException cause, Supplier<UpdateStep<R>> retry) implements UpdateStep<R> {}
+
+    /** Completes the call. */
+    record ReturnStep<R>(R result) implements UpdateStep<R> {}
+}
