@@ -240,6 +240,10 @@ final class PeerRepair {
             busy = busy || exchange.isBusy();
         }
         sendDueRequests();
+        if (shard.hasSpace()) {
+            // The requests that remain due are waiting for a rate limit, a pause or the limit on requests in flight.
+            due.forEach(exchange -> exchange.receiver().onThrottled(now));
+        }
         return busy;
     }
 
@@ -391,6 +395,7 @@ final class PeerRepair {
         if (rejection.reason() == RejectionReason.OVERLOADED) {
             backingOff = true;
             backoffUntil = shard.now() + settings.interval();
+            exchange.receiver().onThrottled(shard.now());
         } else if (exchange.receiver().isOpen()) {
             abandonStream(exchange);
         }

@@ -280,7 +280,7 @@ final class RepairExchange {
         if (phase != ExchangePhase.IDLE && now - sentAt > settings.timeout()) {
             phase = ExchangePhase.IDLE;
         }
-        if (receiver.isOpen() && now - receiver.progressAt() > settings.streamTimeout()) {
+        if (receiver.hasTimedOut(now, settings.streamTimeout())) {
             receiver.abandon();
         }
     }

@@ -18,7 +18,7 @@ public record RepairSettings(long interval, int batchBytes, long bytesPerSecond,
         return TIMEOUT_IN_INTERVALS * interval;
     }
 
-    /** Returns the nanoseconds without progress after which a stream is abandoned. */
+    /** Returns the nanoseconds after which a stream that neither advances nor is throttled is abandoned. */
     long streamTimeout() {
         return STREAM_TIMEOUT_IN_INTERVALS * interval;
     }

@@ -34,7 +34,7 @@ final class StreamReceiver {
     private byte[] upTo;
     private ReplicaMessage.StreamResponse page;
     private int mergedEntries;
-    private long progressAt;
+    private long timeoutStart;
     private long keys;
     private long bytes;
 
@@ -63,8 +63,18 @@ final class StreamReceiver {
         return upTo;
     }
 
-    long progressAt() {
-        return progressAt;
+    /** Returns true if the stream is open, and has neither advanced nor been throttled within the timeout. */
+    boolean hasTimedOut(long now, long timeout) {
+        return open && now - timeoutStart > timeout;
+    }
+
+    /**
+     * Restarts the timeout, because this node or the source has postponed the next page to limit its load. One large
+     * page can use up the rate limit for longer than the timeout. If that abandoned the stream, every new stream would
+     * end at the same page.
+     */
+    void onThrottled(long now) {
+        timeoutStart = now;
     }
 
     /** Returns the number of keys received so far. */
@@ -80,7 +90,7 @@ final class StreamReceiver {
     void begin(long now) {
         abandon();
         open = true;
-        progressAt = now;
+        timeoutStart = now;
     }
 
     /**
@@ -136,7 +146,7 @@ final class StreamReceiver {
 
     /** Merges the next keys of the page. Returns true if the page has more. */
     boolean step(ReplicaContext shard) {
-        progressAt = shard.now();
+        timeoutStart = shard.now();
         byte[] end = page.upTo();
         List<ReplicaMessage.KeyedRecord> entries = page.entries();
         boolean isLong = entries.size() - mergedEntries > MAX_KEYS_PER_STEP;

@@ -243,6 +243,66 @@ class StreamReceiverTest {
         assertConverged();
     }
 
+    @Test
+    void a_stream_waits_for_its_own_rate_limit_for_longer_than_the_timeout() {
+        fallBehindWithLargeFirstRecord();
+        receiver.inFlight = 1_000;
+        source.connect(receiver);
+        cluster.run(200);
+
+        assertThat(source.count(Counter.REPAIR_REFUSED)).isZero();
+        assertThat(receiver.count(Counter.STREAMS_RESTARTED)).isZero();
+        assertConverged();
+    }
+
+    @Test
+    void a_stream_waits_for_the_rate_limit_of_its_source_for_longer_than_the_timeout() {
+        fallBehindWithLargeFirstRecord();
+        source.inFlight = 1_000;
+        source.connect(receiver);
+        cluster.run(400);
+
+        assertThat(source.count(Counter.REPAIR_REFUSED)).isGreaterThan(30);
+        assertThat(receiver.count(Counter.STREAMS_RESTARTED)).isZero();
+        assertConverged();
+    }
+
+    @Test
+    void a_throttled_stream_is_abandoned_if_its_source_stays_away() {
+        fallBehindWithLargeFirstRecord();
+        receiver.inFlight = 1_000;
+        source.connect(receiver);
+        cluster.run(10);
+        assertThat(receiver.repair.status().get(0).streaming()).isTrue();
+        source.disconnect(receiver);
+        cluster.run(32);
+
+        assertThat(receiver.repair.status().get(0).streaming()).isFalse();
+    }
+
+    @Test
+    void a_stream_is_abandoned_if_its_source_is_connected_but_sends_no_page() {
+        cluster.batchBytes = 500;
+        fallBehind();
+        runUntilPages(10);
+        cluster.loses = item -> item.is(ReplicaMessage.StreamResponse.class);
+        cluster.run(40);
+
+        assertThat(receiver.count(Counter.STREAMS_RESTARTED)).isOne();
+    }
+
+    /** The first page of the stream uses up the rate limit of a busy lane for 64 intervals, about twice the timeout. */
+    private void fallBehindWithLargeFirstRecord() {
+        cluster.batchBytes = 500;
+        cluster.bytesPerSecond = 16_000;
+        fallBehind();
+        source.put(0, "a", "x".repeat(68_000));
+        for (int i = 0; i <= cluster.dotLogLimit; i++) {
+            source.put(0, "z" + i, "value");
+        }
+        cluster.run(3);
+    }
+
     private void assertConverged() {
         for (int partition = 0; partition < cluster.state.ring().partitions(); partition++) {
             Replica first = cluster.sides.get(0).replica(partition);
