@@ -73,7 +73,7 @@ public final class ClientProcess {
         try (WhorlClient client = Whorl.builder()
                 .clusterName("processes")
                 .contactPoints(arguments[1].split(","))
-                .requestTimeout(Duration.ofSeconds(10))
+                .requestTimeout(Duration.ofSeconds(30))
                 .connect()) {
             new ClientProcess(arguments[0], client).serve();
         }

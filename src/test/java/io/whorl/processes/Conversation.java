@@ -138,7 +138,7 @@ final class Conversation {
     private static String describeFailure(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         Outcome outcome = cause instanceof WhorlException known ? known.outcome() : Outcome.UNKNOWN;
-        return outcome + " " + cause.getClass().getSimpleName();
+        return outcome + " " + cause.toString().replace('\n', ' ');
     }
 
     /** Sends a line to the test. */

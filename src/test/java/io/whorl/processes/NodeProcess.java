@@ -3,6 +3,10 @@ package io.whorl.processes;
 import io.whorl.Tls;
 import io.whorl.Whorl;
 import io.whorl.WhorlBuilder;
+import io.whorl.api.Codec;
+import io.whorl.api.QuorumUnavailableException;
+import io.whorl.api.ReplicasFailedException;
+import io.whorl.api.RequestTimedOutException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,6 +52,7 @@ public final class NodeProcess {
             builder.tls(Boolean.getBoolean("whorl.test.plain") ? tls.acceptingPlain() : tls);
         }
         try (Whorl node = builder.start()) {
+            createBucket(node);
             LockOwner owner = new LockOwner(node);
             Runnable days =
                     () -> Conversation.send("days " + node.metrics().gauges().get("certificate_days_left"));
@@ -61,6 +66,21 @@ public final class NodeProcess {
                     "certificate",
                     days);
             new Conversation(List.of(node), commands).run();
+        }
+    }
+
+    /** Retries, because the first request of a cold JVM on a busy machine can take longer than a short timeout. */
+    private static void createBucket(Whorl node) {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        while (true) {
+            try {
+                node.bucket(Conversation.BUCKET, Codec.utf8(), Codec.utf8());
+                return;
+            } catch (RequestTimedOutException | QuorumUnavailableException | ReplicasFailedException e) {
+                if (System.nanoTime() - deadline > 0) {
+                    throw e;
+                }
+            }
         }
     }
 }

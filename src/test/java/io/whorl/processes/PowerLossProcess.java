@@ -12,6 +12,7 @@ import io.whorl.internal.NodeMemory;
 import io.whorl.internal.node.EmbeddedNode;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -67,6 +68,7 @@ public final class PowerLossProcess {
                 .with(NodeOptions.FOUNDING_NODES, addresses.size())
                 .with(NodeOptions.PARTITIONS, PARTITIONS)
                 .with(HostOptions.DATA_DIRECTORY, directory)
+                .with(HostOptions.REQUEST_TIMEOUT, Duration.ofMinutes(1))
                 .with(HostOptions.LANES, 1)
                 .with(HostOptions.MEMORY, new NodeMemory(4 * bufferBytes, 1));
     }

@@ -3,6 +3,7 @@ package io.whorl.processes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -35,6 +36,7 @@ final class ProcessCluster implements RequestTargets, AutoCloseable {
     private final String[] classPaths;
     private final AtomicReferenceArray<ChildProcess> serving;
     private final List<Path> logs = new ArrayList<>();
+    private Duration requestTimeout;
     private boolean keepsLogs;
     private boolean direct;
 
@@ -72,10 +74,12 @@ final class ProcessCluster implements RequestTargets, AutoCloseable {
         classPaths[node] = classPath;
     }
 
-    /**
-     * Makes processes started from now on log to files at INFO level, and use a request timeout that is long enough for
-     * a busy machine.
-     */
+    /** Sets the request timeout of the processes that are started from now on. The default is two seconds. */
+    void setRequestTimeout(Duration timeout) {
+        requestTimeout = timeout;
+    }
+
+    /** Makes processes started from now on log to files at INFO level. */
     void keepLogs() {
         keepsLogs = true;
     }
@@ -138,10 +142,11 @@ final class ProcessCluster implements RequestTargets, AutoCloseable {
         if (keepsLogs) {
             Path log = directory.resolve("log-" + logs.size());
             logs.add(log);
-            jvmOptions.addAll(List.of(
-                    "-Dorg.slf4j.simpleLogger.logFile=" + log,
-                    "-Dorg.slf4j.simpleLogger.log.io.whorl=info",
-                    "-Dwhorl.test.timeout=30"));
+            jvmOptions.addAll(
+                    List.of("-Dorg.slf4j.simpleLogger.logFile=" + log, "-Dorg.slf4j.simpleLogger.log.io.whorl=info"));
+        }
+        if (requestTimeout != null) {
+            jvmOptions.add("-Dwhorl.test.timeout=" + requestTimeout.toSeconds());
         }
         processes[node] = ChildProcess.start(
                 jvmOptions, classPaths[node], NodeProcess.class.getName(), arguments.toArray(String[]::new));

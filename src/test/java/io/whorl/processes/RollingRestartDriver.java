@@ -1,6 +1,7 @@
 package io.whorl.processes;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -14,7 +15,14 @@ final class RollingRestartDriver implements AutoCloseable {
     private static final int CALLERS = 4;
     private static final int KEYS = 200;
     private static final int PROGRESS_REQUESTS = 300;
-    private static final int RESPONSE_TIMEOUT_SECONDS = 120;
+
+    /**
+     * An update that loses a race gives up unless three times the duration of its slowest write remains. So a stall of
+     * a quarter of this timeout can fail it.
+     */
+    private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(4);
+
+    private static final int RESPONSE_TIMEOUT_SECONDS = 300;
 
     private final ProcessCluster cluster;
     private final List<List<ProcessCaller>> callersByNode = new ArrayList<>();
@@ -24,6 +32,7 @@ final class RollingRestartDriver implements AutoCloseable {
 
     RollingRestartDriver(ProcessCluster cluster) {
         this.cluster = cluster;
+        cluster.setRequestTimeout(REQUEST_TIMEOUT);
     }
 
     /**
