@@ -8,8 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.SplittableRandom;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -23,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 class EncryptedProcessesTest {
 
     private static final int NODES = 3;
-    private static final int PAUSE_MILLIS = 4_500;
 
     @TempDir
     Path directory;
@@ -64,32 +61,6 @@ class EncryptedProcessesTest {
             assertThat(load.stopAndGetFailures()).isEmpty();
             cluster.awaitEqualReplicas(NODES, 120);
             assertThat(cluster.logLines()).noneMatch(line -> line.contains(" ERROR "));
-
-            assertThat(firstPutAfterSlowHandshakes(cluster)).startsWith("ok");
-        }
-    }
-
-    /** Starts a node while the others are paused for a few seconds, and sends it a put as soon as it is ready. */
-    private static String firstPutAfterSlowHandshakes(ProcessCluster cluster) throws Exception {
-        cluster.close(0);
-        cluster.pause(1);
-        cluster.pause(2);
-        cluster.start(0);
-        FutureTask<Void> resume = new FutureTask<>(() -> {
-            cluster.resume(1);
-            cluster.resume(2);
-            return null;
-        });
-        CompletableFuture.delayedExecutor(PAUSE_MILLIS, TimeUnit.MILLISECONDS).execute(resume);
-        try {
-            cluster.awaitServing(0);
-            return cluster.serving(0)
-                    .orElseThrow()
-                    .request("put", "first", "value", "-")
-                    .get()
-                    .orElseThrow();
-        } finally {
-            resume.get();
         }
     }
 }

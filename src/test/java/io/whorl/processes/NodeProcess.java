@@ -1,5 +1,6 @@
 package io.whorl.processes;
 
+import io.whorl.ClusterMember;
 import io.whorl.Tls;
 import io.whorl.Whorl;
 import io.whorl.WhorlBuilder;
@@ -59,6 +60,9 @@ public final class NodeProcess {
             Map<String, Runnable> commands = Map.of(
                     "settle",
                     () -> node.awaitNextMayStop(TIMEOUT),
+                    "connections",
+                    () -> Conversation.send(
+                            "connected " + node.members().stream().allMatch(ClusterMember::reachable)),
                     "acquire",
                     owner::acquire,
                     "use",

@@ -125,6 +125,18 @@ final class ProcessCluster implements RequestTargets, AutoCloseable {
         processes[node].expect("did settle", START_TIMEOUT_SECONDS);
     }
 
+    /** Waits until a node can reach every member. */
+    void awaitConnected(int node) {
+        Awaitility.await("node " + node + " reaches every member")
+                .atMost(START_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .until(() -> {
+                    processes[node].send("connections");
+                    return processes[node]
+                            .expect("connected ", START_TIMEOUT_SECONDS)
+                            .endsWith("true");
+                });
+    }
+
     /** Starts a node's process, without waiting until the node is ready. */
     void start(int node) throws IOException {
         List<String> arguments = new ArrayList<>(List.of(

@@ -82,6 +82,8 @@ final class RollingRestartDriver implements AutoCloseable {
     }
 
     private List<ProcessCaller> startCallers(int node) {
+        // A node stops waiting for its peers after some seconds, and a cold JVM's TLS handshakes can take longer.
+        cluster.awaitConnected(node);
         List<ProcessCaller> nodeCallers = new ArrayList<>();
         for (int i = 0; i < CALLERS; i++) {
             nodeCallers.add(new ProcessCaller(i, cluster.serving(node).orElseThrow()));

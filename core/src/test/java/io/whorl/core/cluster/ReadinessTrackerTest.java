@@ -39,6 +39,18 @@ class ReadinessTrackerTest {
     }
 
     @Test
+    void a_node_with_a_majority_waits_for_tls_handshakes_in_progress() {
+        world.isolate(nodes.get(1));
+        restarted.slowTls = true;
+        restart(true);
+        assertThat(restarted.ready).isFalse();
+
+        world.heal();
+        world.run(2_000);
+        assertThat(restarted.ready).isTrue();
+    }
+
+    @Test
     void a_node_whose_connection_attempts_have_failed_does_not_wait() {
         world.isolate(restarted);
         restart(false);

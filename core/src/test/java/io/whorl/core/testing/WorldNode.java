@@ -78,6 +78,9 @@ public final class WorldNode implements NodeListener {
     /** If true, the transport reports that its attempts to connect are still in progress. */
     public boolean slowHandshakes;
 
+    /** If true, the transport reports that its TLS handshakes are still in progress. */
+    public boolean slowTls;
+
     public boolean ready;
     public String startFailure;
     public final List<NodeEvent> events = new ArrayList<>();
@@ -375,6 +378,11 @@ public final class WorldNode implements NodeListener {
         @Override
         public boolean isConnecting(NodeId peer) {
             return slowHandshakes;
+        }
+
+        @Override
+        public boolean isEstablishingTls(NodeId peer) {
+            return slowTls;
         }
 
         @Override

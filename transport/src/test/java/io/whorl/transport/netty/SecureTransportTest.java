@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.whorl.core.ring.Address;
+import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Transport;
 import io.whorl.core.spi.TransportCounters;
 import io.whorl.transport.RawPeer;
@@ -14,6 +15,8 @@ import io.whorl.transport.TransportOptions;
 import io.whorl.transport.tls.TestAuthority;
 import io.whorl.transport.tls.TestAuthority.CertificateRequest;
 import io.whorl.transport.tls.TlsSettings;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -89,6 +92,19 @@ class SecureTransportTest extends TransportContract {
                 && counters(b.transport()).rejections() > 0);
         assertThat(a.links()).isEmpty();
         assertThat(b.links()).isEmpty();
+    }
+
+    @Test
+    void reports_a_handshake_with_a_silent_peer_as_in_progress() throws Exception {
+        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
+            Transport transport = nodeWith(Optional.of(settings(sharedPem)), 1).transport();
+            NodeId peer = new NodeId(2);
+            assertThat(transport.isEstablishingTls(peer)).isFalse();
+
+            transport.addPeer(peer, new Address("127.0.0.1", silent.getLocalPort()));
+
+            await().until(() -> transport.isEstablishingTls(peer));
+        }
     }
 
     @Test
