@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 
 /** The aggregated results of a {@link Campaign}. */
 final class CampaignSummary {
@@ -78,6 +79,9 @@ final class CampaignSummary {
                 simulationCount,
                 count(result -> !result.isMostlyAcknowledged()),
                 runsMissingEachFault()));
+        if (count(CampaignSummary::isScenario) > 0) {
+            lines.add("meaningful runs by scenario: " + meaningfulRunsByScenario());
+        }
         lines.add("faults: " + faultCounts());
         lines.add(format(
                 "excused: %.2f %% of the runs lost acknowledged writes because enough disks failed (%d writes);"
@@ -101,9 +105,34 @@ final class CampaignSummary {
             lines.add("found by: " + failuresByChecker());
         }
         lines.add(format(
-                "simulation: %d seeds, %.1f cluster-hours, %d violations",
-                simulationCount, clusterHours(), violations()));
+                "simulation: %d seeds, %.1f cluster-hours, %d violations", seedCount(), clusterHours(), violations()));
         return String.join(System.lineSeparator(), lines);
+    }
+
+    /** Returns the number of seeds. A seed may have several runs. */
+    private long seedCount() {
+        long incomplete = simulationCount - results.size();
+        return incomplete
+                + results.values().stream()
+                        .mapToLong(SimulationResult::seed)
+                        .distinct()
+                        .count();
+    }
+
+    private static boolean isScenario(SimulationResult result) {
+        return result.simulation().scenario().isPresent();
+    }
+
+    private Map<String, String> meaningfulRunsByScenario() {
+        return results.values().stream()
+                .collect(Collectors.groupingBy(
+                        result -> result.simulation().scenario().orElse("protocol"),
+                        TreeMap::new,
+                        Collectors.collectingAndThen(
+                                Collectors.toList(),
+                                runs -> runs.stream()
+                                                .filter(SimulationResult::counts)
+                                                .count() + " of " + runs.size())));
     }
 
     private static String format(String text, Object... values) {

@@ -1,7 +1,7 @@
 package io.whorl.testkit.simulation;
 
 /**
- * The properties that the simulator checks. Each belongs to one of Whorl's guarantees, P1 to P9. A violation names the
+ * The properties that the simulator checks. Most belong to one of Whorl's guarantees, P1 to P9. A violation names the
  * checker that found it.
  */
 public enum Checker {
@@ -82,7 +82,15 @@ public enum Checker {
     /** P4: a follower's map or a near cache differs from its bucket after the cluster has settled. */
     FOLLOWER_DIVERGED("P4"),
     /** P3: a follower receives an older state of a key than before, without an announcement. */
-    FOLLOWER_WENT_BACK("P3");
+    FOLLOWER_WENT_BACK("P3"),
+    /** P2: a handle, stream, view or mirror reaches a bucket or cluster other than the one for which it was made. */
+    WRONG_BUCKET("P2"),
+    /** P5: a lock has two owners, its tokens do not rise, or it stays taken without an owner. */
+    UNSAFE_LOCK("P5"),
+    /** A caller, a final check or one of Whorl's threads threw something that it did not handle. */
+    CALLER_FAILED("callers"),
+    /** A thread waits outside the simulator, or never waits, so that simulated time cannot advance. */
+    THREAD_STUCK("callers");
 
     private final String promise;
 
@@ -90,7 +98,7 @@ public enum Checker {
         this.promise = promise;
     }
 
-    /** Returns the guarantee that this checker verifies, "P1" to "P9". */
+    /** Returns the guarantee that this checker verifies, "P1" to "P9", or "callers" for the callers' own code. */
     public String promise() {
         return promise;
     }

@@ -61,6 +61,15 @@ public final class Faults {
                 .toArray(FaultClass[]::new));
     }
 
+    /** Rejects a named fault class that callers cannot have. */
+    void requireNoneOf(Set<FaultClass> unsupported) {
+        List<FaultClass> named = classes.stream().filter(unsupported::contains).toList();
+        if (!named.isEmpty()) {
+            throw new IllegalArgumentException("the faults " + named + " can destroy acknowledged writes, which a"
+                    + " simulation with callers never does; leave out " + unsupported);
+        }
+    }
+
     /** Returns the fault classes that are enabled for the seed. */
     Set<FaultClass> enabledClasses(SplitMixRandom random) {
         Set<FaultClass> enabled = EnumSet.noneOf(FaultClass.class);

@@ -13,6 +13,7 @@ import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 
@@ -33,12 +34,23 @@ final class PlantedBugCatalog {
      * @param checkers the checkers that may catch the bug
      * @param seed the first of a short range of simulator seeds that catches the bug; empty if the simulator has not
      *     caught it
+     * @param scenario the scenario to which that seed belongs; empty for the protocol's own run
      * @param explorationSeed the first of a range of register exploration seeds that catches the bug; empty if the
      *     exploration has not caught it
      * @param seedsNeeded the number of seeds that each search needed, in ascending order
      */
     record CatalogEntry(
-            Set<Checker> checkers, OptionalLong seed, OptionalLong explorationSeed, List<Integer> seedsNeeded) {
+            Set<Checker> checkers,
+            OptionalLong seed,
+            Optional<String> scenario,
+            OptionalLong explorationSeed,
+            List<Integer> seedsNeeded) {
+        /** Returns the kind of simulation that catches the bug, with the given seed and without the bug. */
+        Simulation simulation(long otherSeed) {
+            Simulation simulation = Simulation.seed(otherSeed);
+            return scenario.map(simulation::scenario).orElse(simulation);
+        }
+
         boolean hasSeed() {
             return seed.isPresent() || explorationSeed.isPresent();
         }
@@ -60,7 +72,11 @@ final class PlantedBugCatalog {
                 entries.put(
                         PlantedBug.valueOf(fields[0]),
                         new CatalogEntry(
-                                EnumSet.noneOf(Checker.class), OptionalLong.empty(), OptionalLong.empty(), List.of()));
+                                EnumSet.noneOf(Checker.class),
+                                OptionalLong.empty(),
+                                Optional.empty(),
+                                OptionalLong.empty(),
+                                List.of()));
                 continue;
             }
             if (fields.length != FIELD_COUNT) {
@@ -73,6 +89,7 @@ final class PlantedBugCatalog {
                 // A read that misses a write may return the value that the write replaced.
                 checkers.add(Checker.NOT_REPLACED);
             }
+            int colon = fields[1].indexOf(':');
             boolean isExplorationSeed = fields[1].startsWith(EXPLORATION_PREFIX);
             List<Integer> seedsNeeded = Arrays.stream(fields[3].split(","))
                     .map(Integer::valueOf)
@@ -82,7 +99,8 @@ final class PlantedBugCatalog {
                     PlantedBug.valueOf(fields[0]),
                     new CatalogEntry(
                             checkers,
-                            !isExplorationSeed ? seed(fields[1]) : OptionalLong.empty(),
+                            !isExplorationSeed ? seed(fields[1].substring(colon + 1)) : OptionalLong.empty(),
+                            colon < 0 ? Optional.empty() : Optional.of(fields[1].substring(0, colon)),
                             isExplorationSeed
                                     ? seed(fields[1].substring(EXPLORATION_PREFIX.length()))
                                     : OptionalLong.empty(),

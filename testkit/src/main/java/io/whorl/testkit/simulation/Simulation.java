@@ -1,10 +1,21 @@
 package io.whorl.testkit.simulation;
 
+import io.whorl.BucketOperations;
 import io.whorl.core.bugs.PlantedBug;
+import io.whorl.testkit.simulation.ApplicationScenario.CallerGroup;
+import io.whorl.testkit.simulation.product.RunOutcome;
+import io.whorl.testkit.simulation.product.RunSettings;
+import io.whorl.testkit.simulation.product.Scenario;
+import io.whorl.testkit.simulation.product.SimulatedCluster;
+import io.whorl.testkit.simulation.product.World;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 
 /**
  * A deterministic simulation of a cluster: production nodes that run on simulated time, network and disks. The seed
@@ -18,10 +29,14 @@ import java.util.OptionalInt;
  * waits until the cluster has settled, but no longer than the configuration should need, and checks every guarantee.
  * Finally it restarts all nodes from their disks and checks again.
  *
+ * <p>With {@link #callers}, the simulation runs an application's own blocking code on the real nodes and clients instead.
+ *
  * <p>Instances are immutable. A simulation can be run any number of times, on any thread, and concurrently with others.
  */
 public final class Simulation {
     private static final Duration DEFAULT_DURATION = Duration.ofMinutes(3);
+    private static final Duration SCENARIO_DURATION = Duration.ofMinutes(1);
+    private static final int MAX_CALLERS = 16;
 
     private final long seed;
     private final OptionalInt nodes;
@@ -29,6 +44,9 @@ public final class Simulation {
     private final Faults faults;
     private final Duration duration;
     private final Optional<PlantedBug> bug;
+    private final ApplicationScenario application;
+    /** The name of the built-in scenario that runs instead of the workload, if any. */
+    private final Optional<String> scenario;
 
     private Simulation(
             long seed,
@@ -36,13 +54,21 @@ public final class Simulation {
             Optional<Workload> workload,
             Faults faults,
             Duration duration,
-            Optional<PlantedBug> bug) {
+            Optional<PlantedBug> bug,
+            ApplicationScenario application,
+            Optional<String> scenario) {
+        if (workload.isPresent() && !application.equals(ApplicationScenario.EMPTY)) {
+            throw new IllegalStateException(
+                    "a simulation runs either a workload or callers, but both were given; use two simulations");
+        }
         this.seed = seed;
         this.nodes = nodes;
         this.workload = workload;
         this.faults = faults;
         this.duration = duration;
         this.bug = bug;
+        this.application = application;
+        this.scenario = scenario;
     }
 
     /**
@@ -51,7 +77,14 @@ public final class Simulation {
      */
     public static Simulation seed(long seed) {
         return new Simulation(
-                seed, OptionalInt.empty(), Optional.empty(), Faults.swarm(), DEFAULT_DURATION, Optional.empty());
+                seed,
+                OptionalInt.empty(),
+                Optional.empty(),
+                Faults.swarm(),
+                DEFAULT_DURATION,
+                Optional.empty(),
+                ApplicationScenario.EMPTY,
+                Optional.empty());
     }
 
     /**
@@ -63,22 +96,87 @@ public final class Simulation {
         if (count < 1 || count > 16) {
             throw new IllegalArgumentException("a simulation must have 1 to 16 nodes, but the count was " + count);
         }
-        return new Simulation(seed, OptionalInt.of(count), workload, faults, duration, bug);
+        return new Simulation(seed, OptionalInt.of(count), workload, faults, duration, bug, application, scenario);
     }
 
     /** Returns a copy whose clients run the given workload. */
     public Simulation workload(Workload newWorkload) {
-        return new Simulation(seed, nodes, Optional.of(newWorkload), faults, duration, bug);
+        return new Simulation(seed, nodes, Optional.of(newWorkload), faults, duration, bug, application, scenario);
+    }
+
+    /**
+     * Returns a copy that runs the application's own code instead of a workload. Each caller is a thread, either in the
+     * process of a node or with a client on a machine of its own. It calls the function again and again, with a short
+     * pause in between, until the faults have ended. Further calls of this method add further callers.
+     *
+     * <p>A caller dies with its process, in the middle of the function and without running {@code finally} blocks. It
+     * starts anew when the process has restarted. A {@link io.whorl.api.WhorlException} that the function throws counts as
+     * a failed request. Any other throwable fails the run.
+     *
+     * <p>The callers take turns, and change only while one of them waits in a blocking call of Whorl. They can therefore
+     * share ordinary collections. The function must take its random numbers from the generator, and must not read a real
+     * clock; otherwise the seed does not determine the run. It must not start threads or wait in any other way, for
+     * example in {@link Thread#sleep(long)} or {@link java.util.concurrent.Future#get()}; that fails the run.
+     *
+     * <p>No fault destroys an acknowledged write, so {@link Faults#swarm()} leaves out the classes that destroy disks or
+     * drop buckets.
+     *
+     * @throws IllegalArgumentException if the simulation would not have 1 to 16 callers
+     * @throws IllegalStateException if the simulation has a {@linkplain #workload workload}
+     */
+    public Simulation callers(int count, BiConsumer<BucketOperations, RandomGenerator> call) {
+        if (count < 1 || count > MAX_CALLERS - application.callerCount()) {
+            throw new IllegalArgumentException("a simulation must have 1 to " + MAX_CALLERS + " callers in all, but "
+                    + count + " were added to " + application.callerCount());
+        }
+        return with(application.withCallers(new CallerGroup(count, Objects.requireNonNull(call, "call"))));
+    }
+
+    /**
+     * Returns a copy that runs the given code on a node before the {@linkplain #callers callers} and the faults start, for
+     * example to create buckets and initial values. Anything that it throws fails the run.
+     *
+     * @throws IllegalStateException if the simulation has a {@linkplain #workload workload}
+     */
+    public Simulation setUp(Consumer<BucketOperations> setUp) {
+        return with(application.withSetUp(Objects.requireNonNull(setUp, "setUp")));
+    }
+
+    /**
+     * Returns a copy that runs the given check on a node once the faults have ended, the {@linkplain #callers callers}
+     * have returned, and the replicas have converged. Anything that it throws fails the run.
+     *
+     * @throws IllegalStateException if the simulation has a {@linkplain #workload workload}
+     */
+    public Simulation finallyCheck(Consumer<BucketOperations> check) {
+        return with(application.withFinalCheck(Objects.requireNonNull(check, "check")));
+    }
+
+    private Simulation with(ApplicationScenario newApplication) {
+        return new Simulation(seed, nodes, workload, faults, duration, bug, newApplication, scenario);
+    }
+
+    /** Returns a copy that runs the built-in {@link Scenario} with the given name, for the default time of a scenario. */
+    Simulation scenario(String name) {
+        return new Simulation(seed, nodes, workload, faults, SCENARIO_DURATION, bug, application, Optional.of(name));
     }
 
     /** Returns a copy that injects the given faults. */
     public Simulation faults(Faults newFaults) {
-        return new Simulation(seed, nodes, workload, Objects.requireNonNull(newFaults, "faults"), duration, bug);
+        return new Simulation(
+                seed,
+                nodes,
+                workload,
+                Objects.requireNonNull(newFaults, "faults"),
+                duration,
+                bug,
+                application,
+                scenario);
     }
 
     /** Returns a copy with a protocol bug planted in every node, to verify that the checkers catch it. */
     public Simulation plantedBug(PlantedBug plantedBug) {
-        return new Simulation(seed, nodes, workload, faults, duration, Optional.of(plantedBug));
+        return new Simulation(seed, nodes, workload, faults, duration, Optional.of(plantedBug), application, scenario);
     }
 
     /**
@@ -91,17 +189,54 @@ public final class Simulation {
             throw new IllegalArgumentException(
                     "a simulation must last 1 second to 24 hours, but the length was " + length);
         }
-        return new Simulation(seed, nodes, workload, faults, length, bug);
+        return new Simulation(seed, nodes, workload, faults, length, bug, application, scenario);
     }
 
-    /** Runs the simulation on the calling thread, with a fault phase of the given length. */
+    /** Like {@link #run()}, with a fault phase of the given length. */
     public SimulationResult run(Duration length) {
         return lasting(length).run();
     }
 
-    /** Runs the simulation on the calling thread. */
+    /**
+     * Runs the simulation, and returns when it has ended.
+     *
+     * @throws IllegalArgumentException if the simulation has callers, and its faults name a class that destroys disks or
+     *     drops buckets
+     */
     public SimulationResult run() {
-        return new SimulationRun(this).run();
+        if (hasApplication()) {
+            faults.requireNoneOf(SimulatedCluster.DESTRUCTIVE_FAULTS);
+            return run(application);
+        }
+        return scenario.map(Scenario::named).map(this::run).orElseGet(() -> new SimulationRun(this).run());
+    }
+
+    private SimulationResult run(Scenario script) {
+        RunOutcome outcome = World.run(new RunSettings(seed, nodes, faults::enabledClasses, duration, bug), script);
+        return new SimulationResult(
+                seed,
+                this,
+                outcome.options(),
+                outcome.violations(),
+                outcome.traceHash(),
+                outcome.simulatedNanos(),
+                outcome.requests(),
+                outcome.acknowledged(),
+                0,
+                0,
+                0,
+                outcome.fired(),
+                outcome.probes(),
+                List.of());
+    }
+
+    private boolean hasApplication() {
+        return !application.equals(ApplicationScenario.EMPTY);
+    }
+
+    /** Returns the name of the built-in scenario, or empty if the simulation runs none. */
+    Optional<String> scenario() {
+        return scenario;
     }
 
     long seed() {
@@ -129,10 +264,14 @@ public final class Simulation {
         return bug;
     }
 
-    /** Returns the command that replays this simulation from the project's root directory. */
+    /** Returns how to replay this simulation: the command for the project's root directory, or the call for callers. */
     String command() {
+        if (hasApplication()) {
+            return "run the same code with Simulation.seed(" + seed + (seed == (int) seed ? ")" : "L)");
+        }
         StringBuilder command = new StringBuilder("mvn -q -Psimulate -Dseed=" + seed);
-        if (!duration.equals(DEFAULT_DURATION)) {
+        scenario.ifPresent(name -> command.append(" -Dscenario=").append(name));
+        if (!duration.equals(scenario.isPresent() ? SCENARIO_DURATION : DEFAULT_DURATION)) {
             command.append(" -Dminutes=").append(duration.toMillis() / 60_000.0);
         }
         if (!faults.equals(Faults.swarm())) {

@@ -1,6 +1,7 @@
 package io.whorl.testkit.simulation;
 
 import io.whorl.core.bugs.PlantedBug;
+import io.whorl.testkit.simulation.product.Scenario;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +17,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  * <ul>
  *   <li>{@code seed}: runs only this seed, and prints more detail.
  *   <li>{@code first}: the first seed; the default is 1.
- *   <li>{@code minutes}: the length of the fault phase; the default is 3.
+ *   <li>{@code scenario}: runs only this {@link Scenario}, or only the {@code protocol}. By default, each of many seeds
+ *       runs the protocol and one scenario, and a single seed runs the protocol.
+ *   <li>{@code minutes}: the length of the fault phase; the default is 3, or 1 for a scenario.
  *   <li>{@code faults}: the fault classes, in the format of {@link Faults#parse}.
  *   <li>{@code bug}: a bug to plant.
  *   <li>{@code shrink}: how many failing seeds are shrunk; the default is 3.
@@ -26,6 +29,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * <p>The exit code is 1 if a guarantee was violated.
  */
 public final class SimulationMain {
+    private static final String PROTOCOL = "protocol";
 
     private SimulationMain() {}
 
@@ -34,12 +38,12 @@ public final class SimulationMain {
         String singleSeed = option("seed");
         List<Simulation> simulations = new ArrayList<>();
         if (singleSeed != null) {
-            simulations.add(simulationFor(Long.parseLong(singleSeed)));
+            simulations.add(simulationFor(Long.parseLong(singleSeed), option("scenario")));
         } else {
             int seeds = arguments.length == 0 ? 200 : Integer.parseInt(arguments[0]);
             long first = Long.getLong("first", 1);
             for (long seed = first; seed < first + seeds; seed++) {
-                simulations.add(simulationFor(seed));
+                simulations.addAll(simulationsFor(seed));
             }
         }
         AtomicInteger failures = new AtomicInteger();
@@ -72,8 +76,26 @@ public final class SimulationMain {
         return value.isEmpty() ? null : value;
     }
 
-    private static Simulation simulationFor(long seed) {
+    /** Returns the named scenario, or else the protocol's run and the scenario whose turn it is. */
+    private static List<Simulation> simulationsFor(long seed) {
+        String named = option("scenario");
+        if (named != null) {
+            return List.of(simulationFor(seed, named));
+        }
+        List<Scenario> scenarios = Scenario.all();
+        if (scenarios.isEmpty()) {
+            return List.of(simulationFor(seed, null));
+        }
+        String inTurn = scenarios.get(Math.floorMod(seed, scenarios.size())).name();
+        return List.of(simulationFor(seed, null), simulationFor(seed, inTurn));
+    }
+
+    /** @param scenario the name of a scenario; null or {@link #PROTOCOL} for the protocol's own run */
+    private static Simulation simulationFor(long seed, String scenario) {
         Simulation simulation = Simulation.seed(seed);
+        if (scenario != null && !scenario.equals(PROTOCOL)) {
+            simulation = simulation.scenario(Scenario.named(scenario).name());
+        }
         String minutes = option("minutes");
         if (minutes != null) {
             simulation = simulation.lasting(Duration.ofMillis(Math.round(Double.parseDouble(minutes) * 60_000)));

@@ -25,6 +25,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The cluster and the load of one simulation, drawn from its seed. Durations are in nanoseconds.
@@ -96,6 +97,8 @@ public record SimulationOptions(
     private static final List<Long> LATENCIES =
             List.of(800 * Kernel.MICRO, 800 * Kernel.MICRO, 5 * Kernel.MILLI, 80 * Kernel.MILLI);
 
+    private static final List<Long> CALLER_LATENCIES = List.of(800 * Kernel.MICRO, 5 * Kernel.MILLI, 20 * Kernel.MILLI);
+
     private static final List<Double> LONG_OUTAGE_FRACTIONS = List.of(0.1, 0.3, 0.3, 0.9);
 
     /**
@@ -149,6 +152,39 @@ public record SimulationOptions(
                 1 + random.below(6));
     }
 
+    /**
+     * Draws the options of a cluster whose callers create their own buckets and load. Its limits are those of production,
+     * because the amount of data is unknown.
+     */
+    public static SimulationOptions drawForCallers(SplitMixRandom random, OptionalInt nodes) {
+        int drawnNodes = 3 + random.below(3);
+        return new SimulationOptions(
+                nodes.orElse(drawnNodes),
+                1 << random.below(2),
+                2 << random.below(3),
+                List.of(),
+                0,
+                0,
+                random.pick(CALLER_LATENCIES),
+                0,
+                0,
+                random.between(500, 1_500) * Kernel.MILLI,
+                random.between(500, 1_500) * Kernel.MILLI,
+                random.between(50, 300) * Kernel.MILLI,
+                1_000_000,
+                256 << 10,
+                32L << 20,
+                64L << 20,
+                0,
+                0,
+                0.1,
+                random.chance(0.3) ? 3 : 0,
+                16,
+                random.between(5, 30) * Kernel.SECOND,
+                random.between(1_000, 3_000) * Kernel.MILLI,
+                1 + random.below(6));
+    }
+
     private static BucketOptions withPartitionKeys(BucketOptions bucket) {
         return new BucketOptions(
                 bucket.replicas(),
@@ -196,11 +232,18 @@ public record SimulationOptions(
     /**
      * Returns the configuration of a node that joins an existing cluster and never bootstraps one.
      *
-     * @param contactPoints the addresses at which the node looks for the cluster
+     * @param contactPoints the hosts at which the node looks for the cluster, in addition to the bootstrap node
      * @param replaces the member that the node replaces, if any
      */
-    Config joiningConfig(int index, Optional<PlantedBug> bug, List<Address> contactPoints, Optional<NodeId> replaces) {
-        return config(index, bug, contactPoints)
+    public Config joiningConfig(
+            int index, Optional<PlantedBug> bug, List<SimulatedHost> contactPoints, Optional<NodeId> replaces) {
+        // Every list of contact points starts with the bootstrap node, as the manual advises.
+        List<Address> addresses = Stream.concat(
+                        Stream.of(SimulatedHost.address(0)),
+                        contactPoints.stream().map(SimulatedHost::address))
+                .distinct()
+                .toList();
+        return config(index, bug, addresses)
                 .with(NodeOptions.FOUNDING_NODES, UNREACHABLE_NODE_COUNT)
                 .withIfPresent(NodeOptions.REPLACES, replaces);
     }
@@ -229,7 +272,7 @@ public record SimulationOptions(
     }
 
     /** Returns the fault classes that cannot occur in this cluster, because it is too small or has no zones. */
-    Set<FaultClass> impossibleFaults() {
+    public Set<FaultClass> impossibleFaults() {
         Set<FaultClass> impossible = EnumSet.noneOf(FaultClass.class);
         if (spareNodes() == 0) {
             impossible.add(FaultClass.LOST_DISK);
@@ -274,7 +317,7 @@ public record SimulationOptions(
      * response, including those that were retried because the peer did not know the bucket yet, and every node has
      * looked for actors to retire.
      */
-    long quietNanos() {
+    public long quietNanos() {
         long retryDelay = RESPONSE_TIMEOUT_ROUNDS * repairInterval;
         return Math.max(retryDelay + roundNanos(), 3 * retirementInterval + 16 * latency + Kernel.SECOND);
     }

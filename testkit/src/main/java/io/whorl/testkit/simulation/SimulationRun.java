@@ -5,7 +5,6 @@ import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.config.Config;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
-import io.whorl.core.ring.Address;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.NodeId;
@@ -23,6 +22,7 @@ import io.whorl.testkit.simulation.clients.ResizeReadClient;
 import io.whorl.testkit.simulation.clients.ScanningClients;
 import io.whorl.testkit.simulation.clients.SimulatedClients;
 import io.whorl.testkit.simulation.faults.FaultInjector;
+import io.whorl.testkit.simulation.faults.LossPolicy;
 import io.whorl.testkit.simulation.faults.MemberFaults;
 import io.whorl.testkit.simulation.faults.RollingUpgrade;
 import io.whorl.testkit.simulation.world.HostRegistry;
@@ -124,10 +124,11 @@ final class SimulationRun {
                 PlantedBugs.of(simulation.plantedBug()),
                 random.fork("following"));
         this.registerClients = new RegisterClients(kernel, options, hostRegistry, violations, random.fork("registers"));
+        LossPolicy losses = LossPolicy.of(history);
         MemberFaults memberFaults =
-                new MemberFaults(kernel, hostRegistry, history, options, buckets, this::joiningConfig);
+                new MemberFaults(kernel, hostRegistry, losses, options, buckets, this::joiningConfig);
         this.injector =
-                new FaultInjector(kernel, network, hostRegistry, history, enabled, options, memberFaults, faultRandom);
+                new FaultInjector(kernel, network, hostRegistry, losses, enabled, options, memberFaults, faultRandom);
         this.convergence = new ConvergencePhase(
                 kernel,
                 network,
@@ -193,14 +194,7 @@ final class SimulationRun {
     }
 
     private Config joiningConfig(int index, List<SimulatedHost> contactPoints, Optional<NodeId> replaces) {
-        List<Address> addresses = new ArrayList<>();
-        // Every list of contact points starts with the bootstrap node, as the manual advises.
-        addresses.add(SimulatedHost.address(0));
-        contactPoints.stream()
-                .map(SimulatedHost::address)
-                .filter(address -> !addresses.contains(address))
-                .forEach(addresses::add);
-        return options.joiningConfig(index, simulation.plantedBug(), addresses, replaces);
+        return options.joiningConfig(index, simulation.plantedBug(), contactPoints, replaces);
     }
 
     SimulationResult run() {

@@ -1,5 +1,6 @@
 package io.whorl.internal.platform;
 
+import java.lang.ref.WeakReference;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -49,8 +50,20 @@ public interface Platform {
     /** Returns an id that no other process has. */
     UUID randomUuid();
 
+    /** Returns a random number other than 0 that identifies this process. */
+    long processId();
+
     /** See {@link Runtime#availableProcessors}. */
     int availableProcessors();
+
+    /** See {@link Runtime#maxMemory}. A constant in the simulator. */
+    long maxHeapBytes();
+
+    /** Returns the size of the objects on the heap, including garbage. Zero in the simulator. */
+    long usedHeapBytes();
+
+    /** Creates a weak reference. In the simulator it is never cleared, so no run depends on the garbage collector. */
+    <T> WeakReference<T> newWeakReference(T referent);
 
     /** Creates a thread, which the caller names and starts. It may be interrupted as usual. */
     Thread newThread(Runnable task);

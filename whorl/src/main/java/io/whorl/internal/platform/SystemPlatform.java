@@ -1,6 +1,7 @@
 package io.whorl.internal.platform;
 
 import io.whorl.core.spi.Lane;
+import java.lang.ref.WeakReference;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
@@ -24,6 +25,12 @@ final class SystemPlatform implements Platform {
 
     private SystemPlatform() {}
 
+    /** Initialized on first use, because seeding the secure generator delays a start. */
+    private static final class ThisProcess {
+        /** Never 0, because the bits of the UUID's variant are set. */
+        static final long ID = UUID.randomUUID().getLeastSignificantBits();
+    }
+
     @Override
     public long nanoTime() {
         return System.nanoTime();
@@ -45,8 +52,29 @@ final class SystemPlatform implements Platform {
     }
 
     @Override
+    public long processId() {
+        return ThisProcess.ID;
+    }
+
+    @Override
     public int availableProcessors() {
         return Runtime.getRuntime().availableProcessors();
+    }
+
+    @Override
+    public long maxHeapBytes() {
+        return Runtime.getRuntime().maxMemory();
+    }
+
+    @Override
+    public long usedHeapBytes() {
+        Runtime runtime = Runtime.getRuntime();
+        return runtime.totalMemory() - runtime.freeMemory();
+    }
+
+    @Override
+    public <T> WeakReference<T> newWeakReference(T referent) {
+        return new WeakReference<>(referent);
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.whorl.testkit.simulation.faults;
 import io.whorl.core.spi.Space;
 import io.whorl.testkit.simulation.FaultClass;
 import io.whorl.testkit.simulation.SimulationOptions;
-import io.whorl.testkit.simulation.checks.History;
 import io.whorl.testkit.simulation.checks.StoredLayout;
 import io.whorl.testkit.simulation.world.DiskFaultState;
 import io.whorl.testkit.simulation.world.HostRegistry;
@@ -32,7 +31,7 @@ final class DiskFaults {
 
     private final Kernel kernel;
     private final HostRegistry hostRegistry;
-    private final History history;
+    private final LossPolicy losses;
     private final SimulationOptions options;
     private final Consumer<FaultClass> faultCounter;
     private final SimulatedDiskImage[] images;
@@ -45,12 +44,12 @@ final class DiskFaults {
     DiskFaults(
             Kernel kernel,
             HostRegistry hostRegistry,
-            History history,
+            LossPolicy losses,
             SimulationOptions options,
             Consumer<FaultClass> faultCounter) {
         this.kernel = kernel;
         this.hostRegistry = hostRegistry;
-        this.history = history;
+        this.losses = losses;
         this.options = options;
         this.faultCounter = faultCounter;
         this.images = new SimulatedDiskImage[hostRegistry.all().size()];
@@ -188,8 +187,8 @@ final class DiskFaults {
                 hostRegistry.inService().stream().filter(SimulatedHost::isDead).count() >= options.spareNodes();
         if (host.isDead()
                 || noSpareLeft
-                || history.losses().lastBatchToSpare(host, true) > 0
-                || !hostRegistry.keepsVoterMajority(host, history.epochs().newest())) {
+                || !losses.mayLoseDisk(host)
+                || !hostRegistry.keepsVoterMajority(host, losses.agreedState())) {
             return false;
         }
         host.destroy();
@@ -207,12 +206,12 @@ final class DiskFaults {
                 keys.add(key);
             }
         });
-        if (host.isDead() || keys.isEmpty() || !history.losses().mayCorrupt(host)) {
+        if (host.isDead() || keys.isEmpty() || !losses.mayCorrupt(host)) {
             return false;
         }
         byte[] key = random.pick(keys);
         host.disk().flip(space, key, random.below(entries.get(key).length * Byte.SIZE));
-        history.losses().onCorruption(host, space, Arrays.copyOf(key, key.length));
+        losses.onCorruption(host, space, Arrays.copyOf(key, key.length));
         return true;
     }
 

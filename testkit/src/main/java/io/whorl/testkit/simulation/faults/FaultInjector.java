@@ -2,7 +2,6 @@ package io.whorl.testkit.simulation.faults;
 
 import io.whorl.testkit.simulation.FaultClass;
 import io.whorl.testkit.simulation.SimulationOptions;
-import io.whorl.testkit.simulation.checks.History;
 import io.whorl.testkit.simulation.world.HostRegistry;
 import io.whorl.testkit.simulation.world.Kernel;
 import io.whorl.testkit.simulation.world.NetworkConditions;
@@ -50,7 +49,7 @@ public final class FaultInjector {
             Kernel kernel,
             SimulatedNetwork network,
             HostRegistry hostRegistry,
-            History history,
+            LossPolicy losses,
             Set<FaultClass> enabled,
             SimulationOptions options,
             MemberFaults memberFaults,
@@ -61,7 +60,7 @@ public final class FaultInjector {
         this.memberFaults = memberFaults;
         this.enabled = enabled;
         this.random = random;
-        this.diskFaults = new DiskFaults(kernel, hostRegistry, history, options, this::count);
+        this.diskFaults = new DiskFaults(kernel, hostRegistry, losses, options, this::count);
     }
 
     private void count(FaultClass fault) {

@@ -11,7 +11,6 @@ import io.whorl.core.state.ClusterChange.ChangeBucket;
 import io.whorl.core.state.ClusterState;
 import io.whorl.testkit.simulation.FaultClass;
 import io.whorl.testkit.simulation.SimulationOptions;
-import io.whorl.testkit.simulation.checks.History;
 import io.whorl.testkit.simulation.world.HostRegistry;
 import io.whorl.testkit.simulation.world.Kernel;
 import io.whorl.testkit.simulation.world.Probe;
@@ -50,7 +49,7 @@ public final class MemberFaults {
 
     private final Kernel kernel;
     private final HostRegistry hostRegistry;
-    private final History history;
+    private final LossPolicy losses;
     private final SimulationOptions options;
     private final List<BucketDefinition> buckets;
     private final NodeOptionsFactory nodeOptions;
@@ -77,13 +76,13 @@ public final class MemberFaults {
     public MemberFaults(
             Kernel kernel,
             HostRegistry hostRegistry,
-            History history,
+            LossPolicy losses,
             SimulationOptions options,
             List<BucketDefinition> buckets,
             NodeOptionsFactory nodeOptions) {
         this.kernel = kernel;
         this.hostRegistry = hostRegistry;
-        this.history = history;
+        this.losses = losses;
         this.options = options;
         this.buckets = buckets;
         this.nodeOptions = nodeOptions;
@@ -192,7 +191,7 @@ public final class MemberFaults {
             return;
         }
         if (random.chance(0.5) && canBeLost(host)) {
-            history.probes().hit(Probe.JOINER_DIED);
+            kernel.probes().hit(Probe.JOINER_DIED);
             lose(host);
             removeLater(host, random);
         } else {
@@ -220,7 +219,7 @@ public final class MemberFaults {
                 state -> state.member(id)
                         .filter(member -> member.status() == Member.MembershipStatus.ACTIVE)
                         .isEmpty(),
-                () -> history.probes().hit(Probe.MEMBER_LEFT));
+                () -> kernel.probes().hit(Probe.MEMBER_LEFT));
         return true;
     }
 
@@ -252,7 +251,7 @@ public final class MemberFaults {
                 () -> {
                     removing.remove(id);
                     host.takeOutOfService();
-                    history.probes().hit(Probe.MEMBER_REMOVED);
+                    kernel.probes().hit(Probe.MEMBER_REMOVED);
                 });
     }
 
@@ -273,7 +272,7 @@ public final class MemberFaults {
             }
             removeLater(host, random);
         });
-        history.probes().hit(Probe.MEMBER_REPLACED);
+        kernel.probes().hit(Probe.MEMBER_REPLACED);
         return true;
     }
 
@@ -325,7 +324,7 @@ public final class MemberFaults {
         if (newest.isEmpty()
                 || !hostRegistry.allMembersHaveDisks()
                 || !pendingActions().isEmpty()
-                || history.losses().lastBatchToSpare(host, true) > 0) {
+                || !losses.mayLoseDisk(host)) {
             return false;
         }
         ClusterState state = newest.get();
@@ -334,8 +333,8 @@ public final class MemberFaults {
                                 move.incoming().filter(host.id()::equals).isPresent())
                 && state.members().stream().allMatch(member -> member.status() == Member.MembershipStatus.ACTIVE);
         return stable
-                && hostRegistry.keepsVoterMajority(host, history.epochs().newest())
-                && (history.losses().permitsExcuses()
+                && hostRegistry.keepsVoterMajority(host, losses.agreedState())
+                && (losses.permitsExcuses()
                         || state.buckets().stream().allMatch(bucket -> keepsQuorums(state, bucket, host)));
     }
 
@@ -436,7 +435,7 @@ public final class MemberFaults {
                 () -> new ClusterChange.DropBucket(bucket.number()),
                 state -> state.bucket(bucket.number()).isEmpty(),
                 () -> {
-                    history.probes().hit(Probe.BUCKET_DROPPED);
+                    kernel.probes().hit(Probe.BUCKET_DROPPED);
                     operator.add(
                             "bucket " + bucket.name() + " is recreated",
                             random.exponential(2 * Kernel.SECOND),
@@ -473,7 +472,7 @@ public final class MemberFaults {
                         .filter(current -> !current.options().equals(newOptions))
                         .isEmpty(),
                 () -> {
-                    history.probes().hit(Probe.BUCKET_RESIZED);
+                    kernel.probes().hit(Probe.BUCKET_RESIZED);
                     hostRegistry
                             .newestState()
                             .flatMap(state -> state.bucket(bucket.number()))

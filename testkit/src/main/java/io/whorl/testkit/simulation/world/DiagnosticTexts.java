@@ -1,6 +1,7 @@
 package io.whorl.testkit.simulation.world;
 
 import io.whorl.core.message.ChangeMessage.ChangeFailed;
+import io.whorl.core.message.ClientMessage.CallResponse;
 import io.whorl.core.message.ClusterMessage;
 import io.whorl.core.message.Envelope;
 import io.whorl.core.message.Failure;
@@ -37,6 +38,8 @@ final class DiagnosticTexts {
                             "",
                             m.age(),
                             m.unappliedAfter())),
+            // The text of a failure is somewhere in the encoded body.
+            stripper(CallResponse.class, m -> new CallResponse(m.request(), new byte[0])),
             stripper(ChangeFailed.class, m -> new ChangeFailed(m.request(), strip(m.failure()))),
             stripper(RecoveryRejected.class, m -> new RecoveryRejected(m.request(), "")),
             stripper(ClusterMessage.JoinRejected.class, m -> new ClusterMessage.JoinRejected("")),

@@ -63,6 +63,7 @@ public final class SimulatedHost {
     /** The earlier image that temporarily replaces the disk, or null if the disk itself is in use. */
     private SimulatedDiskImage rollbackImage;
 
+    private NodeLauncher launcher = NodeLauncher.PROTOCOL;
     private Runnable onRejection = () -> {};
     private Consumer<SimulatedHost> onDiskFault = host -> {};
 
@@ -151,6 +152,11 @@ public final class SimulatedHost {
     /** Returns true if the node is a member of a cluster and serves requests. */
     public boolean isReady() {
         return node != null && ready;
+    }
+
+    /** Sets how the host starts its nodes. */
+    public void launchWith(NodeLauncher newLauncher) {
+        launcher = newLauncher;
     }
 
     /** Puts the host into service, to run a node with the given options. */
@@ -285,9 +291,8 @@ public final class SimulatedHost {
                 Optional.of(transport),
                 new SimulatedRandom(processRandom.fork("random")));
         ready = false;
-        node = Node.create(options, ports, new HostNodeListener(ownProcess));
         try {
-            node.start();
+            launcher.start(ownProcess, options, ports, new HostNodeListener(ownProcess), created -> node = created);
             id = node.id();
             observer.nodeStarted(this, id);
         } catch (RuntimeException e) {
@@ -508,7 +513,9 @@ public final class SimulatedHost {
     }
 
     private void endProcess() {
-        node.state().ifPresent(state -> observer.epochPublished(this, state.epoch()));
+        if (node != null) {
+            node.state().ifPresent(state -> observer.epochPublished(this, state.epoch()));
+        }
         process.end();
         node = null;
         transport = null;

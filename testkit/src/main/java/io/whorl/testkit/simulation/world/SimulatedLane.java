@@ -25,6 +25,7 @@ final class SimulatedLane implements Lane {
     private long startedTasks;
     private boolean awake;
     private boolean running;
+    private boolean stopped;
 
     private record QueuedLaneTask(long cause, Runnable body) {}
 
@@ -40,7 +41,7 @@ final class SimulatedLane implements Lane {
 
     @Override
     public boolean offer(Runnable task) {
-        if (!process.isAlive() || inbox.size() >= INBOX_CAPACITY) {
+        if (!isOpen() || inbox.size() >= INBOX_CAPACITY) {
             return false;
         }
         execute(task);
@@ -49,10 +50,23 @@ final class SimulatedLane implements Lane {
 
     @Override
     public void execute(Runnable task) {
-        if (process.isAlive()) {
+        if (isOpen()) {
             inbox.add(new QueuedLaneTask(kernel.cause(), task));
             wake();
         }
+    }
+
+    private boolean isOpen() {
+        return process.isAlive() && !stopped;
+    }
+
+    /** Drops the queued tasks and all later ones. */
+    void stop() {
+        stopped = true;
+    }
+
+    int queuedTasks() {
+        return inbox.size();
     }
 
     private void wake() {
@@ -65,6 +79,9 @@ final class SimulatedLane implements Lane {
 
     private void runNext() {
         awake = false;
+        if (stopped) {
+            return;
+        }
         QueuedLaneTask task = next();
         running = true;
         try {
@@ -86,7 +103,7 @@ final class SimulatedLane implements Lane {
     private void executeDue(Runnable task) {
         if (inbox.size() < BATCH_SIZE && dueTimers.isEmpty()) {
             execute(task);
-        } else if (process.isAlive()) {
+        } else if (isOpen()) {
             dueTimers.add(new DueTimerTask(startedTasks + BATCH_SIZE, new QueuedLaneTask(kernel.cause(), task)));
             wake();
         }

@@ -5,7 +5,6 @@ import io.whorl.core.message.HintMessage;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.ring.Address;
-import io.whorl.core.ring.NodeId;
 import io.whorl.testkit.simulation.FaultClass;
 import io.whorl.testkit.simulation.world.SimulatedTransport.SimulatedConnection;
 import io.whorl.transport.codec.MessageCodec;
@@ -188,19 +187,23 @@ public final class SimulatedNetwork {
             countFault(FaultClass.DELAY);
             latency += Math.min(MAX_DELAY_NANOS, random.exponential(conditions.delayMean));
         }
-        boolean overtakes = random.chance(conditions.reorder);
+        // Nodes may have two connections to each other, but a client's messages all take the same one.
+        boolean ordered = from.isClient() || connection.peer().isClient();
+        boolean overtakes = !ordered && random.chance(conditions.reorder);
         if (overtakes) {
             countFault(FaultClass.REORDER);
             latency += random.between(0, SHORT_DELAY_NANOS);
         }
-        InFlightPacket packet = new InFlightPacket(link, link.dropCount(), from, to, bytes, mark);
+        InFlightPacket packet = new InFlightPacket(link, link.dropCount(), from, connection.peer(), bytes, mark);
         link.addBytesInFlight(traced.length);
         schedule(link.arrivalTime(kernel.now(), kernel.now() + latency, overtakes), () -> {
             link.addBytesInFlight(-traced.length);
             deliver(packet);
         });
-        maybeDuplicate(packet, conditions.duplicate, SHORT_DELAY_NANOS);
-        maybeDuplicate(packet, conditions.lateDuplicate, MAX_DELAY_NANOS);
+        if (!ordered) {
+            maybeDuplicate(packet, conditions.duplicate, SHORT_DELAY_NANOS);
+            maybeDuplicate(packet, conditions.lateDuplicate, MAX_DELAY_NANOS);
+        }
         return true;
     }
 
@@ -215,7 +218,23 @@ public final class SimulatedNetwork {
     }
 
     private record InFlightPacket(
-            NetworkLink link, long dropCount, SimulatedTransport from, SimulatedHost to, byte[] bytes, boolean mark) {}
+            NetworkLink link,
+            long dropCount,
+            SimulatedTransport from,
+            SimulatedTransport addressee,
+            byte[] bytes,
+            boolean mark) {
+        SimulatedHost to() {
+            return addressee.process().host();
+        }
+
+        /** Returns true if the process accepts the packet. A node's packet may reach a later process at that address. */
+        boolean reaches(SimulatedTransport receiver) {
+            return from.isClient() || addressee.isClient()
+                    ? receiver == addressee && receiver.connectionTo(from) != null
+                    : receiver.isConnected(from.self());
+        }
+    }
 
     private void schedule(long time, Runnable arrival) {
         lastArrival = Math.max(lastArrival, time);
@@ -230,16 +249,15 @@ public final class SimulatedNetwork {
     }
 
     private void deliver(InFlightPacket packet) {
-        SimulatedTransport receiver = listening.get(packet.to.address());
+        SimulatedTransport receiver = listening.get(packet.to().address());
         if (receiver == null) {
             return;
         }
         receiver.process().whenAwake(() -> {
-            NodeId from = packet.from.self();
             boolean linkIntact = !packet.link.isCut() && packet.link.dropCount() == packet.dropCount;
-            if (linkIntact && receiver.isConnected(from)) {
+            if (linkIntact && packet.reaches(receiver)) {
                 Envelope envelope = MessageCodec.decode(packet.bytes).orElseThrow();
-                if (FirstRelease.drops(packet.to, envelope.message())) {
+                if (FirstRelease.drops(packet.to(), envelope.message())) {
                     return;
                 }
                 long targetIncarnation = envelope.toIncarnation();
@@ -252,12 +270,12 @@ public final class SimulatedNetwork {
                     observer.onDeliver(
                             packet.from.process().host(),
                             packet.from.incarnation(),
-                            packet.to,
+                            packet.to(),
                             receiver.incarnation(),
                             envelope.message(),
                             packet.mark);
                 }
-                receiver.sink().onReceived(from, packet.from.incarnation(), envelope);
+                receiver.receive(packet.from, envelope);
                 if (random.chance(conditions.breakAfterDelivery)) {
                     breakConnection(receiver, packet.from);
                 }

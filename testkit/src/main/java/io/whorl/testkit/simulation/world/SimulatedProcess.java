@@ -1,7 +1,7 @@
 package io.whorl.testkit.simulation.world;
 
 /**
- * One process of a simulated node, from its start until it crashes or closes. Its scheduled tasks wait while the host
+ * One process of a simulated node or application, from its start until it crashes or closes. Its scheduled tasks wait while the host
  * is paused, and are dropped once the process has ended.
  */
 public final class SimulatedProcess {
@@ -26,6 +26,21 @@ public final class SimulatedProcess {
     /** Returns the time since the process started. */
     public long age() {
         return kernel.now() - startedAt;
+    }
+
+    /** Returns the time of the host's monotonic clock. */
+    public long nanoTime() {
+        return host.clock().nanoTime();
+    }
+
+    /** Returns the time of the host's wall clock. */
+    public long wallMillis() {
+        return host.clock().wallMillis();
+    }
+
+    /** Returns the simulated time that passes while the host's monotonic clock advances by {@code nanos}. */
+    public long realNanos(long nanos) {
+        return host.clock().realNanos(nanos);
     }
 
     public boolean isAlive() {
@@ -69,7 +84,7 @@ public final class SimulatedProcess {
     }
 
     /** Runs a task after a delay, or later if the host is paused then. Drops the task if the process has ended. */
-    void after(long delayNanos, Runnable task) {
+    public void after(long delayNanos, Runnable task) {
         kernel.after(delayNanos, () -> whenAwake(task));
     }
 

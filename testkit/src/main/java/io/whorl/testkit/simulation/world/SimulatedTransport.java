@@ -1,10 +1,12 @@
 package io.whorl.testkit.simulation.world;
 
+import io.whorl.core.message.ClientMessage;
 import io.whorl.core.message.Envelope;
 import io.whorl.core.message.handshake.HandshakeRejection;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Transport;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -25,6 +27,7 @@ public final class SimulatedTransport implements Transport {
     private Sink sink;
     private NodeId self;
     private long incarnation;
+    private boolean client;
     private boolean closed;
     private long connectionCount;
 
@@ -58,7 +61,13 @@ public final class SimulatedTransport implements Transport {
         this.sink = newSink;
         this.self = newSink.hello().node();
         this.incarnation = newSink.hello().incarnation();
+        this.client = newSink.hello().client();
         network.listen(this);
+    }
+
+    /** Returns true if this is the transport of a client. */
+    boolean isClient() {
+        return client;
     }
 
     /** Returns true if the node has started this transport. */
@@ -141,7 +150,9 @@ public final class SimulatedTransport implements Transport {
 
     /** Returns true if this end accepts the peer's handshake. Otherwise notifies the peer of the rejection. */
     boolean accepts(SimulatedTransport peer, Optional<Address> reachedAt) {
-        Optional<HandshakeRejection> rejection = sink.checkPeer(peer.sink.hello(), reachedAt);
+        Optional<HandshakeRejection> rejection = peer.client
+                ? sink.checkClient(peer.sink.hello(), Optional.empty())
+                : sink.checkPeer(peer.sink.hello(), reachedAt);
         rejection.ifPresent(peer.sink::onRejected);
         return rejection.isEmpty();
     }
@@ -154,7 +165,7 @@ public final class SimulatedTransport implements Transport {
         SimulatedConnection connection =
                 new SimulatedConnection(peer.self(), peer.incarnation(), peer, ++connectionCount);
         SimulatedConnection previous = connections.put(connection.node, connection);
-        if (previous != null && previous.incarnation == connection.incarnation) {
+        if (peer.client || previous != null && previous.incarnation == connection.incarnation) {
             return;
         }
         process.host().onReachabilityChanged();
@@ -170,9 +181,43 @@ public final class SimulatedTransport implements Transport {
         }
     }
 
+    /** Passes a message to the sink. The response to a client's call is sent only on the connection of that call. */
+    void receive(SimulatedTransport sender, Envelope envelope) {
+        if (envelope.message() instanceof ClientMessage.Call call) {
+            sink.onCall(new SimulatedClientSession(connectionTo(sender)), call);
+        } else {
+            sink.onReceived(sender.self, sender.incarnation, envelope);
+        }
+    }
+
+    private final class SimulatedClientSession implements ClientSession {
+        private final SimulatedConnection connection;
+
+        SimulatedClientSession(SimulatedConnection connection) {
+            this.connection = connection;
+        }
+
+        @Override
+        public Optional<List<String>> names() {
+            return Optional.empty();
+        }
+
+        @Override
+        public String address() {
+            return connection.peer.address().toString();
+        }
+
+        @Override
+        public SendResult respond(Envelope envelope) {
+            return connection.equals(connections.get(connection.node))
+                    ? send(connection.node, envelope)
+                    : SendResult.UNREACHABLE;
+        }
+    }
+
     /** Drops a broken connection, unless a newer one has replaced it. */
     void drop(SimulatedConnection connection) {
-        if (!closed && connections.remove(connection.node, connection)) {
+        if (!closed && connections.remove(connection.node, connection) && !connection.peer.client) {
             process.host().onReachabilityChanged();
             sink.onDisconnected(connection.node, connection.incarnation);
             Address address = peerAddresses.get(connection.node);

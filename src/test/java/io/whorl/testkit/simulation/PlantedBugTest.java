@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,7 +44,7 @@ class PlantedBugTest {
         CatalogEntry entry = PlantedBugCatalog.entries().get(bug);
         long seed = entry.seed().orElseThrow();
 
-        assertThat(seedsUntilCaught(bug, entry.checkers(), seed - 1, MAX_SEEDS_FROM_RECORDED))
+        assertThat(seedsUntilCaught(bug, seed - 1, MAX_SEEDS_FROM_RECORDED))
                 .as("seeds needed to catch " + bug + ", starting at seed " + seed)
                 .isLessThanOrEqualTo(MAX_SEEDS_FROM_RECORDED);
     }
@@ -52,9 +52,11 @@ class PlantedBugTest {
     @Test
     void the_recorded_seeds_pass_without_planted_bugs() {
         PlantedBugCatalog.entries().values().stream()
-                .flatMapToLong(entry -> entry.seed().stream())
-                .distinct()
-                .forEach(seed -> Simulation.seed(seed).run().check());
+                .filter(entry -> entry.seed().isPresent())
+                .map(entry -> entry.simulation(entry.seed().getAsLong()))
+                .collect(Collectors.toMap(Simulation::command, simulation -> simulation, (first, second) -> first))
+                .values()
+                .forEach(simulation -> simulation.run().check());
     }
 
     /** Searches for each bug again, with seeds that were not selected for it. Takes minutes. */
@@ -65,10 +67,9 @@ class PlantedBugTest {
             if (PlantedBugCatalog.entries().get(bug).seed().isEmpty()) {
                 continue; // RegisterExplorationTest or a scripted schedule catches this bug
             }
-            Set<Checker> expectedCheckers = PlantedBugCatalog.entries().get(bug).checkers();
             List<Integer> needed = new ArrayList<>();
             for (int trial = 0; trial < TRIALS; trial++) {
-                needed.add(seedsUntilCaught(bug, expectedCheckers, 1_000_000L * (trial + 1), MAX_SEEDS));
+                needed.add(seedsUntilCaught(bug, 1_000_000L * (trial + 1), MAX_SEEDS));
             }
             Collections.sort(needed);
             int median = needed.get(TRIALS / 2);
@@ -79,14 +80,15 @@ class PlantedBugTest {
         }
     }
 
-    private static int seedsUntilCaught(PlantedBug bug, Set<Checker> expectedCheckers, long first, int maxSeeds) {
+    private static int seedsUntilCaught(PlantedBug bug, long first, int maxSeeds) {
+        CatalogEntry entry = PlantedBugCatalog.entries().get(bug);
         for (int tried = 1; tried <= maxSeeds; tried++) {
             SimulationResult result =
-                    Simulation.seed(first + tried).plantedBug(bug).run();
+                    entry.simulation(first + tried).plantedBug(bug).run();
             if (!result.violations().isEmpty()) {
                 assertThat(result.violations())
                         .as(result.report())
-                        .allSatisfy(violation -> assertThat(violation.checker()).isIn(expectedCheckers));
+                        .allSatisfy(violation -> assertThat(violation.checker()).isIn(entry.checkers()));
                 return tried;
             }
         }

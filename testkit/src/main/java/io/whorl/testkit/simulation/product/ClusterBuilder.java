@@ -1,0 +1,57 @@
+package io.whorl.testkit.simulation.product;
+
+import io.whorl.core.config.Config;
+import io.whorl.testkit.simulation.FaultClass;
+import java.util.Collection;
+import java.util.EnumSet;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+
+/** Describes a simulated cluster. What is not set is drawn from the seed. */
+public final class ClusterBuilder {
+    private final World world;
+    final String name;
+    final Set<FaultClass> excludedFaults = EnumSet.copyOf(SimulatedCluster.DESTRUCTIVE_FAULTS);
+    OptionalInt nodes;
+    UnaryOperator<Config> options = UnaryOperator.identity();
+    boolean permitsDataLoss;
+
+    ClusterBuilder(World world, String name) {
+        this.world = world;
+        this.name = name;
+        this.nodes = world.settings().nodes();
+    }
+
+    public ClusterBuilder nodes(int count) {
+        nodes = OptionalInt.of(count);
+        return this;
+    }
+
+    /** Changes the options of every node and client. */
+    public ClusterBuilder options(UnaryOperator<Config> change) {
+        options = change;
+        return this;
+    }
+
+    /** Never injects these classes of faults. */
+    public ClusterBuilder without(Collection<FaultClass> faults) {
+        excludedFaults.addAll(faults);
+        return this;
+    }
+
+    /** Lets power losses undo every copy of a write that was acknowledged before it was synced. */
+    public ClusterBuilder permitDataLoss() {
+        permitsDataLoss = true;
+        return this;
+    }
+
+    /** Starts the nodes, and waits until they are ready. */
+    public SimulatedCluster start() throws InterruptedException {
+        SimulatedCluster cluster = new SimulatedCluster(world, this);
+        world.add(cluster);
+        cluster.startAll();
+        cluster.awaitReady();
+        return cluster;
+    }
+}

@@ -1,0 +1,70 @@
+package io.whorl.testkit.simulation.product;
+
+import io.whorl.api.Durability;
+import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.EffectiveQuorums;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.spi.WriteBatch;
+import io.whorl.core.state.ClusterState;
+import io.whorl.testkit.simulation.world.HostObserver;
+import io.whorl.testkit.simulation.world.HostRegistry;
+import io.whorl.testkit.simulation.world.Kernel;
+import io.whorl.testkit.simulation.world.SimulatedHost;
+
+/**
+ * Keeps power losses from undoing every copy of an acknowledged write, which a bucket with {@code ASYNC} durability
+ * permits. Callers could not tell such a loss from a bug.
+ */
+final class PowerLossLimit implements HostObserver {
+    /** After this time, the other copies of an undone write are synced even on a slow disk. */
+    private static final long MIN_INTERVAL_NANOS = 45 * Kernel.SECOND;
+
+    private final Kernel kernel;
+    private final HostRegistry hosts;
+    private final boolean permitsDataLoss;
+    private long nextLossAt;
+
+    PowerLossLimit(Kernel kernel, HostRegistry hosts, boolean permitsDataLoss) {
+        this.kernel = kernel;
+        this.hosts = hosts;
+        this.permitsDataLoss = permitsDataLoss;
+    }
+
+    @Override
+    public long lastBatchToSpare(SimulatedHost host) {
+        boolean hasOtherCopies = kernel.now() >= nextLossAt
+                && hosts.newestState().filter(PowerLossLimit::survivesOneLoss).isPresent();
+        return permitsDataLoss || hasOtherCopies ? 0 : Long.MAX_VALUE;
+    }
+
+    private static boolean survivesOneLoss(ClusterState state) {
+        for (BucketDefinition bucket : state.buckets()) {
+            EffectiveQuorums quorums =
+                    EffectiveQuorums.of(bucket.options(), state.members().size());
+            if (bucket.options().durability() == Durability.ASYNC && quorums.writeQuorum() < 2) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    @Override
+    public void dataLost(SimulatedHost host, boolean synced) {
+        nextLossAt = kernel.now() + MIN_INTERVAL_NANOS;
+    }
+
+    @Override
+    public void nodeStarted(SimulatedHost host, NodeId id) {
+        hosts.register(id, host);
+    }
+
+    @Override
+    public void epochPublished(SimulatedHost host, long epoch) {
+        // Only the protocol's own runs check epochs.
+    }
+
+    @Override
+    public void applying(SimulatedHost host, WriteBatch batch) {
+        // The limit does not depend on the contents of a batch.
+    }
+}

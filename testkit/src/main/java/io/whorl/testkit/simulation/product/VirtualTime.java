@@ -1,0 +1,30 @@
+package io.whorl.testkit.simulation.product;
+
+import io.whorl.testkit.simulation.FaultClass;
+import io.whorl.testkit.simulation.Violation;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.Collectors;
+
+/** Runs a test's own script on virtual time. Clusters have three nodes, and only the faults that the script causes. */
+public final class VirtualTime {
+    private VirtualTime() {}
+
+    /**
+     * Runs the script.
+     *
+     * @throws AssertionError if the script or any other simulated thread has thrown, or has reported a violation
+     */
+    public static void run(Scenario script) {
+        RunSettings settings = new RunSettings(
+                1, OptionalInt.of(3), random -> EnumSet.noneOf(FaultClass.class), Duration.ofDays(1), Optional.empty());
+        List<Violation> violations = World.run(settings, script).violations();
+        if (!violations.isEmpty()) {
+            throw new AssertionError(
+                    violations.stream().map(Violation::toString).collect(Collectors.joining("\n")));
+        }
+    }
+}

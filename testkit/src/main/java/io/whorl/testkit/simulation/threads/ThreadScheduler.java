@@ -1,0 +1,143 @@
+package io.whorl.testkit.simulation.threads;
+
+import io.whorl.testkit.simulation.world.Kernel;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Runs the event queue of one simulation, and gives its threads their turns. The event loop has a thread of its own, so
+ * that the calling thread is free to notice when the simulation is stuck.
+ */
+public final class ThreadScheduler {
+    /** How long the teardown waits for a thread. One that takes longer is a daemon, and is left behind. */
+    private static final long UNWIND_MILLIS = 5_000;
+
+    private final Kernel kernel;
+    private final BiConsumer<Thread, Throwable> onUncaught;
+    private final Queue<SimulatedThread> threads = new ConcurrentLinkedQueue<>();
+    /** The threads that wait on each monitor. Never iterated. */
+    private final Map<Object, List<SimulatedThread>> monitorWaiters = new IdentityHashMap<>();
+
+    private Thread loop;
+    private volatile SimulatedThread running;
+    private volatile long turns;
+    private volatile boolean ended;
+
+    /** @param onUncaught receives whatever a thread or an event throws; the event loop ends after an event has thrown */
+    public ThreadScheduler(Kernel kernel, BiConsumer<Thread, Throwable> onUncaught) {
+        this.kernel = kernel;
+        this.onUncaught = onUncaught;
+    }
+
+    /**
+     * Runs events until the condition holds or the simulated time is up, and then ends all threads.
+     *
+     * @param beforeTeardown runs after the last event, before any thread is ended. It receives the description of a
+     *     thread that waited outside the simulator or never waited, if there was one
+     * @throws IllegalStateException if the calling thread is interrupted
+     */
+    public void run(BooleanSupplier isDone, long deadline, Consumer<Optional<String>> beforeTeardown) {
+        loop = new Thread(() -> kernel.runUntil(() -> ended || isDone.getAsBoolean(), deadline), "simulation-events");
+        loop.setDaemon(true);
+        loop.setUncaughtExceptionHandler(onUncaught::accept);
+        loop.start();
+        try {
+            Optional<String> stuck = new Watchdog(loop, () -> running, () -> turns).awaitEnd();
+            stopLoop();
+            beforeTeardown.accept(stuck);
+            tearDown();
+        } catch (InterruptedException e) {
+            ended = true;
+            LockSupport.unpark(loop);
+            threads.forEach(SimulatedThread::unwind);
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("the thread that runs the simulation was interrupted", e);
+        }
+    }
+
+    private void stopLoop() throws InterruptedException {
+        ended = true;
+        LockSupport.unpark(loop);
+        loop.join(UNWIND_MILLIS);
+    }
+
+    /** Ends the threads one by one, because their {@code finally} blocks use objects that are not thread-safe. */
+    private void tearDown() throws InterruptedException {
+        SimulatedThread stuck = running;
+        if (stuck != null) {
+            stuck.unwind();
+            stuck.interruptNow();
+        }
+        for (SimulatedThread thread : threads) {
+            if (thread != stuck) {
+                thread.unwind();
+                thread.join(UNWIND_MILLIS);
+            }
+        }
+    }
+
+    /** Records a thread that is about to start. Returns false if the simulation has ended. */
+    boolean register(SimulatedThread thread) {
+        return !ended && threads.add(thread);
+    }
+
+    /** Lets a thread run until it waits or ends. Called by an event. */
+    void runTurn(SimulatedThread thread) {
+        turns++;
+        running = thread;
+        thread.beginTurn();
+        while (thread.hasTurn()) {
+            if (ended) {
+                return;
+            }
+            LockSupport.park(this);
+        }
+        if (thread.ended().isDone()) {
+            // Otherwise the result of Thread.isAlive in the next turn would depend on real time.
+            awaitTermination(thread);
+            threads.remove(thread);
+        }
+        running = null;
+    }
+
+    private static void awaitTermination(Thread thread) {
+        try {
+            thread.join();
+        } catch (InterruptedException e) {
+            throw new IllegalStateException("the event loop was interrupted", e);
+        }
+    }
+
+    void onTurnEnded() {
+        LockSupport.unpark(loop);
+    }
+
+    void onUncaught(SimulatedThread thread, Throwable thrown) {
+        onUncaught.accept(thread, thrown);
+    }
+
+    /** Suspends the calling thread, which holds the monitor, until it is notified or the time is up. */
+    void waitOn(Object monitor, long nanos) {
+        SimulatedThread thread = SimulatedThread.current();
+        List<SimulatedThread> waiters = monitorWaiters.computeIfAbsent(monitor, first -> new ArrayList<>());
+        waiters.add(thread);
+        thread.suspend(monitor, nanos);
+        waiters.remove(thread);
+        if (waiters.isEmpty()) {
+            monitorWaiters.remove(monitor);
+        }
+    }
+
+    void notifyAllOn(Object monitor) {
+        monitorWaiters.getOrDefault(monitor, List.of()).forEach(SimulatedThread::wake);
+    }
+}

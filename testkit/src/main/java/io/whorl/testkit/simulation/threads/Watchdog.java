@@ -1,0 +1,87 @@
+package io.whorl.testkit.simulation.threads;
+
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Finds a thread that stops a simulation, because it waits outside the simulator or never waits at all.
+ *
+ * <p>The limits count samples rather than time. A stalled machine stalls the watchdog too, and so raises no alarm.
+ */
+final class Watchdog {
+    private static final long SAMPLE_MILLIS = 10;
+    /** A thread may wait briefly for something outside the simulation, such as a logger or a class loader. */
+    private static final int MAX_WAITING_SAMPLES = 500;
+
+    private static final int MAX_RUNNING_SAMPLES = 12_000;
+
+    private final Thread loop;
+    private final Supplier<SimulatedThread> running;
+    private final LongSupplier turns;
+
+    /**
+     * @param running returns the thread that has its turn, or null while the event loop runs
+     * @param turns returns the number of turns so far
+     */
+    Watchdog(Thread loop, Supplier<SimulatedThread> running, LongSupplier turns) {
+        this.loop = loop;
+        this.running = running;
+        this.turns = turns;
+    }
+
+    /** Waits until the event loop has ended. Returns the description of a stuck thread if there is one first. */
+    Optional<String> awaitEnd() throws InterruptedException {
+        long lastTurn = -1;
+        int waitingSamples = 0;
+        int runningSamples = 0;
+        for (loop.join(SAMPLE_MILLIS); loop.isAlive(); loop.join(SAMPLE_MILLIS)) {
+            long turn = turns.getAsLong();
+            SimulatedThread thread = running.get();
+            boolean inTurn = thread != null && !thread.awaitsTurn();
+            Thread.State state = inTurn ? thread.getState() : loop.getState();
+            boolean waits = inTurn ? state != Thread.State.RUNNABLE : state == Thread.State.BLOCKED;
+            waitingSamples = waits && turn == lastTurn ? waitingSamples + 1 : 0;
+            runningSamples = inTurn && turn == lastTurn ? runningSamples + 1 : 0;
+            lastTurn = turn;
+            Thread suspect = inTurn ? thread : loop;
+            StackTraceElement[] stack = waits ? suspect.getStackTrace() : new StackTraceElement[0];
+            if (isSleeping(stack) || waitingSamples > MAX_WAITING_SAMPLES) {
+                return Optional.of(describe(suspect, state == Thread.State.BLOCKED ? blocked() : waiting(), stack));
+            }
+            if (runningSamples > MAX_RUNNING_SAMPLES) {
+                return Optional.of(describe(suspect, spinning(), suspect.getStackTrace()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static boolean isSleeping(StackTraceElement[] stack) {
+        return stack.length > 0
+                && stack[0].getClassName().equals(Thread.class.getName())
+                && stack[0].getMethodName().startsWith("sleep");
+    }
+
+    private static String waiting() {
+        return "waits outside the simulator, where simulated time stands still. A caller may wait only in Whorl's"
+                + " blocking calls, and not in Thread.sleep, Future.get or a lock of the JDK";
+    }
+
+    private static String blocked() {
+        return "needs a monitor that another thread holds during a blocking call. Simulated threads take turns, so do"
+                + " not call Whorl within a synchronized block that other callers enter";
+    }
+
+    private static String spinning() {
+        return "has run for two minutes without a call that waits, and simulated time stands still meanwhile. Return"
+                + " from the caller instead of polling; it is called again";
+    }
+
+    private static String describe(Thread thread, String problem, StackTraceElement[] stack) {
+        StringBuilder text = new StringBuilder("thread " + thread.getName() + " " + problem);
+        for (StackTraceElement frame : stack) {
+            text.append("\n\tat ").append(frame);
+        }
+        return text.toString();
+    }
+}

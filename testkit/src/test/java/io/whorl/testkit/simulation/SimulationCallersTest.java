@@ -1,0 +1,169 @@
+package io.whorl.testkit.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.whorl.BucketOperations;
+import io.whorl.WhorlClient;
+import io.whorl.api.Codec;
+import io.whorl.api.Registers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests how a simulation runs an application's own code. */
+class SimulationCallersTest {
+    private static final Duration SHORT_RUN = Duration.ofSeconds(10);
+
+    private static Registers<String, Long> totals(BucketOperations whorl) {
+        return whorl.registers("totals", Codec.utf8(), Codec.int64());
+    }
+
+    private static void useSeveralHandles(BucketOperations whorl, RandomGenerator random) {
+        String key = "k" + random.nextInt(4);
+        whorl.bucket("values", Codec.utf8(), Codec.int64()).put(key, random.nextLong());
+        whorl.counters("counters", Codec.utf8()).add(key, 1);
+        totals(whorl).update(key, total -> total.orElse(0L) + 1);
+    }
+
+    private static SimulationResult runWithoutFaults(Consumer<BucketOperations> call) {
+        return Simulation.seed(1)
+                .faults(Faults.none())
+                .callers(2, (whorl, random) -> call.accept(whorl))
+                .run(SHORT_RUN);
+    }
+
+    @Test
+    void callers_run_on_nodes_and_clients_between_the_set_up_and_the_final_check() {
+        Set<Boolean> onClient = new TreeSet<>();
+        AtomicLong calls = new AtomicLong();
+        List<Long> finalTotal = new ArrayList<>();
+
+        SimulationResult result = Simulation.seed(1)
+                .faults(Faults.none())
+                .setUp(whorl -> totals(whorl).putIfAbsent("k", 1_000_000L))
+                .callers(6, (whorl, random) -> {
+                    onClient.add(whorl instanceof WhorlClient);
+                    totals(whorl).update("k", total -> total.orElseThrow() + 1);
+                    calls.incrementAndGet();
+                })
+                .finallyCheck(whorl ->
+                        finalTotal.add(totals(whorl).get("k").orElseThrow().value()))
+                .run(SHORT_RUN)
+                .check();
+
+        assertThat(onClient).containsExactly(false, true);
+        assertThat(finalTotal).containsExactly(1_000_000 + calls.get());
+        assertThat(result.acknowledged()).isEqualTo(calls.get()).isGreaterThan(50);
+    }
+
+    @Test
+    @Tag("slow")
+    @Tag("every-jdk")
+    void the_same_seed_gives_the_same_trace() {
+        for (long seed = 1; seed <= 4; seed++) {
+            Simulation simulation = Simulation.seed(seed)
+                    .callers(4, SimulationCallersTest::useSeveralHandles)
+                    .lasting(Duration.ofSeconds(30));
+
+            assertThat(simulation.run().check().traceHash())
+                    .as("seed %d", seed)
+                    .isEqualTo(simulation.run().traceHash());
+        }
+    }
+
+    @Test
+    void a_failed_request_is_counted_and_does_not_fail_the_run() {
+        SimulationResult result = Simulation.seed(2)
+                .faults(Faults.of(FaultClass.CRASH, FaultClass.SPLIT))
+                .callers(4, SimulationCallersTest::useSeveralHandles)
+                .run(Duration.ofSeconds(40))
+                .check();
+
+        assertThat(result.acknowledged()).isPositive().isLessThan(result.requests());
+    }
+
+    @Test
+    void any_other_throwable_fails_the_run_with_the_seed_and_the_stack_trace() {
+        SimulationResult result = runWithoutFaults(whorl -> {
+            throw new ArithmeticException("the balance is negative");
+        });
+
+        assertThatThrownBy(result::check)
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContainingAll(
+                        "CALLER_FAILED", "the balance is negative", "SimulationCallersTest", "Simulation.seed(1)");
+    }
+
+    @Test
+    void a_failed_final_check_fails_the_run() {
+        SimulationResult result = Simulation.seed(1)
+                .faults(Faults.none())
+                .finallyCheck(whorl ->
+                        assertThat(totals(whorl).get("k")).as("the total").isPresent())
+                .run(Duration.ofSeconds(1));
+
+        assertThat(result.report()).contains("CALLER_FAILED", "the total");
+    }
+
+    @Test
+    @Tag("slow")
+    void a_caller_that_waits_outside_the_simulator_fails_the_run_with_its_stack() {
+        SimulationResult result = runWithoutFaults(whorl -> new CompletableFuture<>().join());
+
+        assertThat(result.report()).contains("THREAD_STUCK", "waits outside the simulator", "CompletableFuture.join");
+    }
+
+    @Test
+    @Tag("slow")
+    void a_caller_that_waits_within_a_shared_monitor_fails_the_run() {
+        Object monitor = new Object();
+
+        SimulationResult result = runWithoutFaults(whorl -> {
+            synchronized (monitor) {
+                totals(whorl).update("k", total -> 1L);
+            }
+        });
+
+        assertThat(result.report()).contains("THREAD_STUCK", "synchronized block", "SimulationCallersTest");
+    }
+
+    @Test
+    void faults_that_destroy_data_are_rejected() {
+        Simulation simulation = Simulation.seed(1)
+                .faults(Faults.of(FaultClass.CRASH, FaultClass.LOST_DISK))
+                .callers(1, SimulationCallersTest::useSeveralHandles);
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(simulation::run)
+                .withMessageContaining("[LOST_DISK] can destroy");
+    }
+
+    @Test
+    void callers_and_a_workload_exclude_each_other() {
+        Simulation simulation = Simulation.seed(1).callers(1, SimulationCallersTest::useSeveralHandles);
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> simulation.workload(Workload.mixed()))
+                .withMessageContaining("either a workload or callers");
+    }
+
+    @Test
+    void the_number_of_callers_is_limited() {
+        Simulation simulation = Simulation.seed(1).callers(10, SimulationCallersTest::useSeveralHandles);
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> simulation.callers(7, SimulationCallersTest::useSeveralHandles))
+                .withMessageContaining("1 to 16 callers in all, but 7 were added to 10");
+    }
+}
