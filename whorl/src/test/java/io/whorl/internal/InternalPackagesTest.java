@@ -22,12 +22,16 @@ class InternalPackagesTest {
      * A package may import the packages of earlier levels. The empty name stands for {@code io.whorl.internal} itself.
      */
     private static final List<List<String>> LEVELS = List.of(
+            List.of("platform"),
             List.of("lane", "flight"),
             List.of("call"),
             List.of(""),
             List.of("host"),
             List.of("request"),
             List.of("changes"),
+            List.of("bucket"),
+            List.of("scan", "update"),
+            List.of("bulk"),
             List.of("handle"),
             List.of("register"),
             List.of("catalog", "admin", "status"),

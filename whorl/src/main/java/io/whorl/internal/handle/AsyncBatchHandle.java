@@ -1,6 +1,7 @@
 package io.whorl.internal.handle;
 
 import io.whorl.api.AsyncBatch;
+import io.whorl.internal.bucket.BucketView;
 import java.util.concurrent.CompletableFuture;
 
 /** The asynchronous handle of a batch. */

@@ -7,6 +7,8 @@ import io.whorl.api.Bucket;
 import io.whorl.api.CausalContext;
 import io.whorl.api.KeyReport;
 import io.whorl.api.Versioned;
+import io.whorl.internal.bucket.BucketView;
+import io.whorl.internal.scan.BucketScanSource;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
@@ -120,7 +122,7 @@ final class AsyncBucketHandle<K, V> implements AsyncBucket<K, V> {
 
     @Override
     public AsyncScan<K, V> scan() {
-        return ScanHandle.of(view).async();
+        return BucketScanSource.scan(view).async();
     }
 
     @Override

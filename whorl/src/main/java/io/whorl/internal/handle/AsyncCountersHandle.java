@@ -3,6 +3,7 @@ package io.whorl.internal.handle;
 import io.whorl.api.AsyncCounters;
 import io.whorl.api.Counters;
 import io.whorl.api.KeyReport;
+import io.whorl.internal.bucket.BucketView;
 import java.util.concurrent.CompletableFuture;
 
 /** The asynchronous handle of a bucket of counters. Each method starts an operation of {@link CounterOps}. */

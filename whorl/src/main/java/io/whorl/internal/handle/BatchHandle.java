@@ -1,6 +1,7 @@
 package io.whorl.internal.handle;
 
 import io.whorl.api.Batch;
+import io.whorl.internal.bucket.BucketView;
 
 /** The blocking handle of a batch. */
 final class BatchHandle<K, V> implements Batch<K, V> {

@@ -13,7 +13,9 @@ import io.whorl.api.Resolver;
 import io.whorl.api.Scan;
 import io.whorl.api.Versioned;
 import io.whorl.api.WriteOptions;
+import io.whorl.internal.bucket.BucketView;
 import io.whorl.internal.changes.ChangesHandle;
+import io.whorl.internal.scan.BucketScanSource;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -137,12 +139,12 @@ public final class BucketHandle<K, V> implements Bucket<K, V> {
 
     @Override
     public Scan<K, V> scan() {
-        return ScanHandle.of(view);
+        return BucketScanSource.scan(view);
     }
 
     @Override
     public Scan<K, Versioned<V>> scanVersions() {
-        return ScanHandle.of(view, view::fetched);
+        return BucketScanSource.scan(view, view::fetched);
     }
 
     @Override

@@ -10,9 +10,18 @@ import io.whorl.core.message.Mutation;
 import io.whorl.core.request.KeyRequest.ExplainRequest;
 import io.whorl.core.request.KeyRequest.ReadRequest;
 import io.whorl.core.request.KeyRequest.WriteRequest;
+import io.whorl.internal.bucket.BucketView;
+import io.whorl.internal.bucket.KeyRequestOp;
+import io.whorl.internal.bulk.BulkOps;
+import io.whorl.internal.bulk.ClearOp;
 import io.whorl.internal.changes.CachedAccess;
 import io.whorl.internal.request.Op;
 import io.whorl.internal.request.PreparedOp;
+import io.whorl.internal.scan.BucketScanSource;
+import io.whorl.internal.update.AbsentKeyUpdate;
+import io.whorl.internal.update.ExpiryUpdate;
+import io.whorl.internal.update.FunctionUpdate;
+import io.whorl.internal.update.GetOrElseOp;
 import io.whorl.internal.update.UpdateLoop;
 import java.time.Duration;
 import java.util.Collection;
@@ -175,12 +184,12 @@ final class BucketOps<K, V> {
     }
 
     Op<Void> clear() {
-        return ClearOp.of(() -> ScanHandle.of(view));
+        return ClearOp.of(view, () -> BucketScanSource.scan(view));
     }
 
     /** Deletes the keys with this prefix. */
     Op<Void> clear(K keyPrefix) {
-        return ClearOp.of(() -> ScanHandle.of(view).prefix(keyPrefix));
+        return ClearOp.of(view, () -> BucketScanSource.scan(view).prefix(keyPrefix));
     }
 
     Op<KeyReport> explain(K key) {

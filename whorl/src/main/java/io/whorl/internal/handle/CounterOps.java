@@ -7,6 +7,7 @@ import io.whorl.core.message.Mutation;
 import io.whorl.core.request.KeyRequest.ReadRequest;
 import io.whorl.core.request.KeyRequest.WriteRequest;
 import io.whorl.core.version.Subtotal;
+import io.whorl.internal.bucket.BucketView;
 import io.whorl.internal.request.Op;
 import io.whorl.internal.request.PreparedOp;
 

@@ -11,7 +11,10 @@ import io.whorl.api.Versioned;
 import io.whorl.api.WriteOptions;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.version.Subtotal;
+import io.whorl.internal.bucket.BucketView;
+import io.whorl.internal.bucket.FetchedValues;
 import io.whorl.internal.changes.ChangesHandle;
+import io.whorl.internal.scan.BucketScanSource;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -65,7 +68,7 @@ public final class CountersHandle<K> implements Counters<K> {
 
     @Override
     public Scan<K, Long> scan() {
-        return ScanHandle.of(view, (key, result) -> Subtotal.total(result.siblings()));
+        return BucketScanSource.scan(view, (key, result) -> Subtotal.total(result.siblings()));
     }
 
     @Override
@@ -86,7 +89,7 @@ public final class CountersHandle<K> implements Counters<K> {
 
     @Override
     public Scan<K, Versioned<Long>> scanVersions() {
-        return ScanHandle.of(view, this::versioned);
+        return BucketScanSource.scan(view, this::versioned);
     }
 
     @Override

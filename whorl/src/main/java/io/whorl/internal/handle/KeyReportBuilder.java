@@ -11,6 +11,7 @@ import io.whorl.core.state.ClusterState;
 import io.whorl.core.version.Dot;
 import io.whorl.core.version.HybridTimestamp;
 import io.whorl.core.version.Sibling;
+import io.whorl.internal.bucket.BucketView;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

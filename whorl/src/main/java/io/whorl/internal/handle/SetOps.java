@@ -5,8 +5,11 @@ import io.whorl.api.RequestKind;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.request.KeyRequest.ReadRequest;
 import io.whorl.core.request.KeyRequest.WriteRequest;
+import io.whorl.internal.bucket.BucketView;
 import io.whorl.internal.request.Op;
 import io.whorl.internal.request.PreparedOp;
+import io.whorl.internal.scan.BucketScanSource;
+import io.whorl.internal.scan.ScanHandle;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -55,8 +58,8 @@ final class SetOps<K, E> {
     }
 
     /** Returns a scan over the elements of a set. */
-    ScanHandle<CompositeKey<K, E>, byte[]> scan(K key) {
-        return ScanHandle.of(view).prefix(wholeSet(key));
+    ScanHandle<CompositeKey<K, E>, ?, byte[]> scan(K key) {
+        return BucketScanSource.scan(view).prefix(wholeSet(key));
     }
 
     private PreparedOp<Void> write(String name, K key, E element, Mutation write) {

@@ -1,5 +1,5 @@
 /**
- * The handles of buckets, counters, sets, batches and scans, blocking and asynchronous. Entry class:
+ * The handles of buckets, counters, sets and batches, blocking and asynchronous. Entry class:
  * {@link io.whorl.internal.handle.BucketHandle}. {@code BucketOps}, {@code CounterOps} and {@code BatchOps} define each
  * operation once, and a handle only chooses how to wait for it.
  *

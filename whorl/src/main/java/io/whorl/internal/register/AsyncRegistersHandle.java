@@ -44,7 +44,7 @@ final class AsyncRegistersHandle<K, V> implements AsyncRegisters<K, V> {
 
     @Override
     public AsyncScan<K, Held<V>> scan() {
-        return new AsyncRegisterScanHandle<>(RegisterScanHandle.of(ops));
+        return RegisterScanSource.scan(ops).async();
     }
 
     @Override

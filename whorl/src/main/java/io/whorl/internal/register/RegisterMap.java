@@ -5,6 +5,7 @@ import io.whorl.api.CodecException;
 import io.whorl.api.Held;
 import io.whorl.api.KeyTooLargeException;
 import io.whorl.api.RequestKind;
+import io.whorl.api.Scan;
 import io.whorl.api.ValueTooLargeException;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.register.RegisterOperation;
@@ -43,8 +44,8 @@ final class RegisterMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap
         this.ops = ops;
     }
 
-    RegisterScanHandle<K, V> scan() {
-        return RegisterScanHandle.of(ops);
+    Scan<K, Held<V>> scan() {
+        return RegisterScanSource.scan(ops);
     }
 
     @Override

@@ -64,7 +64,7 @@ public final class RegistersHandle<K, V> implements Registers<K, V> {
 
     @Override
     public Scan<K, Held<V>> scan() {
-        return RegisterScanHandle.of(ops);
+        return RegisterScanSource.scan(ops);
     }
 
     @Override

@@ -1,4 +1,4 @@
-package io.whorl.internal.handle;
+package io.whorl.internal.bucket;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.api.CausalContext;
@@ -60,11 +60,11 @@ public record BucketView<K, V>(
         CachedAccess<K, V> cache) {
 
     /** Returns the bucket's current options, which may have changed since the handle was opened. */
-    BucketOptions options() {
+    public BucketOptions options() {
         return requests.node().currentOptions(definition);
     }
 
-    BucketView<K, V> resolvedBy(Resolver<V> other) {
+    public BucketView<K, V> resolvedBy(Resolver<V> other) {
         return new BucketView<>(
                 requests,
                 cluster,
@@ -80,7 +80,7 @@ public record BucketView<K, V>(
     }
 
     /** Returns a view whose messages speak of sets and their elements. */
-    BucketView<K, V> ofSets() {
+    public BucketView<K, V> ofSets() {
         return new BucketView<>(
                 requests,
                 cluster,
@@ -95,32 +95,32 @@ public record BucketView<K, V>(
                 cache);
     }
 
-    BucketView<K, V> with(ReadOptions other) {
+    public BucketView<K, V> with(ReadOptions other) {
         return withOptions(other, writing, keepsExpiry);
     }
 
-    BucketView<K, V> with(WriteOptions other) {
+    public BucketView<K, V> with(WriteOptions other) {
         return withOptions(reading, other, false);
     }
 
-    BucketView<K, V> strict() {
+    public BucketView<K, V> strict() {
         return withOptions(reading.strict(), writing.strict(), keepsExpiry);
     }
 
-    BucketView<K, V> timeout(Duration timeout) {
+    public BucketView<K, V> timeout(Duration timeout) {
         Objects.requireNonNull(timeout, "timeout");
         return withOptions(reading.timeout(timeout), writing.timeout(timeout), keepsExpiry);
     }
 
-    BucketView<K, V> expireAfter(Duration time) {
+    public BucketView<K, V> expireAfter(Duration time) {
         return withOptions(reading, writing.expireAfter(Objects.requireNonNull(time, "expireAfter")), keepsExpiry);
     }
 
-    BucketView<K, V> keepingExpiry() {
+    public BucketView<K, V> keepingExpiry() {
         return withOptions(reading, writing, true);
     }
 
-    BucketView<K, V> cached(int entries, Duration atMost) {
+    public BucketView<K, V> cached(int entries, Duration atMost) {
         return new BucketView<>(
                 requests,
                 cluster,
@@ -136,7 +136,7 @@ public record BucketView<K, V>(
     }
 
     /** Returns the near cache if reads may use it, or null. A handle that asks for more consistency does not. */
-    CachedAccess<K, V> cacheForReads() {
+    public CachedAccess<K, V> cacheForReads() {
         if (cache == null) {
             return null;
         }
@@ -161,12 +161,12 @@ public record BucketView<K, V>(
     }
 
     /** Returns the request options for a read with the given timeout. */
-    CoordinatorOptions reading(long nanos) {
+    public CoordinatorOptions reading(long nanos) {
         return new CoordinatorOptions(reading.quorum().orElse(0), reading.quorums(), nanos);
     }
 
     /** Returns the request options for a write with the given timeout. */
-    CoordinatorOptions writing(long nanos) {
+    public CoordinatorOptions writing(long nanos) {
         return new CoordinatorOptions(
                 writing.quorum().orElse(0),
                 writing.quorums(),
@@ -175,35 +175,35 @@ public record BucketView<K, V>(
     }
 
     /** Submits a request to this bucket. Every write goes through here, so that the near cache learns of it. */
-    <T> void submit(Gateway gateway, KeyRequest<T> request, CoordinatorOptions options, Callback<T> callback) {
+    public <T> void submit(Gateway gateway, KeyRequest<T> request, CoordinatorOptions options, Callback<T> callback) {
         gateway.submit(definition, request, options, cache == null ? callback : cache.observe(request, callback));
     }
 
     /** Returns an operation that sends one request with this handle's read options. */
-    <T, R> PreparedOp<R> readOp(String name, KeyRequest<T> request, Function<T, R> decode) {
+    public <T, R> PreparedOp<R> readOp(String name, KeyRequest<T> request, Function<T, R> decode) {
         return new KeyRequestOp<>(this, name, request, reading(readNanos()), decode);
     }
 
     /** Returns an operation that sends one request with this handle's write options. */
-    <T, R> PreparedOp<R> writeOp(String name, KeyRequest<T> request, Function<T, R> decode) {
+    public <T, R> PreparedOp<R> writeOp(String name, KeyRequest<T> request, Function<T, R> decode) {
         return new KeyRequestOp<>(this, name, request, writing(writeNanos()), decode);
     }
 
-    long readNanos() {
+    public long readNanos() {
         return reading.timeout().isPresent() ? reading.timeout().get().toNanos() : defaultTimeoutNanos;
     }
 
-    long writeNanos() {
+    public long writeNanos() {
         return writing.timeout().isPresent() ? writing.timeout().get().toNanos() : defaultTimeoutNanos;
     }
 
     /** Returns what change streams need of this handle. */
-    FollowedBucket<K, V> followed() {
+    public FollowedBucket<K, V> followed() {
         return new FollowedBucket<>(
                 requests, cluster, definition, encoding, reading(readNanos()), this::fetched, this::resolve);
     }
 
-    ContextBinding binding(byte[] key) {
+    public ContextBinding binding(byte[] key) {
         return ContextBinding.of(cluster, definition.number(), key);
     }
 
@@ -215,23 +215,23 @@ public record BucketView<K, V>(
     }
 
     /** Returns a write that replaces all current values. */
-    Mutation put(V value) {
+    public Mutation put(V value) {
         return putEncoded(encoding.value(value));
     }
 
     /** Like {@link #put(Object)}, for an encoded value. */
-    Mutation putEncoded(byte[] value) {
+    public Mutation putEncoded(byte[] value) {
         return new Mutation(value, null, expiry());
     }
 
     /** Returns a write that replaces the values that the context covers. */
-    Mutation put(byte[] key, V value, CausalContext context) {
+    public Mutation put(byte[] key, V value, CausalContext context) {
         DotSet seen = binding(key).dots(context);
         return new Mutation(encoding.value(value), seen, expiry(), null, !context.isTrusted());
     }
 
     /** Returns a write of an update's result, on the condition that the key still has the values that were read. */
-    Mutation update(V value, ReadResult seen) {
+    public Mutation update(V value, ReadResult seen) {
         boolean keeps = keepsExpiry && !seen.siblings().isEmpty();
         long expiry =
                 keeps ? lastExpiry(seen.siblings()).map(Instant::toEpochMilli).orElse(0L) : expiry();
@@ -240,7 +240,7 @@ public record BucketView<K, V>(
     }
 
     /** Returns a delete on the condition that the key still has the values that were read. */
-    Mutation deleteIfUnchanged(ReadResult seen) {
+    public Mutation deleteIfUnchanged(ReadResult seen) {
         return new Mutation(null, seen.history(), 0, dots(seen), false);
     }
 
@@ -251,27 +251,27 @@ public record BucketView<K, V>(
     }
 
     /** Returns a write that gives one of the read siblings the expiry of this handle. */
-    Mutation touch(Sibling value, ReadResult seen) {
+    public Mutation touch(Sibling value, ReadResult seen) {
         return Mutation.touch(value, seen.siblings(), seen.history(), expiry());
     }
 
     /** Returns a write that adds to a counter. */
-    Mutation add(long delta) {
+    public Mutation add(long delta) {
         Mutation add = Mutation.addition(delta, expiry());
         return keepsExpiry ? add.keepingExpiry() : add;
     }
 
     /** Returns a write that deletes all current values. */
-    Mutation delete() {
+    public Mutation delete() {
         return new Mutation(null, null, 0);
     }
 
     /** Returns a write that deletes the values that the context covers. */
-    Mutation delete(byte[] key, CausalContext context) {
+    public Mutation delete(byte[] key, CausalContext context) {
         return new Mutation(null, binding(key).dots(context), 0, null, !context.isTrusted());
     }
 
-    FetchedValues<V> fetched(byte[] key, ReadResult result) {
+    public FetchedValues<V> fetched(byte[] key, ReadResult result) {
         return new FetchedValues<>(
                 encoding.decode(result.siblings()),
                 binding(key).context(result.history()),
@@ -289,7 +289,7 @@ public record BucketView<K, V>(
     }
 
     /** Decodes the siblings and resolves them into one value. */
-    Optional<V> resolve(ReadResult result) {
+    public Optional<V> resolve(ReadResult result) {
         List<Sibling> siblings = result.siblings();
         if (siblings.isEmpty()) {
             return Optional.empty();
@@ -308,7 +308,7 @@ public record BucketView<K, V>(
      * @param call the name of the call, for the message
      * @throws UnresolvedSiblingsException if there are siblings and no resolver
      */
-    Optional<V> resolveForUpdate(ReadResult seen, String call) {
+    public Optional<V> resolveForUpdate(ReadResult seen, String call) {
         int siblings = seen.siblings().size();
         if (siblings > 1 && resolver.isEmpty()) {
             throw new UnresolvedSiblingsException(
@@ -319,7 +319,7 @@ public record BucketView<K, V>(
         return resolve(seen);
     }
 
-    List<Holder> replicaNodes(byte[] key) {
+    public List<Holder> replicaNodes(byte[] key) {
         return ReplicaLocator.replicaNodes(requests, definition, key);
     }
 }

@@ -1,4 +1,4 @@
-package io.whorl.internal.handle;
+package io.whorl.internal.update;
 
 import io.whorl.api.Outcome;
 import io.whorl.api.ReplicasFailedException;
@@ -12,9 +12,8 @@ import io.whorl.core.request.Gateway;
 import io.whorl.core.request.KeyRequest.ReadRequest;
 import io.whorl.core.request.KeyRequest.WriteRequest;
 import io.whorl.core.version.Record;
+import io.whorl.internal.bucket.BucketView;
 import io.whorl.internal.request.UpdateQueues.UpdateTurn;
-import io.whorl.internal.update.KeyUpdate;
-import io.whorl.internal.update.UpdateStep;
 import io.whorl.internal.update.UpdateStep.BackoffStep;
 import io.whorl.internal.update.UpdateStep.ReturnStep;
 import io.whorl.internal.update.UpdateStep.SendStep;

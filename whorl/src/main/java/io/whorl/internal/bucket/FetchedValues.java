@@ -1,4 +1,4 @@
-package io.whorl.internal.handle;
+package io.whorl.internal.bucket;
 
 import io.whorl.api.CausalContext;
 import io.whorl.api.Versioned;
@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The result of a fetch. */
-record FetchedValues<V>(
+public record FetchedValues<V>(
         List<V> values, CausalContext context, Optional<Instant> expiry, List<Optional<Instant>> siblingExpiries)
         implements Versioned<V> {
 
@@ -19,7 +19,7 @@ record FetchedValues<V>(
                 : siblings.stream().map(FetchedValues::expiryOf).toList();
     }
 
-    static Optional<Instant> expiryOf(Sibling sibling) {
+    public static Optional<Instant> expiryOf(Sibling sibling) {
         return sibling.expiry() == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(sibling.expiry()));
     }
 

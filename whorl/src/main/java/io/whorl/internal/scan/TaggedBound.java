@@ -1,4 +1,4 @@
-package io.whorl.internal.handle;
+package io.whorl.internal.scan;
 
 import io.whorl.internal.request.Encoding;
 import java.nio.ByteBuffer;

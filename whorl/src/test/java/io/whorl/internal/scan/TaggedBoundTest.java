@@ -1,4 +1,4 @@
-package io.whorl.internal.handle;
+package io.whorl.internal.scan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

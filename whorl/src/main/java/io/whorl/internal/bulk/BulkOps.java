@@ -1,4 +1,4 @@
-package io.whorl.internal.handle;
+package io.whorl.internal.bulk;
 
 import io.whorl.api.CodecException;
 import io.whorl.api.Outcome;
@@ -10,6 +10,8 @@ import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.request.KeyRequest.ReadRequest;
 import io.whorl.core.request.KeyRequest.WriteRequest;
+import io.whorl.internal.bucket.BucketView;
+import io.whorl.internal.bucket.KeyList;
 import io.whorl.internal.changes.CachedAccess;
 import io.whorl.internal.request.BulkSender;
 import io.whorl.internal.request.OpCompletion;
@@ -30,13 +32,13 @@ import java.util.stream.IntStream;
  * Prepares the operations on many keys of a bucket. Preparing encodes and validates all keys and values, so the
  * caller's collections are not used afterwards. Nothing is sent until the operation runs.
  */
-final class BulkOps<K, V> {
+public final class BulkOps<K, V> {
     /** If the handle has no timeout, a call gets the node's request timeout plus this much per key. */
     private static final long NANOS_PER_KEY = 1_000_000L;
 
     private final BucketView<K, V> view;
 
-    BulkOps(BucketView<K, V> view) {
+    public BulkOps(BucketView<K, V> view) {
         this.view = view;
     }
 
@@ -58,7 +60,7 @@ final class BulkOps<K, V> {
         }
     }
 
-    PreparedOp<Map<K, V>> getAll(Collection<? extends K> keys) {
+    public PreparedOp<Map<K, V>> getAll(Collection<? extends K> keys) {
         KeyList<K> list = list(keys);
         long nanos = timeout(list.requestCount(), view.reading().timeout().isPresent(), view.readNanos());
         return PartitionMultiGet.isApplicable(view, list)
@@ -102,7 +104,7 @@ final class BulkOps<K, V> {
     }
 
     /** If several keys encode to the same bytes, the last entry wins, as it would with sequential puts. */
-    PreparedOp<Void> putAll(Map<? extends K, ? extends V> entries) {
+    public PreparedOp<Void> putAll(Map<? extends K, ? extends V> entries) {
         KeyList<K> list = new KeyList<>(view.encoding());
         List<Mutation> puts = new ArrayList<>();
         Objects.requireNonNull(entries, "entries").forEach((key, value) -> {
@@ -117,7 +119,7 @@ final class BulkOps<K, V> {
         return writes(RequestKind.PUT, list, puts);
     }
 
-    PreparedOp<Void> deleteAll(Collection<? extends K> keys) {
+    public PreparedOp<Void> deleteAll(Collection<? extends K> keys) {
         KeyList<K> list = list(keys);
         return writes(RequestKind.DELETE, list, Collections.nCopies(list.requestCount(), view.delete()));
     }

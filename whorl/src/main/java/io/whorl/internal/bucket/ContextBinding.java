@@ -1,4 +1,4 @@
-package io.whorl.internal.handle;
+package io.whorl.internal.bucket;
 
 import io.whorl.api.CausalContext;
 import io.whorl.core.ring.KeyHash;
@@ -15,14 +15,14 @@ import java.util.Objects;
  * @param bucket the number of the bucket
  * @param keyHash the hash of the key
  */
-record ContextBinding(long cluster, long bucket, long keyHash) {
+public record ContextBinding(long cluster, long bucket, long keyHash) {
 
     static ContextBinding of(long cluster, long bucket, byte[] key) {
         return new ContextBinding(cluster, bucket, KeyHash.of(key));
     }
 
     /** Returns a context for these dots, which is encoded lazily. */
-    CausalContext context(DotSet dots) {
+    public CausalContext context(DotSet dots) {
         return CausalContext.trusted(() -> new BoundContext(cluster, bucket, keyHash, dots).encode());
     }
 

@@ -1,4 +1,4 @@
-package io.whorl.internal.handle;
+package io.whorl.internal.scan;
 
 import io.whorl.core.ring.BucketDefinition;
 import java.nio.ByteBuffer;
@@ -12,7 +12,7 @@ import java.util.zip.CRC32C;
  * numbers, so a position behind a key also {@linkplain TaggedBound names its cluster}. A token without that tag is
  * accepted in any cluster.
  */
-public final class ScanToken {
+final class ScanToken {
     private static final byte ASCENDING_FORMAT = 1;
     /** A format of its own, so that a version without descending scans rejects the token. */
     private static final byte DESCENDING_FORMAT = 2;
@@ -21,7 +21,7 @@ public final class ScanToken {
 
     private ScanToken() {}
 
-    static String of(long cluster, BucketDefinition bucket, PageFetcher.ScanPosition position) {
+    static String of(long cluster, BucketDefinition bucket, ScanPosition position) {
         byte[] from = position.isBehindKey()
                 ? new TaggedBound(position.from(), tag(cluster, bucket)).encode(position.descending())
                 : position.from();
@@ -39,7 +39,7 @@ public final class ScanToken {
      *
      * @throws IllegalArgumentException if the text is not a scan token of this bucket in this cluster
      */
-    static PageFetcher.ScanPosition parse(String token, long cluster, BucketDefinition bucket) {
+    static ScanPosition parse(String token, long cluster, BucketDefinition bucket) {
         byte[] bytes;
         try {
             bytes = Base64.getUrlDecoder().decode(Objects.requireNonNull(token, "token"));
@@ -66,35 +66,12 @@ public final class ScanToken {
         if (tagged.isPresent() && tagged.get().tag() != tag(cluster, bucket)) {
             throw foreignToken("a bucket of another cluster, or of this cluster before it was rebuilt");
         }
-        return new PageFetcher.ScanPosition(
-                partition, tagged.map(TaggedBound::key).orElse(from), descending, tagged.isPresent());
+        return new ScanPosition(partition, tagged.map(TaggedBound::key).orElse(from), descending, tagged.isPresent());
     }
 
     /** Includes the fingerprint, because a cluster that is started from older directories reuses bucket numbers too. */
     private static long tag(long cluster, BucketDefinition bucket) {
         return cluster ^ bucket.fingerprint();
-    }
-
-    /**
-     * The position of a scan of registers.
-     *
-     * @param lastKey the last key of the partition that the scan has covered; empty at the start of the partition
-     */
-    public record RegisterScanPosition(int partition, byte[] lastKey) {}
-
-    /** Encodes the position of a scan of registers. No other kind of scan accepts it, because the bucket differs. */
-    public static String ofRegisters(long cluster, BucketDefinition bucket, RegisterScanPosition position) {
-        byte[] lastKey = position.lastKey();
-        return of(
-                cluster,
-                bucket,
-                new PageFetcher.ScanPosition(position.partition(), lastKey, false, lastKey.length > 0));
-    }
-
-    /** Like {@link #parse}, for a scan of registers. */
-    public static RegisterScanPosition parseRegisters(String token, long cluster, BucketDefinition bucket) {
-        PageFetcher.ScanPosition position = parse(token, cluster, bucket);
-        return new RegisterScanPosition(position.partition(), position.from());
     }
 
     private static IllegalArgumentException foreignToken(String owner) {

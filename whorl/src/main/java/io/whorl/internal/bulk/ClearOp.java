@@ -1,16 +1,19 @@
-package io.whorl.internal.handle;
+package io.whorl.internal.bulk;
 
 import io.whorl.api.Outcome;
 import io.whorl.api.PartialFailureException;
 import io.whorl.api.RequestKind;
 import io.whorl.api.WhorlException;
 import io.whorl.core.coordinate.WriteResult;
+import io.whorl.core.coordinate.read.QuorumScan.ScannedKey;
 import io.whorl.core.request.KeyRequest.WriteRequest;
-import io.whorl.internal.handle.PageFetcher.RawPage;
+import io.whorl.internal.bucket.BucketView;
 import io.whorl.internal.request.BulkSender;
 import io.whorl.internal.request.Op;
 import io.whorl.internal.request.OpCompletion;
 import io.whorl.internal.request.PreparedOp;
+import io.whorl.internal.scan.RawPage;
+import io.whorl.internal.scan.ScanHandle;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -20,27 +23,27 @@ import java.util.function.Supplier;
  * page, so no delete is unacknowledged when it succeeds. Keys stay encoded and values are not read, so data that the
  * handle's codecs reject is deleted too. The steps run one at a time.
  */
-final class ClearOp implements PreparedOp<Void> {
+public final class ClearOp implements PreparedOp<Void> {
     private final BucketView<?, ?> view;
-    private final ScanHandle<?, ?> scan;
+    private final ScanHandle<?, ScannedKey, ?> scan;
     private boolean mayHaveDeleted;
 
-    private ClearOp(ScanHandle<?, ?> scan) {
-        this.view = scan.view();
+    private ClearOp(BucketView<?, ?> view, ScanHandle<?, ScannedKey, ?> scan) {
+        this.view = view;
         this.scan = scan;
     }
 
     /** Returns the operation. Each page counts as a get in the request metrics, and each key as a delete. */
-    static Op<Void> of(Supplier<ScanHandle<?, ?>> scan) {
-        return Op.uncounted(() -> new ClearOp(scan.get()));
+    public static Op<Void> of(BucketView<?, ?> view, Supplier<ScanHandle<?, ScannedKey, ?>> scan) {
+        return Op.uncounted(() -> new ClearOp(view, scan.get()));
     }
 
     @Override
     public Void await() {
         try {
-            Optional<ScanHandle<?, ?>> rest = Optional.of(scan);
+            Optional<ScanHandle<?, ScannedKey, ?>> rest = Optional.of(scan);
             while (rest.isPresent()) {
-                RawPage page = rest.get().rawKeyPage().await();
+                RawPage<ScannedKey> page = rest.get().rawKeyPage().await();
                 BulkSender<WriteResult> deletes = deletes(page);
                 deletes.await();
                 rest = after(page, deletes);
@@ -56,7 +59,7 @@ final class ClearOp implements PreparedOp<Void> {
         clearFrom(scan, completion);
     }
 
-    private void clearFrom(ScanHandle<?, ?> rest, OpCompletion<Void> completion) {
+    private void clearFrom(ScanHandle<?, ScannedKey, ?> rest, OpCompletion<Void> completion) {
         rest.rawKeyPage().start().whenComplete((page, thrown) -> {
             if (thrown == null) {
                 deletePage(page, completion);
@@ -66,11 +69,11 @@ final class ClearOp implements PreparedOp<Void> {
         });
     }
 
-    private void deletePage(RawPage page, OpCompletion<Void> completion) {
+    private void deletePage(RawPage<ScannedKey> page, OpCompletion<Void> completion) {
         BulkSender<WriteResult> deletes = deletes(page);
-        deletes.start(() -> after(page, deletes), new OpCompletion<Optional<ScanHandle<?, ?>>>() {
+        deletes.start(() -> after(page, deletes), new OpCompletion<Optional<ScanHandle<?, ScannedKey, ?>>>() {
             @Override
-            public void complete(Optional<ScanHandle<?, ?>> rest) {
+            public void complete(Optional<ScanHandle<?, ScannedKey, ?>> rest) {
                 rest.ifPresentOrElse(next -> clearFrom(next, completion), () -> completion.complete(null));
             }
 
@@ -81,7 +84,7 @@ final class ClearOp implements PreparedOp<Void> {
         });
     }
 
-    private BulkSender<WriteResult> deletes(RawPage page) {
+    private BulkSender<WriteResult> deletes(RawPage<ScannedKey> page) {
         int keys = page.entries().size();
         return new BulkSender<>(
                 view.requests(),
@@ -100,7 +103,7 @@ final class ClearOp implements PreparedOp<Void> {
      *
      * @throws WhorlException the failure of the first delete that failed
      */
-    private Optional<ScanHandle<?, ?>> after(RawPage page, BulkSender<WriteResult> deletes) {
+    private Optional<ScanHandle<?, ScannedKey, ?>> after(RawPage<ScannedKey> page, BulkSender<WriteResult> deletes) {
         WhorlException first = null;
         for (int index = 0; index < page.entries().size(); index++) {
             if (deletes.outcome(index) instanceof WhorlException failure) {

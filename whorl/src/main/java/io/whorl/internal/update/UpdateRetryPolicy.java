@@ -1,4 +1,4 @@
-package io.whorl.internal.handle;
+package io.whorl.internal.update;
 
 import io.whorl.api.Outcome;
 import io.whorl.api.OverloadedException;

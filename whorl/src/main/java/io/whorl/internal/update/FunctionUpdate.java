@@ -1,8 +1,9 @@
-package io.whorl.internal.handle;
+package io.whorl.internal.update;
 
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Mutation;
+import io.whorl.internal.bucket.BucketView;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
@@ -14,7 +15,7 @@ import java.util.function.Function;
  * @param <V> the type of the values
  * @param <R> the result of the call
  */
-final class FunctionUpdate<V, R> extends ReadModifyWrite<R> {
+public final class FunctionUpdate<V, R> extends ReadModifyWrite<R> {
     private final BucketView<?, V> view;
     private final Function<Optional<V>, Optional<V>> function;
     private final Function<Optional<V>, R> toResult;
@@ -34,7 +35,7 @@ final class FunctionUpdate<V, R> extends ReadModifyWrite<R> {
     }
 
     /** Returns an update, which always writes a value. */
-    static <V> FunctionUpdate<V, V> update(
+    public static <V> FunctionUpdate<V, V> update(
             BucketView<?, V> view, byte[] key, Function<? super Optional<V>, ? extends V> function) {
         Objects.requireNonNull(function, "function");
         return new FunctionUpdate<>(
@@ -48,7 +49,7 @@ final class FunctionUpdate<V, R> extends ReadModifyWrite<R> {
     }
 
     /** Returns a compute, which may also delete the key or write nothing. */
-    static <V> FunctionUpdate<V, Optional<V>> compute(
+    public static <V> FunctionUpdate<V, Optional<V>> compute(
             BucketView<?, V> view, byte[] key, Function<? super Optional<V>, Optional<V>> function) {
         Objects.requireNonNull(function, "function");
         return new FunctionUpdate<>(

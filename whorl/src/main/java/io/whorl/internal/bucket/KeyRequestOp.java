@@ -1,4 +1,4 @@
-package io.whorl.internal.handle;
+package io.whorl.internal.bucket;
 
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.message.Callback;
@@ -17,7 +17,7 @@ import java.util.function.Function;
  * @param <T> the result of the request
  * @param <R> the result of the operation
  */
-record KeyRequestOp<T, R>(
+public record KeyRequestOp<T, R>(
         BucketView<?, ?> view, String name, KeyRequest<T> request, CoordinatorOptions options, Function<T, R> decode)
         implements PreparedOp<R>, RequestSender<T> {
 

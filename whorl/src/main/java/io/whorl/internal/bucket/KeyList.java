@@ -1,4 +1,4 @@
-package io.whorl.internal.handle;
+package io.whorl.internal.bucket;
 
 import io.whorl.core.store.ByteKey;
 import io.whorl.internal.request.Encoding;
@@ -10,19 +10,19 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 
 /** The encoded keys of one bulk call. Keys that encode to the same bytes share one request. */
-final class KeyList<K> {
+public final class KeyList<K> {
     private final Encoding<K, ?> encoding;
     private final List<K> keys = new ArrayList<>();
     private final List<Integer> indexes = new ArrayList<>();
     private final List<byte[]> bytes = new ArrayList<>();
     private final Map<ByteKey, Integer> indexByKey = new HashMap<>();
 
-    KeyList(Encoding<K, ?> encoding) {
+    public KeyList(Encoding<K, ?> encoding) {
         this.encoding = encoding;
     }
 
     /** Adds a key, and returns the index of its request. */
-    int add(K key) {
+    public int add(K key) {
         byte[] encoded = encoding.key(key);
         int index = indexByKey.computeIfAbsent(new ByteKey(encoded), unknown -> bytes.size());
         if (index == bytes.size()) {
@@ -34,12 +34,12 @@ final class KeyList<K> {
     }
 
     /** Returns the start of an encoded composite key: the length field and the partition part. */
-    static byte[] partitionPart(byte[] key) {
+    public static byte[] partitionPart(byte[] key) {
         return Arrays.copyOf(key, 2 + ((key[0] & 0xff) << 8 | (key[1] & 0xff)));
     }
 
     /** Returns true if all keys have the same partition part. The keys must be composite. */
-    boolean sharePartitionPart() {
+    public boolean sharePartitionPart() {
         byte[] part = bytes.isEmpty() ? null : partitionPart(bytes.get(0));
         for (byte[] key : bytes) {
             if (key.length < part.length || !Arrays.equals(part, 0, part.length, key, 0, part.length)) {
@@ -50,27 +50,27 @@ final class KeyList<K> {
     }
 
     /** Returns the distinct encoded keys in ascending order. */
-    List<byte[]> sorted() {
+    public List<byte[]> sorted() {
         return bytes.stream().sorted(Arrays::compareUnsigned).toList();
     }
 
     /** Returns the request index of a key that was added. */
-    int indexOf(byte[] key) {
+    public int indexOf(byte[] key) {
         return indexByKey.get(new ByteKey(key));
     }
 
     /** Returns the number of requests, which is the number of distinct keys. */
-    int requestCount() {
+    public int requestCount() {
         return bytes.size();
     }
 
     /** Returns the encoded key of a request. */
-    byte[] bytes(int index) {
+    public byte[] bytes(int index) {
         return bytes.get(index);
     }
 
     /** Passes each added key and its request index to the consumer, in the order of addition. */
-    void forEach(BiConsumer<K, Integer> consumer) {
+    public void forEach(BiConsumer<K, Integer> consumer) {
         for (int i = 0; i < keys.size(); i++) {
             consumer.accept(keys.get(i), indexes.get(i));
         }

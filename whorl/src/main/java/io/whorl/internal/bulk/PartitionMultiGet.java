@@ -1,4 +1,4 @@
-package io.whorl.internal.handle;
+package io.whorl.internal.bulk;
 
 import io.whorl.api.Batch;
 import io.whorl.api.Quorums;
@@ -12,6 +12,8 @@ import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.KeyHash;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.version.DotSet;
+import io.whorl.internal.bucket.BucketView;
+import io.whorl.internal.bucket.KeyList;
 import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.BulkSender;
 import io.whorl.internal.request.OpCompletion;

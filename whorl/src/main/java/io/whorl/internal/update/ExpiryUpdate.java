@@ -1,10 +1,11 @@
-package io.whorl.internal.handle;
+package io.whorl.internal.update;
 
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Sibling;
+import io.whorl.internal.bucket.BucketView;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -15,14 +16,14 @@ import java.util.Set;
  * A touch: sets a new expiry on every value of a key, with one write per sibling. Its result is whether the key had a
  * value.
  */
-final class ExpiryUpdate extends ReadModifyWrite<Boolean> {
+public final class ExpiryUpdate extends ReadModifyWrite<Boolean> {
     private final BucketView<?, ?> view;
     private final Set<Long> touchedTimestamps = new HashSet<>();
     private DotSet written = DotSet.empty();
     private List<Sibling> pending = List.of();
 
     /** @throws IllegalArgumentException if the duration is out of bounds */
-    ExpiryUpdate(BucketView<?, ?> view, byte[] key, Duration expireAfter) {
+    public ExpiryUpdate(BucketView<?, ?> view, byte[] key, Duration expireAfter) {
         super(view, key, "touch");
         this.view = view.expireAfter(expireAfter);
     }

@@ -1,8 +1,9 @@
-package io.whorl.internal.handle;
+package io.whorl.internal.update;
 
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Mutation;
+import io.whorl.internal.bucket.BucketView;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -11,7 +12,7 @@ import java.util.function.Supplier;
  * The write of {@code computeIfAbsent}: stores the result of the application's function, provided that the key is
  * still absent. Its result is that value, or the value that another caller has written first.
  */
-final class AbsentKeyUpdate<V> extends ReadModifyWrite<V> {
+public final class AbsentKeyUpdate<V> extends ReadModifyWrite<V> {
     private final BucketView<?, V> view;
     private final Supplier<? extends V> function;
 
@@ -20,7 +21,7 @@ final class AbsentKeyUpdate<V> extends ReadModifyWrite<V> {
 
     private V value;
 
-    AbsentKeyUpdate(BucketView<?, V> view, byte[] key, Supplier<? extends V> function) {
+    public AbsentKeyUpdate(BucketView<?, V> view, byte[] key, Supplier<? extends V> function) {
         super(view, key, "computeIfAbsent");
         this.view = view;
         this.function = function;

@@ -1,4 +1,4 @@
-package io.whorl.internal.handle;
+package io.whorl.internal.update;
 
 import io.whorl.api.Outcome;
 import io.whorl.api.RequestInterruptedException;
@@ -10,7 +10,7 @@ import java.util.Optional;
  * Reads a key, and runs a second operation only if the key is absent. {@code computeIfAbsent} starts this way, so that
  * the callers that find a value do not wait for each other in the key's update queue.
  */
-record GetOrElseOp<V>(PreparedOp<Optional<V>> get, PreparedOp<V> ifAbsent) implements PreparedOp<V> {
+public record GetOrElseOp<V>(PreparedOp<Optional<V>> get, PreparedOp<V> ifAbsent) implements PreparedOp<V> {
     @Override
     public V await() {
         Optional<V> value;

@@ -1,0 +1,7 @@
+/**
+ * The calls on many keys of a bucket: {@code getAll}, {@code putAll}, {@code deleteAll} and {@code clear}. Entry classes:
+ * {@link io.whorl.internal.bulk.BulkOps} and {@link io.whorl.internal.bulk.ClearOp}.
+ *
+ * <p>Invariant: a call reports the outcome {@code NOT_APPLIED} only if none of its writes was applied.
+ */
+package io.whorl.internal.bulk;

@@ -1,0 +1,75 @@
+package io.whorl.internal.scan;
+
+import io.whorl.api.AsyncScan;
+import io.whorl.api.KeyPage;
+import io.whorl.api.Page;
+import io.whorl.api.Scan;
+import java.util.concurrent.CompletableFuture;
+
+/** The asynchronous form of a {@link ScanHandle}. */
+record AsyncScanHandle<K, V>(ScanHandle<K, ?, V> scan) implements AsyncScan<K, V> {
+    @Override
+    public AsyncScan<K, V> prefix(K prefix) {
+        return scan.prefix(prefix).async();
+    }
+
+    @Override
+    public AsyncScan<K, V> from(K first) {
+        return scan.from(first).async();
+    }
+
+    @Override
+    public AsyncScan<K, V> to(K end) {
+        return scan.to(end).async();
+    }
+
+    @Override
+    public AsyncScan<K, V> descending() {
+        return scan.descending().async();
+    }
+
+    @Override
+    public AsyncScan<K, V> limit(int keys) {
+        return scan.limit(keys).async();
+    }
+
+    @Override
+    public AsyncScan<K, V> after(String token) {
+        return scan.after(token).async();
+    }
+
+    @Override
+    public CompletableFuture<Page<K, V>> page() {
+        return scan.pageOp().start();
+    }
+
+    @Override
+    public CompletableFuture<KeyPage<K>> keyPage() {
+        return scan.keyPageOp().start();
+    }
+
+    @Override
+    public CompletableFuture<Long> count() {
+        CompletableFuture<Long> total = new CompletableFuture<>();
+        count(scan, 0, total);
+        return total;
+    }
+
+    /** Fetches no further page once the caller has cancelled the total. */
+    private static void count(ScanHandle<?, ?, ?> remainder, long before, CompletableFuture<Long> total) {
+        remainder.rawKeyPage().start().whenComplete((raw, failure) -> {
+            if (failure != null) {
+                total.completeExceptionally(failure);
+            } else if (raw.next().isEmpty()) {
+                total.complete(before + raw.entries().size());
+            } else if (!total.isDone()) {
+                count(remainder.at(raw.next().get()), before + raw.entries().size(), total);
+            }
+        });
+    }
+
+    @Override
+    public Scan<K, V> sync() {
+        return scan;
+    }
+}

@@ -1,0 +1,96 @@
+package io.whorl.internal.scan;
+
+import io.whorl.core.coordinate.read.QuorumScan.ScanRange;
+import io.whorl.core.coordinate.read.QuorumScan.ScanResult;
+import io.whorl.core.coordinate.read.QuorumScan.ScannedKey;
+import io.whorl.core.request.KeyRequest.ScanRequest;
+import io.whorl.core.version.Sibling;
+import io.whorl.internal.request.RequestSender;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Fetches one page of a bucket of values, counters or sets, and leaves out the keys that are deleted or expired.
+ *
+ * <p>With composite keys, a page uses only one response per partition. A response is a consistent snapshot, so the page
+ * never contains part of a batch. If deleted keys leave a response with fewer live keys than the page needs, the
+ * fetcher discards it and repeats the request with a higher limit. If that is not possible, the page ends short.
+ */
+final class BucketPageFetcher extends PageFetcher<ScannedKey, ScanResult> {
+    private static final int MAX_KEYS_PER_REQUEST = 16_000;
+
+    /**
+     * If expired or deleted keys filled a response, the next request asks for this many times more keys, so that
+     * skipping them takes linear time.
+     */
+    private static final int GROWTH = 3;
+
+    private final BucketScanSource<?, ?> source;
+    private final boolean withValues;
+
+    /** The number of keys to request beyond what the page still needs. */
+    private int extraKeys;
+
+    BucketPageFetcher(BucketScanSource<?, ?> source, ScanBounds bounds, int limit, boolean withValues) {
+        super(source, bounds, limit);
+        this.source = source;
+        this.withValues = withValues;
+    }
+
+    @Override
+    protected int maxKeys(int missing) {
+        return Math.min(MAX_KEYS_PER_REQUEST, missing + extraKeys);
+    }
+
+    @Override
+    protected RequestSender<ScanResult> request(ScanPosition start, int maxKeys, long timeoutNanos) {
+        boolean descending = bounds().descending();
+        ScanBounds keys =
+                descending ? bounds().within(bounds().from(), start.from()) : bounds().within(start.from(), null);
+        ScanRange range = new ScanRange(keys.from(), keys.to(), maxKeys, withValues, List.of(), descending);
+        return (gateway, callback) -> gateway.submit(
+                source.bucket(),
+                new ScanRequest(start.partition(), range),
+                source.view().reading(timeoutNanos),
+                callback);
+    }
+
+    @Override
+    protected Optional<ScanPosition> add(ScanResult response, ScanPosition start, int maxKeys) {
+        int before = entries().size();
+        for (ScannedKey entry : response.entries()) {
+            if (!entry.result().siblings().isEmpty()) {
+                entries().add(entry);
+            }
+            if (hasAllKeys()) {
+                return behind(start, entry.key());
+            }
+        }
+        boolean hasMore = response.upTo() != null;
+        boolean reachedLimit = hasMore && response.entries().size() >= maxKeys;
+        extraKeys = reachedLimit ? GROWTH * maxKeys : 0;
+        if (hasMore && source.bucket().options().partitionKeys()) {
+            if (reachedLimit && maxKeys < MAX_KEYS_PER_REQUEST && !isLate()) {
+                entries().subList(before, entries().size()).clear();
+                return Optional.of(start);
+            }
+            cutShort();
+        }
+        addBytes(valueBytes(response));
+        return hasMore ? behind(start, response.upTo()) : Optional.empty();
+    }
+
+    private Optional<ScanPosition> behind(ScanPosition start, byte[] key) {
+        return Optional.of(source.behind(start.partition(), key, bounds().descending()));
+    }
+
+    private static long valueBytes(ScanResult response) {
+        long bytes = 0;
+        for (ScannedKey entry : response.entries()) {
+            for (Sibling sibling : entry.result().siblings()) {
+                bytes += sibling.isWithheld() ? 0 : sibling.value().length;
+            }
+        }
+        return bytes;
+    }
+}

@@ -1,0 +1,107 @@
+package io.whorl.internal.scan;
+
+import io.whorl.core.coordinate.ReadResult;
+import io.whorl.core.coordinate.read.QuorumScan.ScannedKey;
+import io.whorl.core.ring.BucketDefinition;
+import io.whorl.internal.bucket.BucketView;
+import io.whorl.internal.bucket.KeyList;
+import io.whorl.internal.request.Encoding;
+import io.whorl.internal.request.RequestDispatcher;
+import java.util.Arrays;
+
+/**
+ * Supplies the scans of a bucket of values, counters or sets. A position names the next key to read; in a descending
+ * scan, the key below which the scan continues.
+ */
+public record BucketScanSource<K, V>(BucketView<K, ?> view, int partitions, EntryDecoder<V> decoder)
+        implements ScanSource<K, ScannedKey, V> {
+
+    /** Converts the siblings of a key, of which there is at least one, to the scan's value. */
+    public interface EntryDecoder<V> {
+        V of(byte[] key, ReadResult result);
+    }
+
+    /** Returns a scan of all keys with their resolved values. */
+    public static <K, V> ScanHandle<K, ScannedKey, V> scan(BucketView<K, V> view) {
+        return scan(view, (key, result) -> view.resolve(result).orElseThrow());
+    }
+
+    /** Returns a scan of all keys. */
+    public static <K, V> ScanHandle<K, ScannedKey, V> scan(BucketView<K, ?> view, EntryDecoder<V> decoder) {
+        int partitions = view.requests()
+                .node()
+                .state()
+                .orElseThrow(view.requests()::closedException)
+                .ring()
+                .partitions();
+        return ScanHandle.of(new BucketScanSource<>(view, partitions, decoder));
+    }
+
+    @Override
+    public RequestDispatcher requests() {
+        return view.requests();
+    }
+
+    @Override
+    public long cluster() {
+        return view.cluster();
+    }
+
+    @Override
+    public BucketDefinition bucket() {
+        return view.definition();
+    }
+
+    @Override
+    public Encoding<K, ?> encoding() {
+        return view.encoding();
+    }
+
+    @Override
+    public long timeoutNanos() {
+        return view.readNanos();
+    }
+
+    @Override
+    public ScanBounds narrow(ScanBounds bounds, byte[] prefix) {
+        if (!bucket().options().partitionKeys()) {
+            return bounds.withPrefix(prefix);
+        }
+        byte[] part = KeyList.partitionPart(prefix);
+        return bounds.inPartitionPart(part, partitionOf(part)).withPrefix(prefix);
+    }
+
+    @Override
+    public void requireOrderedKeys(String method) {
+        if (!bucket().options().partitionKeys()) {
+            throw new IllegalArgumentException("bucket '" + bucket().name() + "' has unordered keys: " + method
+                    + " needs a bucket with keys of two parts");
+        }
+    }
+
+    @Override
+    public ScanPosition start(ScanBounds bounds, int partition) {
+        return new ScanPosition(
+                partition, bounds.descending() ? bounds.to() : bounds.from(), bounds.descending(), false);
+    }
+
+    @Override
+    public ScanPosition behind(int partition, byte[] key, boolean descending) {
+        return new ScanPosition(partition, descending ? key : Arrays.copyOf(key, key.length + 1), descending, true);
+    }
+
+    @Override
+    public PageFetcher<ScannedKey, ?> newFetcher(ScanBounds bounds, int limit, boolean withValues) {
+        return new BucketPageFetcher(this, bounds, limit, withValues);
+    }
+
+    @Override
+    public byte[] key(ScannedKey entry) {
+        return entry.key();
+    }
+
+    @Override
+    public V value(ScannedKey entry) {
+        return decoder.of(entry.key(), entry.result());
+    }
+}

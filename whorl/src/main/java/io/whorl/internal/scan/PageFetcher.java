@@ -1,0 +1,189 @@
+package io.whorl.internal.scan;
+
+import io.whorl.core.message.Callback;
+import io.whorl.core.message.Failure;
+import io.whorl.core.request.Gateway;
+import io.whorl.internal.platform.Platform;
+import io.whorl.internal.request.RequestSender;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+
+/**
+ * Fetches one page of a scan. It reads the partitions in order until the page is full, and doubles the number of
+ * concurrent requests as long as the partitions return few keys. Its steps run one at a time, on whichever thread
+ * delivers a response. A subclass makes the requests and adds their responses to the page.
+ *
+ * @param <E> an entry as the replicas return it
+ * @param <T> the response of one partition
+ */
+public abstract class PageFetcher<E, T> {
+    private static final int MAX_CONCURRENT_PARTITIONS = 16;
+
+    /** A page is full at this many bytes, however few keys it has. A thousand large values might not fit in the heap. */
+    private static final long MAX_PAGE_BYTES = 4 << 20;
+
+    private final ScanSource<?, E, ?> source;
+    private final ScanBounds bounds;
+    private final int limit;
+    private final Platform platform;
+    private final long deadline;
+    private final long halfTime;
+    private final List<E> entries = new ArrayList<>();
+    private long bytes;
+    private boolean isCutShort;
+
+    /** The page's timeout starts now. */
+    protected PageFetcher(ScanSource<?, E, ?> source, ScanBounds bounds, int limit) {
+        this.source = source;
+        this.bounds = bounds;
+        this.limit = limit;
+        this.platform = source.requests().platform();
+        long now = platform.nanoTime();
+        this.deadline = now + source.timeoutNanos();
+        this.halfTime = now + source.timeoutNanos() / 2;
+    }
+
+    /** Returns the request for at most {@code maxKeys} keys of one partition. */
+    protected abstract RequestSender<T> request(ScanPosition start, int maxKeys, long timeoutNanos);
+
+    /**
+     * Adds the response to such a request to the page.
+     *
+     * @return the position in the same partition at which the scan continues; empty if the partition has no more keys
+     */
+    protected abstract Optional<ScanPosition> add(T response, ScanPosition start, int maxKeys);
+
+    /** Returns the number of keys to request from each partition, if the page lacks {@code missing} entries. */
+    protected int maxKeys(int missing) {
+        return missing;
+    }
+
+    protected final ScanBounds bounds() {
+        return bounds;
+    }
+
+    /** Returns the entries of the page so far, which the subclass modifies. */
+    protected final List<E> entries() {
+        return entries;
+    }
+
+    protected final void addBytes(long added) {
+        bytes += added;
+    }
+
+    protected final boolean hasAllKeys() {
+        return entries.size() == limit;
+    }
+
+    protected final boolean isFull() {
+        return hasAllKeys() || bytes >= MAX_PAGE_BYTES;
+    }
+
+    /** Returns true once half of the timeout has passed. From then on, a short page is better than a timeout. */
+    protected final boolean isLate() {
+        return halfTime - platform.nanoTime() < 0;
+    }
+
+    /** Ends the page after the current response, although it is not full. */
+    protected final void cutShort() {
+        isCutShort = true;
+    }
+
+    /** Fetches the page that starts at a position. Called once. */
+    final void fetch(ScanPosition start, Gateway gateway, Callback<RawPage<E>> callback) {
+        if (start.partition() >= bounds.end()) {
+            callback.onSuccess(new RawPage<>(entries, Optional.empty()));
+        } else {
+            new PartitionRound(start, 1, gateway, callback).send();
+        }
+    }
+
+    /** One round of concurrent requests to consecutive partitions. */
+    private final class PartitionRound {
+        private final ScanPosition start;
+        private final Gateway gateway;
+        private final Callback<RawPage<E>> callback;
+        private final AtomicReferenceArray<T> responses;
+        private final AtomicReference<Failure> failure = new AtomicReference<>();
+        private final AtomicInteger pending;
+        private final int maxKeys = maxKeys(limit - entries.size());
+
+        PartitionRound(ScanPosition start, int count, Gateway gateway, Callback<RawPage<E>> callback) {
+            this.start = start;
+            this.gateway = gateway;
+            this.callback = callback;
+            this.responses = new AtomicReferenceArray<>(count);
+            this.pending = new AtomicInteger(count);
+        }
+
+        void send() {
+            for (int i = 0; i < responses.length(); i++) {
+                send(i);
+            }
+        }
+
+        private ScanPosition startOf(int index) {
+            return index == 0 ? start : source.start(bounds, start.partition() + index);
+        }
+
+        private void send(int index) {
+            long timeoutNanos = Math.max(1, deadline - platform.nanoTime());
+            request(startOf(index), maxKeys, timeoutNanos).send(gateway, new Callback<>() {
+                @Override
+                public void onSuccess(T response) {
+                    responses.set(index, response);
+                    onCompletion();
+                }
+
+                @Override
+                public void onFailure(Failure cause) {
+                    failure.compareAndSet(null, cause);
+                    onCompletion();
+                }
+
+                @Override
+                public boolean isAwaited() {
+                    return callback.isAwaited();
+                }
+            });
+        }
+
+        private void onCompletion() {
+            if (pending.decrementAndGet() > 0) {
+                return;
+            }
+            if (failure.get() != null) {
+                callback.onFailure(failure.get());
+            } else {
+                addResponses();
+            }
+        }
+
+        private void addResponses() {
+            int count = responses.length();
+            for (int i = 0; i < count; i++) {
+                Optional<ScanPosition> next = add(responses.get(i), startOf(i), maxKeys);
+                if (next.isPresent()) {
+                    continueAt(next.get(), 1);
+                    return;
+                }
+            }
+            continueAt(startOf(count), Math.min(MAX_CONCURRENT_PARTITIONS, 2 * count));
+        }
+
+        private void continueAt(ScanPosition next, int concurrency) {
+            int partitionsLeft = bounds.end() - next.partition();
+            if (partitionsLeft <= 0) {
+                callback.onSuccess(new RawPage<>(entries, Optional.empty()));
+            } else if (isCutShort || isFull() || isLate()) {
+                callback.onSuccess(new RawPage<>(entries, Optional.of(next)));
+            } else {
+                new PartitionRound(next, Math.min(concurrency, partitionsLeft), gateway, callback).send();
+            }
+        }
+    }
+}

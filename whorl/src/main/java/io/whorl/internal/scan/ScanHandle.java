@@ -1,0 +1,204 @@
+package io.whorl.internal.scan;
+
+import io.whorl.api.AsyncScan;
+import io.whorl.api.KeyPage;
+import io.whorl.api.Page;
+import io.whorl.api.RequestKind;
+import io.whorl.api.Scan;
+import io.whorl.internal.bucket.KeyList;
+import io.whorl.internal.request.Op;
+import io.whorl.internal.request.RequestSender;
+import io.whorl.internal.request.SingleRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * An immutable scan of any kind of bucket, which also backs the asynchronous form.
+ *
+ * @param position where the scan resumes; null to start at the beginning
+ * @param limit the maximum number of keys per page
+ * @param <E> an entry as the replicas return it
+ */
+public record ScanHandle<K, E, V>(ScanSource<K, E, V> source, ScanBounds bounds, ScanPosition position, int limit)
+        implements Scan<K, V> {
+    private static final int MAX_PAGE_KEYS = 1_000;
+
+    /** Returns a scan of all keys. */
+    public static <K, E, V> ScanHandle<K, E, V> of(ScanSource<K, E, V> source) {
+        return new ScanHandle<>(source, ScanBounds.all(source.partitions()), null, MAX_PAGE_KEYS);
+    }
+
+    @Override
+    public ScanHandle<K, E, V> prefix(K prefix) {
+        return within(source.narrow(bounds, source.encoding().prefix(prefix)));
+    }
+
+    @Override
+    public ScanHandle<K, E, V> from(K first) {
+        source.requireOrderedKeys("from()");
+        byte[] key = source.encoding().prefix(first);
+        return within(partitionPartOf(key).within(key, null));
+    }
+
+    @Override
+    public ScanHandle<K, E, V> to(K end) {
+        source.requireOrderedKeys("to()");
+        byte[] key = source.encoding().prefix(end);
+        return within(partitionPartOf(key).within(new byte[0], key));
+    }
+
+    private ScanBounds partitionPartOf(byte[] key) {
+        return source.narrow(bounds, KeyList.partitionPart(key));
+    }
+
+    private ScanHandle<K, E, V> within(ScanBounds other) {
+        return new ScanHandle<>(source, other, position, limit);
+    }
+
+    @Override
+    public ScanHandle<K, E, V> descending() {
+        source.requireOrderedKeys("descending()");
+        ScanHandle<K, E, V> reversed = within(bounds.reversed());
+        reversed.requireTokenDirection();
+        return reversed;
+    }
+
+    /** Checks what a later option could still have corrected, and is therefore checked only when the scan is read. */
+    private void requireReadable() {
+        if (bounds.descending() && (bounds.partitionPart() == null || bounds.to() == null)) {
+            throw new IllegalArgumentException("a descending scan of bucket '"
+                    + source.bucket().name() + "' must be limited to one partition key, because only those keys"
+                    + " have an order; add prefix(CompositeKey.of(partitionKey))");
+        }
+        requireTokenDirection();
+    }
+
+    private void requireTokenDirection() {
+        if (position != null && position.descending() != bounds.descending()) {
+            throw new IllegalArgumentException(
+                    position.descending()
+                            ? "the token belongs to a descending scan, but this scan is ascending; add descending()"
+                            : "the token belongs to an ascending scan, but this scan is descending");
+        }
+    }
+
+    @Override
+    public ScanHandle<K, E, V> limit(int keys) {
+        if (keys < 1 || keys > MAX_PAGE_KEYS) {
+            throw new IllegalArgumentException("a page has 1 to " + MAX_PAGE_KEYS + " keys, not " + keys);
+        }
+        return new ScanHandle<>(source, bounds, position, keys);
+    }
+
+    @Override
+    public ScanHandle<K, E, V> after(String token) {
+        ScanPosition next = ScanToken.parse(token, source.cluster(), source.bucket());
+        if (next.partition() < bounds.first() || next.partition() >= bounds.end()) {
+            throw new IllegalArgumentException(
+                    "the token belongs to another part of the scan; pass it to the part that returned it");
+        }
+        ScanHandle<K, E, V> resumed = at(next);
+        if (bounds.descending()) {
+            resumed.requireTokenDirection();
+        }
+        return resumed;
+    }
+
+    /** Returns this scan, continued at a position. */
+    public ScanHandle<K, E, V> at(ScanPosition next) {
+        return new ScanHandle<>(source, bounds, next, limit);
+    }
+
+    @Override
+    public Page<K, V> page() {
+        return pageOp().await();
+    }
+
+    Op<Page<K, V>> pageOp() {
+        return fetch(limit, true, new PageDecoder<>(source, bounds.descending())::entries);
+    }
+
+    @Override
+    public KeyPage<K> keyPage() {
+        return keyPageOp().await();
+    }
+
+    Op<KeyPage<K>> keyPageOp() {
+        return fetch(limit, false, new PageDecoder<>(source, bounds.descending())::keys);
+    }
+
+    /** Returns the fetch of the next page without values and without decoding, for counting or deleting the keys. */
+    public Op<RawPage<E>> rawKeyPage() {
+        return fetch(MAX_PAGE_KEYS, false, Function.identity());
+    }
+
+    private <R> Op<R> fetch(int keys, boolean withValues, Function<RawPage<E>, R> decode) {
+        return Op.counted(source.requests(), RequestKind.GET, () -> {
+            ScanPosition start = startPosition();
+            RequestSender<RawPage<E>> pager = (gateway, callback) ->
+                    source.newFetcher(bounds, keys, withValues).fetch(start, gateway, callback);
+            return new SingleRequest<>(source.requests(), "scan", source.timeoutNanos(), pager, decode);
+        });
+    }
+
+    private ScanPosition startPosition() {
+        requireReadable();
+        return position == null ? source.start(bounds, bounds.first()) : position;
+    }
+
+    @Override
+    public Stream<Map.Entry<K, V>> stream() {
+        requireReadable();
+        return ScanSpliterator.stream(this);
+    }
+
+    @Override
+    public Stream<K> keys() {
+        requireReadable();
+        return ScanSpliterator.keys(this);
+    }
+
+    @Override
+    public long count() {
+        long count = 0;
+        Optional<ScanPosition> next = Optional.of(startPosition());
+        while (next.isPresent()) {
+            RawPage<E> raw = at(next.get()).rawKeyPage().await();
+            count += raw.entries().size();
+            next = raw.next();
+        }
+        return count;
+    }
+
+    @Override
+    public List<Scan<K, V>> split(int parts) {
+        if (parts < 1) {
+            throw new IllegalArgumentException("a scan is split into at least one part, not " + parts);
+        }
+        int first = startPosition().partition();
+        long remaining = bounds.end() - first;
+        long count = Math.min(parts, remaining);
+        List<Scan<K, V>> split = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            int begin = first + (int) (remaining * i / count);
+            int end = first + (int) (remaining * (i + 1) / count);
+            split.add(new ScanHandle<>(source, bounds.inPartitions(begin, end), i == 0 ? position : null, limit));
+        }
+        return split;
+    }
+
+    /** Returns the asynchronous form of this scan. */
+    public AsyncScan<K, V> async() {
+        return new AsyncScanHandle<>(this);
+    }
+
+    /** Leaves out the keys, which must not appear in logs. */
+    @Override
+    public String toString() {
+        return "Scan[" + source.bucket().name() + "]";
+    }
+}
