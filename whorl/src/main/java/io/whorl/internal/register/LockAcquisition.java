@@ -305,7 +305,7 @@ final class LockAcquisition {
                     + "' acquired it and has not closed it. Locks are not reentrant;"
                     + " close that lock first, or wait longer");
         }
-        String owner = otherOwner != null && otherOwner.isInThisProcess()
+        String owner = otherOwner != null && otherOwner.process() == self.process()
                 ? "another owner in the same JVM"
                 : "another process";
         return new LockHeldException(lock + " is held by " + owner + waited + "; wait longer, or do without it");

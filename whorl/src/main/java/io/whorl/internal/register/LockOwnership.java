@@ -28,11 +28,8 @@ public record LockOwnership(long leaseNanos, UUID id, long process) {
     /** How long a revocation waits for the owner to notice it. An owner normally checks four times in this period. */
     private static final long MAX_NOTICE_NANOS = 2_000_000_000L;
 
-    /** Never 0, because the variant bits of a random UUID are set. */
-    private static final long THIS_PROCESS = UUID.randomUUID().getLeastSignificantBits();
-
     static LockOwnership newOwner(Duration lease, Platform platform) {
-        return new LockOwnership(lease.toNanos(), platform.randomUuid(), THIS_PROCESS);
+        return new LockOwnership(lease.toNanos(), platform.randomUuid(), platform.processId());
     }
 
     /**
@@ -47,10 +44,6 @@ public record LockOwnership(long leaseNanos, UUID id, long process) {
     /** The upper half of a random UUID is never 0, because it contains the version bits. */
     boolean isRevoked() {
         return id.getMostSignificantBits() == 0;
-    }
-
-    boolean isInThisProcess() {
-        return process == THIS_PROCESS;
     }
 
     /**

@@ -20,8 +20,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * One update of a register: read, apply the function, compare-and-set, and retry with the
- * value that won.
+ * One update of a register: read, apply the function, compare-and-set, and retry with the value that won.
  *
  * <p>Updates of one register on a node or client take turns in {@code UpdateQueues}, so only different processes
  * conflict.
