@@ -1,5 +1,7 @@
 package io.whorl.core.coordinate.read;
 
+import io.whorl.core.message.Mutation;
+import io.whorl.core.coordinate.WriteResult;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
@@ -85,11 +87,15 @@ class QuorumScanTest {
         List<String> remaining = new ArrayList<>();
         for (int i = 0; i < 60; i++) {
             dropWritesTo(nodes.get(i % 3));
-            assertThat(nodes.get((i + 1) % 3).put(bucket, "k" + i, "v").failure).isNull();
+            RecordingCallback<WriteResult> put = nodes.get((i + 1) % 3).put(bucket, "k" + i, "v");
+            assertThat(put.failure).isNull();
             if (i % 4 == 0) {
                 dropWritesTo(nodes.get((i + 1) % 3));
-                assertThat(nodes.get((i + 2) % 3).delete(bucket, "k" + i).failure)
-                        .isNull();
+                // Without a context, the delete might wait for the node that misses it, which would catch up meanwhile.
+                Mutation delete = new Mutation(null, put.result.history(), 0);
+                RecordingCallback<WriteResult> deleted = nodes.get((i + 2) % 3).write(bucket, "k" + i, delete, 0);
+                world.until(deleted::isDone);
+                assertThat(deleted.failure).isNull();
             } else {
                 remaining.add("k" + i);
             }
