@@ -23,7 +23,9 @@ class ReplayedSeedsTest {
 
     private static Simulation simulation(String line) {
         String[] parts = line.split("\\s+");
-        return Simulation.seed(Long.parseLong(parts[0]))
+        int colon = parts[0].indexOf(':');
+        Simulation simulation = Simulation.seed(Long.parseLong(parts[0].substring(colon + 1)));
+        return (colon < 0 ? simulation : simulation.scenario(parts[0].substring(0, colon)))
                 .lasting(Duration.ofMillis(Math.round(Double.parseDouble(parts[1]) * 60_000)))
                 .faults(Faults.parse(parts[2]));
     }

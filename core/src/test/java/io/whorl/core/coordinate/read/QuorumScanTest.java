@@ -1,7 +1,5 @@
 package io.whorl.core.coordinate.read;
 
-import io.whorl.core.message.Mutation;
-import io.whorl.core.coordinate.WriteResult;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
@@ -10,9 +8,11 @@ import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.ReadResult;
+import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.coordinate.read.QuorumScan.ScanRange;
 import io.whorl.core.coordinate.read.QuorumScan.ScanResult;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Mutation;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.request.KeyRequest.ReadRequest;

@@ -1,5 +1,8 @@
 package io.whorl.testkit.simulation.threads;
 
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadInfo;
+import java.lang.management.ThreadMXBean;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -7,15 +10,14 @@ import java.util.function.Supplier;
 /**
  * Finds a thread that stops a simulation, because it waits outside the simulator or never waits at all.
  *
- * <p>The limits count samples rather than time. A stalled machine stalls the watchdog too, and so raises no alarm.
+ * <p>The limits count samples and processor time rather than elapsed time, so a stalled machine raises no alarm.
  */
 final class Watchdog {
     private static final long SAMPLE_MILLIS = 10;
-    /** A thread may wait briefly for something outside the simulation, such as a logger or a class loader. */
     private static final int MAX_WAITING_SAMPLES = 500;
+    private static final long MAX_TURN_CPU_NANOS = 30_000_000_000L;
 
-    private static final int MAX_RUNNING_SAMPLES = 12_000;
-
+    private final ThreadMXBean jvm = ManagementFactory.getThreadMXBean();
     private final Thread loop;
     private final Supplier<SimulatedThread> running;
     private final LongSupplier turns;
@@ -34,26 +36,44 @@ final class Watchdog {
     Optional<String> awaitEnd() throws InterruptedException {
         long lastTurn = -1;
         int waitingSamples = 0;
-        int runningSamples = 0;
+        long cpuAtFirstSample = -1;
         for (loop.join(SAMPLE_MILLIS); loop.isAlive(); loop.join(SAMPLE_MILLIS)) {
             long turn = turns.getAsLong();
             SimulatedThread thread = running.get();
             boolean inTurn = thread != null && !thread.awaitsTurn();
-            Thread.State state = inTurn ? thread.getState() : loop.getState();
-            boolean waits = inTurn ? state != Thread.State.RUNNABLE : state == Thread.State.BLOCKED;
-            waitingSamples = waits && turn == lastTurn ? waitingSamples + 1 : 0;
-            runningSamples = inTurn && turn == lastTurn ? runningSamples + 1 : 0;
-            lastTurn = turn;
             Thread suspect = inTurn ? thread : loop;
+            if (turn != lastTurn || !inTurn) {
+                cpuAtFirstSample = -1;
+            }
+            Thread.State state = suspect.getState();
+            boolean waits = inTurn ? state != Thread.State.RUNNABLE : state == Thread.State.BLOCKED;
+            waitingSamples = waits && turn == lastTurn && !waitsForRunningThread(suspect) ? waitingSamples + 1 : 0;
+            lastTurn = turn;
             StackTraceElement[] stack = waits ? suspect.getStackTrace() : new StackTraceElement[0];
             if (isSleeping(stack) || waitingSamples > MAX_WAITING_SAMPLES) {
                 return Optional.of(describe(suspect, state == Thread.State.BLOCKED ? blocked() : waiting(), stack));
             }
-            if (runningSamples > MAX_RUNNING_SAMPLES) {
-                return Optional.of(describe(suspect, spinning(), suspect.getStackTrace()));
+            if (inTurn) {
+                long cpu = jvm.getThreadCpuTime(idOf(suspect));
+                cpuAtFirstSample = cpuAtFirstSample < 0 ? cpu : cpuAtFirstSample;
+                if (cpu - cpuAtFirstSample > MAX_TURN_CPU_NANOS) {
+                    return Optional.of(describe(suspect, spinning(), suspect.getStackTrace()));
+                }
             }
         }
         return Optional.empty();
+    }
+
+    /** Returns true if the thread waits for a lock whose owner is at work, for example in a logger or class loader. */
+    private boolean waitsForRunningThread(Thread thread) {
+        ThreadInfo info = jvm.getThreadInfo(idOf(thread));
+        ThreadInfo owner = info == null || info.getLockOwnerId() < 0 ? null : jvm.getThreadInfo(info.getLockOwnerId());
+        return owner != null && owner.getThreadState() == Thread.State.RUNNABLE;
+    }
+
+    @SuppressWarnings("deprecation") // JDK 17 lacks the successor, threadId
+    private static long idOf(Thread thread) {
+        return thread.getId();
     }
 
     private static boolean isSleeping(StackTraceElement[] stack) {
@@ -73,7 +93,7 @@ final class Watchdog {
     }
 
     private static String spinning() {
-        return "has run for two minutes without a call that waits, and simulated time stands still meanwhile. Return"
+        return "has computed for 30 s without a call that waits, and simulated time stands still meanwhile. Return"
                 + " from the caller instead of polling; it is called again";
     }
 

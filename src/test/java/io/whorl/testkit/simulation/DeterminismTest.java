@@ -2,6 +2,7 @@ package io.whorl.testkit.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.testkit.simulation.product.Scenario;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
@@ -15,11 +16,14 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Compares runs in two JVMs. The iteration order of {@code Set.of} and identity hash codes are constant within one JVM,
- * so a single process cannot detect that they affect a run.
+ * so a single process cannot detect that they affect a run. The property {@code whorl.test.secondJdk} names the home of
+ * another JDK for the second JVM.
  */
 @Tag("slow")
+@Tag("background")
 class DeterminismTest {
     private static final int SEEDS = 5;
+    private static final int SCENARIO_SEEDS = 2;
     private static final Duration LENGTH = Duration.ofSeconds(30);
 
     /** The main class of the second JVM, which prints the trace hashes. */
@@ -37,15 +41,28 @@ class DeterminismTest {
             SimulationResult result = Simulation.seed(seed).run(LENGTH);
             hashes.add(String.format(Locale.ROOT, "hash %d %016x", seed, result.traceHash()));
         }
+        for (Scenario scenario : Scenario.all()) {
+            for (int seed = 1; seed <= SCENARIO_SEEDS; seed++) {
+                SimulationResult result =
+                        Simulation.seed(seed).scenario(scenario.name()).run(LENGTH);
+                hashes.add(String.format(Locale.ROOT, "hash %s:%d %016x", scenario.name(), seed, result.traceHash()));
+            }
+        }
         return hashes;
     }
 
     @Test
     void a_second_jvm_produces_the_same_trace_hashes() throws Exception {
         Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        Path.of(
+                                        System.getProperty("whorl.test.secondJdk", System.getProperty("java.home")),
+                                        "bin",
+                                        "java")
+                                .toString(),
                         "-XX:+UseSerialGC",
                         "-XX:TieredStopAtLevel=1",
+                        "-XX:ActiveProcessorCount=5",
+                        "-Xmx700m",
                         "-Dorg.slf4j.simpleLogger.defaultLogLevel=off",
                         "-cp",
                         System.getProperty("java.class.path"),
@@ -60,6 +77,6 @@ class DeterminismTest {
         }
 
         assertThat(process.waitFor()).isZero();
-        assertThat(otherJvmHashes).hasSize(SEEDS).isEqualTo(localHashes);
+        assertThat(otherJvmHashes).isEqualTo(localHashes);
     }
 }
