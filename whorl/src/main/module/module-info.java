@@ -24,5 +24,6 @@ open module io.whorl {
     exports io.whorl.internal.lane;
     exports io.whorl.internal.node;
     exports io.whorl.internal.platform;
+    exports io.whorl.internal.raw;
     exports io.whorl.internal.status;
 }

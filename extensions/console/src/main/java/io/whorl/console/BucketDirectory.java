@@ -3,6 +3,7 @@ package io.whorl.console;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.BucketSize;
 import io.whorl.api.WhorlException;
+import io.whorl.internal.raw.RawBucket;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -73,11 +74,11 @@ final class BucketDirectory {
     }
 
     /** Opens a bucket. The check for its existence keeps the console from creating a bucket by opening it. */
-    RawBucket open(String name) {
+    BrowsedBucket open(String name) {
         BucketOptions options = source.buckets().buckets().get(name);
         if (options == null) {
             throw new RequestRejection(404, "There is no bucket with this name. It may have been dropped.");
         }
-        return new RawBucket(source.buckets(), name, options);
+        return new BrowsedBucket(RawBucket.withStoredKeys(source.buckets(), name, options));
     }
 }

@@ -53,12 +53,13 @@ final class KeyBrowser {
 
     /** Returns the next keys. A page of a scan can be short or empty, so this method reads several, for a limited time. */
     KeyListing list(String bucketName, String prefix, String token) {
-        RawBucket bucket = buckets.open(bucketName);
+        BrowsedBucket bucket = buckets.open(bucketName);
         long deadline = System.nanoTime() + MAX_LISTING_NANOS;
         List<KeySummary> keys = new ArrayList<>();
         Optional<String> next = Optional.of(token);
         do {
-            Page<ByteBuffer, RawBucket.RawValues> page = bucket.page(prefix, next.get(), KEYS_PER_PAGE - keys.size());
+            Page<ByteBuffer, BrowsedBucket.RawValues> page =
+                    bucket.page(prefix, next.get(), KEYS_PER_PAGE - keys.size());
             page.entries()
                     .forEach(entry -> keys.add(summarize(bucket, entry.getKey(), entry.getValue(), MAX_PREVIEW_CHARS)));
             next = page.next();
@@ -67,7 +68,7 @@ final class KeyBrowser {
     }
 
     KeyDetail inspect(String bucketName, String id) {
-        RawBucket bucket = buckets.open(bucketName);
+        BrowsedBucket bucket = buckets.open(bucketName);
         ByteBuffer key = ByteBuffer.wrap(Base64.getUrlDecoder().decode(id));
         List<ByteText> parts = parts(bucket, key, MAX_DETAIL_CHARS);
         // Before the read, which repairs the replicas that it finds to be stale.
@@ -83,7 +84,7 @@ final class KeyBrowser {
         }
     }
 
-    private KeySummary summarize(RawBucket bucket, ByteBuffer key, RawBucket.RawValues state, int maxChars) {
+    private KeySummary summarize(BrowsedBucket bucket, ByteBuffer key, BrowsedBucket.RawValues state, int maxChars) {
         long size = state.values().stream().mapToLong(value -> value.length).sum();
         return new KeySummary(
                 Base64.getUrlEncoder().withoutPadding().encodeToString(key.array()),
@@ -97,7 +98,7 @@ final class KeyBrowser {
                         .toList());
     }
 
-    private static List<ByteText> parts(RawBucket bucket, ByteBuffer key, int maxChars) {
+    private static List<ByteText> parts(BrowsedBucket bucket, ByteBuffer key, int maxChars) {
         return bucket.parts(key).stream()
                 .map(part -> ByteText.of(part, maxChars))
                 .toList();

@@ -4,10 +4,12 @@ import io.whorl.BucketOperations;
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
+import io.whorl.api.Counters;
 import io.whorl.api.Page;
 import io.whorl.api.ReadOptions;
 import io.whorl.api.Scan;
 import io.whorl.api.Versioned;
+import io.whorl.internal.raw.RawBucket;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
@@ -28,26 +30,27 @@ public final class BucketReader {
      */
     public static List<EntrySource> parts(BucketOperations cluster, String name, BucketOptions options) {
         ScanThrottle throttle = ScanThrottle.of(cluster);
-        RawKeyCodec keys = new RawKeyCodec(options.partitionKeys());
         ReadOptions readOptions =
                 ReadOptions.quorum(Math.max(options.readQuorum(), options.replicas() - options.writeQuorum() + 1));
-        if (options.counters()) {
-            return cluster.counters(name, keys).with(readOptions).scanVersions().split(MAX_PARTS).stream()
-                    .map(part -> source(part, throttle, BucketReader::fromCounter))
-                    .toList();
-        }
-        Bucket<ByteBuffer, byte[]> bucket = cluster.bucket(name, keys, Codec.bytes());
-        return bucket.with(readOptions).scanVersions().split(MAX_PARTS).stream()
-                .map(part -> source(part, throttle, BucketReader::fromVersions))
+        return RawBucket.withStoredKeys(cluster, name, options)
+                .open(
+                        values ->
+                                sources(values.with(readOptions).scanVersions(), throttle, BucketReader::fromVersions),
+                        counters -> sources(
+                                counters.with(readOptions).scanVersions(), throttle, BucketReader::fromCounter));
+    }
+
+    private static <V> List<EntrySource> sources(
+            Scan<ByteBuffer, V> scan, ScanThrottle throttle, Function<Map.Entry<ByteBuffer, V>, BackupEntry> toEntry) {
+        return scan.split(MAX_PARTS).stream()
+                .map(part -> source(part, throttle, toEntry))
                 .toList();
     }
 
     /** Reads at most one key of one part, and thereby fails if the caller lacks the right to read the bucket. */
     public static void requireReadable(BucketOperations cluster, String name, BucketOptions options) {
-        RawKeyCodec keys = new RawKeyCodec(options.partitionKeys());
-        Scan<ByteBuffer, ?> scan = options.counters()
-                ? cluster.counters(name, keys).scanVersions()
-                : cluster.bucket(name, keys, Codec.bytes()).scanVersions();
+        Scan<ByteBuffer, ?> scan =
+                RawBucket.withStoredKeys(cluster, name, options).open(Bucket::scanVersions, Counters::scanVersions);
         RequestRetrier.retry(scan.split(MAX_PARTS).get(0).limit(1)::page);
     }
 

@@ -9,6 +9,7 @@ import io.whorl.api.Counters;
 import io.whorl.api.PartialFailureException;
 import io.whorl.api.WriteOptions;
 import io.whorl.internal.platform.Platform;
+import io.whorl.internal.raw.RawBucket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -31,11 +32,10 @@ public interface BucketWriter {
 
     /** Returns a writer for an existing bucket. */
     static BucketWriter of(BucketOperations cluster, String name, BucketOptions options, boolean keepsExisting) {
-        RawKeyCodec keys = new RawKeyCodec(options.partitionKeys());
-        return options.counters()
-                ? new CounterBucketWriter(cluster.counters(name, keys), keepsExisting, cluster::clusterTime)
-                : new ValueBucketWriter(
-                        cluster.bucket(name, keys, Codec.bytes()), options, keepsExisting, cluster::clusterTime);
+        return RawBucket.withStoredKeys(cluster, name, options)
+                .open(
+                        values -> new ValueBucketWriter(values, options, keepsExisting, cluster::clusterTime),
+                        counters -> new CounterBucketWriter(counters, keepsExisting, cluster::clusterTime));
     }
 
     record ValueBucketWriter(

@@ -5,6 +5,7 @@ import io.whorl.api.ChangeRefusedException;
 import io.whorl.api.Codec;
 import io.whorl.api.Held;
 import io.whorl.api.Scan;
+import io.whorl.internal.raw.RawBucket;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -38,9 +39,7 @@ public final class RegisterReader {
     }
 
     private static List<Scan<ByteBuffer, Held<byte[]>>> scans(BucketOperations cluster, String name) {
-        return cluster.registers(name, new RawKeyCodec(false), Codec.bytes())
-                .scan()
-                .split(BucketReader.MAX_PARTS);
+        return RawBucket.registers(cluster, name).scan().split(BucketReader.MAX_PARTS);
     }
 
     private static BackupEntry toEntry(Map.Entry<ByteBuffer, Held<byte[]>> register) {

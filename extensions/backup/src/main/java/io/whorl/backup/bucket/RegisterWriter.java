@@ -2,10 +2,10 @@ package io.whorl.backup.bucket;
 
 import io.whorl.BucketOperations;
 import io.whorl.api.Change;
-import io.whorl.api.Codec;
 import io.whorl.api.Held;
 import io.whorl.api.Operation;
 import io.whorl.api.Registers;
+import io.whorl.internal.raw.RawBucket;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -24,7 +24,7 @@ public final class RegisterWriter implements BucketWriter {
 
     /** Creates a writer for an existing bucket of registers. */
     public RegisterWriter(BucketOperations cluster, String name, boolean keepsExisting) {
-        this.registers = cluster.registers(name, new RawKeyCodec(false), Codec.bytes());
+        this.registers = RawBucket.registers(cluster, name);
         this.keepsExisting = keepsExisting;
     }
 

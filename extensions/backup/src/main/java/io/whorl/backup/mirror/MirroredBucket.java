@@ -3,7 +3,6 @@ package io.whorl.backup.mirror;
 import io.whorl.BucketOperations;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Changes;
-import io.whorl.api.Codec;
 import io.whorl.api.KeyEvent;
 import io.whorl.api.Page;
 import io.whorl.api.ReadOptions;
@@ -12,9 +11,9 @@ import io.whorl.api.Versioned;
 import io.whorl.api.WhorlException;
 import io.whorl.api.WriteOptions;
 import io.whorl.backup.bucket.BucketWriter;
-import io.whorl.backup.bucket.RawKeyCodec;
 import io.whorl.backup.mirror.KeyCopy.ValueCopy;
 import io.whorl.internal.platform.Platform;
+import io.whorl.internal.raw.RawBucket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,13 +44,12 @@ abstract sealed class MirroredBucket<V> permits MirroredValues, MirroredCounters
 
     /** Opens an existing bucket of values, sets or counters. */
     static MirroredBucket<?> open(BucketOperations cluster, String name, BucketOptions options) {
-        RawKeyCodec keys = new RawKeyCodec(options.partitionKeys());
         ReadOptions reading = ReadOptions.quorum(minReadQuorum(options)).strict();
         Platform platform = Platform.of(cluster);
-        return options.counters()
-                ? new MirroredCounters(platform, cluster.counters(name, keys).with(reading), options)
-                : new MirroredValues(
-                        platform, cluster.bucket(name, keys, Codec.bytes()).with(reading), options);
+        return RawBucket.withStoredKeys(cluster, name, options)
+                .open(
+                        values -> new MirroredValues(platform, values.with(reading), options),
+                        counters -> new MirroredCounters(platform, counters.with(reading), options));
     }
 
     /** The smallest read quorum that overlaps the application's writes, and those of the mirror. */

@@ -3,9 +3,10 @@ package io.whorl.cli.data;
 import io.whorl.WhorlClient;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Changes;
-import io.whorl.api.Codec;
 import io.whorl.api.Holder;
 import io.whorl.api.KeyEvent;
+import io.whorl.internal.raw.RawBucket;
+import io.whorl.internal.raw.RawKey;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,13 +18,8 @@ sealed interface BucketAdapter permits ValuesAdapter, CountersAdapter, Registers
 
     /** Opens an existing bucket as the kind that its options say. */
     static BucketAdapter open(WhorlClient client, String name, BucketOptions options) {
-        Codec<RawKey> keys = RawKey.codec(options);
-        if (options.counters()) {
-            return new CountersAdapter(client.counters(name, keys));
-        } else if (options.linearizable()) {
-            return new RegistersAdapter(client, client.registers(name, keys, Codec.bytes()));
-        }
-        return new ValuesAdapter(client.bucket(name, keys, Codec.bytes()));
+        return RawBucket.withKeyParts(client, name, options)
+                .open(ValuesAdapter::new, CountersAdapter::new, registers -> new RegistersAdapter(client, registers));
     }
 
     Optional<RawValue> get(RawKey key);

@@ -5,6 +5,7 @@ import io.whorl.api.Counters;
 import io.whorl.api.Holder;
 import io.whorl.api.Scan;
 import io.whorl.cli.data.RawValue.CounterTotal;
+import io.whorl.internal.raw.RawKey;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;

@@ -5,6 +5,7 @@ import io.whorl.cli.command.PrintingCommand;
 import io.whorl.cli.data.RawValue.CounterTotal;
 import io.whorl.cli.data.RawValue.RegisterContent;
 import io.whorl.cli.data.RawValue.SiblingValues;
+import io.whorl.internal.raw.RawKey;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -8,6 +8,7 @@ import io.whorl.cli.command.ExitCodeHandler;
 import io.whorl.cli.command.ExitCodeHandler.CommandRejectedException;
 import io.whorl.cli.data.RawValue.CounterTotal;
 import io.whorl.cli.data.RawValue.SiblingValues;
+import io.whorl.internal.raw.RawKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,7 @@
 package io.whorl.cli.data;
 
 import io.whorl.api.BucketOptions;
+import io.whorl.internal.raw.RawKey;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;

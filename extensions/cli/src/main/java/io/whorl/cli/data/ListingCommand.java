@@ -3,6 +3,7 @@ package io.whorl.cli.data;
 import io.whorl.WhorlClient;
 import io.whorl.api.BucketOptions;
 import io.whorl.cli.command.ClusterCommand;
+import io.whorl.internal.raw.RawKey;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Function;

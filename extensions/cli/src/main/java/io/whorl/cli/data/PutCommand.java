@@ -6,6 +6,7 @@ import io.whorl.api.Counters;
 import io.whorl.cli.command.ClusterCommand;
 import io.whorl.cli.command.ExitCodeHandler.CommandRejectedException;
 import io.whorl.cli.data.RawValue.CounterTotal;
+import io.whorl.internal.raw.RawKey;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -9,6 +9,7 @@ import io.whorl.api.Scan;
 import io.whorl.backup.bucket.LockValues;
 import io.whorl.cli.command.ExitCodeHandler.CommandRejectedException;
 import io.whorl.cli.data.RawValue.RegisterContent;
+import io.whorl.internal.raw.RawKey;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;

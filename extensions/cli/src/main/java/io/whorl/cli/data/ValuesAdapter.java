@@ -5,6 +5,7 @@ import io.whorl.api.Holder;
 import io.whorl.api.Scan;
 import io.whorl.api.Versioned;
 import io.whorl.cli.data.RawValue.SiblingValues;
+import io.whorl.internal.raw.RawKey;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -9,6 +9,7 @@ import io.whorl.api.WhorlException;
 import io.whorl.cli.command.ExitCodeHandler.CommandRejectedException;
 import io.whorl.cli.command.StopSignal;
 import io.whorl.cli.data.BucketAdapter.RawChanges;
+import io.whorl.internal.raw.RawKey;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

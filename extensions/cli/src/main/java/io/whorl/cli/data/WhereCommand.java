@@ -3,6 +3,7 @@ package io.whorl.cli.data;
 import io.whorl.WhorlClient;
 import io.whorl.api.BucketOptions;
 import io.whorl.cli.command.ClusterCommand;
+import io.whorl.internal.raw.RawKey;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

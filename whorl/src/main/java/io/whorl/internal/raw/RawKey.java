@@ -1,4 +1,4 @@
-package io.whorl.cli.data;
+package io.whorl.internal.raw;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
@@ -6,19 +6,20 @@ import io.whorl.api.CompositeKey;
 import java.util.Optional;
 
 /**
- * A key of any bucket, as bytes.
+ * A key of any bucket, with its parts as bytes.
  *
  * @param first the key, or the partition part of a composite key
  * @param sort the sort part of a composite key, which is the element in a bucket of sets
  */
-record RawKey(byte[] first, Optional<byte[]> sort) {
+public record RawKey(byte[] first, Optional<byte[]> sort) {
 
-    static RawKey of(byte[] first) {
+    /** Returns a simple key, or the prefix of the composite keys with this partition part. */
+    public static RawKey of(byte[] first) {
         return new RawKey(first, Optional.empty());
     }
 
     /** Returns the codec for the keys of a bucket with these options. */
-    static Codec<RawKey> codec(BucketOptions options) {
+    public static Codec<RawKey> codec(BucketOptions options) {
         if (!options.partitionKeys()) {
             return Codec.of(RawKey::first, RawKey::of);
         }

@@ -1,0 +1,97 @@
+package io.whorl.console;
+
+import io.whorl.api.BucketOptions;
+import io.whorl.api.Codec;
+import io.whorl.api.Held;
+import io.whorl.api.KeyReport;
+import io.whorl.api.Page;
+import io.whorl.api.Scan;
+import io.whorl.api.Versioned;
+import io.whorl.internal.raw.RawBucket;
+import io.whorl.internal.raw.RawKey;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Reads a bucket of any kind for the key browser. The console does not know the application's codecs. */
+record BrowsedBucket(RawBucket<ByteBuffer> bucket) {
+
+    /**
+     * The present state of a key.
+     *
+     * @param values the siblings; a counter's total as decimal text; none if the key is absent
+     */
+    record RawValues(List<byte[]> values, Optional<Instant> expiry) {}
+
+    BucketOptions options() {
+        return bucket.options();
+    }
+
+    /**
+     * Reads one page.
+     *
+     * @param prefix the beginning of the keys; in a bucket with composite keys, a whole partition part. Empty for all
+     * @param token where to resume; empty for the first page
+     */
+    Page<ByteBuffer, RawValues> page(String prefix, String token, int maxKeys) {
+        return bucket.open(
+                values -> convert(narrow(values.scanVersions(), prefix, token, maxKeys), BrowsedBucket::ofVersions),
+                counters -> convert(narrow(counters.scan(), prefix, token, maxKeys), BrowsedBucket::ofCount),
+                registers -> convert(
+                        narrow(registers.scan(), prefix, token, maxKeys), held -> ofRegister(Optional.of(held))));
+    }
+
+    private <V> Page<ByteBuffer, V> narrow(Scan<ByteBuffer, V> all, String prefix, String token, int maxKeys) {
+        Scan<ByteBuffer, V> scan = all.limit(maxKeys);
+        if (!prefix.isEmpty()) {
+            RawKey start = RawKey.of(Codec.utf8().encode(prefix));
+            scan = scan.prefix(ByteBuffer.wrap(RawKey.codec(options()).encode(start)));
+        }
+        return (token.isEmpty() ? scan : scan.after(token)).page();
+    }
+
+    private static <V> Page<ByteBuffer, RawValues> convert(Page<ByteBuffer, V> page, Function<V, RawValues> values) {
+        return new Page<>(
+                page.entries().stream()
+                        .map(entry -> Map.entry(entry.getKey(), values.apply(entry.getValue())))
+                        .toList(),
+                page.next());
+    }
+
+    RawValues read(ByteBuffer key) {
+        return bucket.open(
+                values -> ofVersions(values.fetch(key)),
+                counters -> ofCount(counters.get(key)),
+                registers -> ofRegister(registers.get(key)));
+    }
+
+    /** Returns the versions on each node; empty for registers, which cannot report them. */
+    Optional<KeyReport> explain(ByteBuffer key) {
+        return bucket.open(
+                values -> Optional.of(values.explain(key)),
+                counters -> Optional.of(counters.explain(key)),
+                registers -> Optional.empty());
+    }
+
+    /** Returns the key itself, or the two parts of a composite key. */
+    List<byte[]> parts(ByteBuffer key) {
+        RawKey parts = RawKey.codec(options()).decode(key.array());
+        return Stream.concat(Stream.of(parts.first()), parts.sort().stream()).toList();
+    }
+
+    private static RawValues ofCount(long count) {
+        return new RawValues(List.of(Codec.utf8().encode(Long.toString(count))), Optional.empty());
+    }
+
+    private static RawValues ofRegister(Optional<Held<byte[]>> register) {
+        return new RawValues(register.map(Held::value).stream().toList(), Optional.empty());
+    }
+
+    private static RawValues ofVersions(Versioned<byte[]> versions) {
+        return new RawValues(versions.values(), versions.expiry());
+    }
+}

@@ -1,0 +1,69 @@
+package io.whorl.internal.raw;
+
+import io.whorl.BucketOperations;
+import io.whorl.api.Bucket;
+import io.whorl.api.BucketOptions;
+import io.whorl.api.Codec;
+import io.whorl.api.Counters;
+import io.whorl.api.Registers;
+import java.nio.ByteBuffer;
+import java.util.function.Function;
+
+/**
+ * An existing bucket of any kind, with its keys and values as bytes. A bucket of sets is a bucket of values: each element
+ * is a composite key with an empty value. A bucket of locks is a bucket of registers.
+ *
+ * @param options the bucket's options, which determine its kind
+ * @param <K> the form of the keys
+ */
+public record RawBucket<K>(BucketOperations cluster, String name, BucketOptions options, Codec<K> keys) {
+
+    /** Passes the stored bytes of simple and composite keys through unchanged. */
+    private record StoredKeyCodec(boolean isComposite) implements Codec<ByteBuffer> {
+        @Override
+        public byte[] encode(ByteBuffer key) {
+            return key.array();
+        }
+
+        @Override
+        public ByteBuffer decode(byte[] bytes) {
+            return ByteBuffer.wrap(bytes);
+        }
+    }
+
+    /** Returns the bucket with its keys as they are stored. A key's buffer must cover its whole array. */
+    public static RawBucket<ByteBuffer> withStoredKeys(BucketOperations cluster, String name, BucketOptions options) {
+        return new RawBucket<>(cluster, name, options, new StoredKeyCodec(options.partitionKeys()));
+    }
+
+    /** Returns the bucket with its keys split into their parts. */
+    public static RawBucket<RawKey> withKeyParts(BucketOperations cluster, String name, BucketOptions options) {
+        return new RawBucket<>(cluster, name, options, RawKey.codec(options));
+    }
+
+    /** Opens a bucket that is known to hold registers, with its keys as they are stored. */
+    public static Registers<ByteBuffer, byte[]> registers(BucketOperations cluster, String name) {
+        return cluster.registers(name, new StoredKeyCodec(false), Codec.bytes());
+    }
+
+    /** Opens the bucket as its kind, and returns the result of the function for that kind. */
+    public <R> R open(
+            Function<Bucket<K, byte[]>, R> ifValues,
+            Function<Counters<K>, R> ifCounters,
+            Function<Registers<K, byte[]>, R> ifRegisters) {
+        return options.linearizable()
+                ? ifRegisters.apply(cluster.registers(name, keys, Codec.bytes()))
+                : open(ifValues, ifCounters);
+    }
+
+    /**
+     * Like {@link #open(Function, Function, Function)}, for a bucket that does not hold registers.
+     *
+     * @throws io.whorl.api.BucketMismatchException if it does
+     */
+    public <R> R open(Function<Bucket<K, byte[]>, R> ifValues, Function<Counters<K>, R> ifCounters) {
+        return options.counters()
+                ? ifCounters.apply(cluster.counters(name, keys))
+                : ifValues.apply(cluster.bucket(name, keys, Codec.bytes()));
+    }
+}
