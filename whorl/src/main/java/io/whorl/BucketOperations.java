@@ -14,6 +14,7 @@ import io.whorl.api.Registers;
 import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.Sets;
 import io.whorl.internal.HostOptions;
+import io.whorl.internal.platform.Platform;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.SortedMap;
@@ -120,7 +121,7 @@ public interface BucketOperations {
      * members' clocks}. A client does not, and returns the time of its own clock, including what a test has skipped.
      */
     default Instant clusterTime() {
-        return Instant.now();
+        return Instant.ofEpochMilli(Platform.of(this).currentTimeMillis());
     }
 
     /**

@@ -7,6 +7,7 @@ import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.StartFailedException;
 import io.whorl.api.Subscription;
+import io.whorl.internal.platform.Platform;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -53,7 +54,7 @@ public interface Whorl extends BucketOperations, NodeOperations, AutoCloseable {
      */
     @Override
     default Instant clusterTime() {
-        return Instant.now();
+        return Instant.ofEpochMilli(Platform.of(this).currentTimeMillis());
     }
 
     /** Asynchronous form of {@link #status}. The future completes on the callback executor, and never fails. */
