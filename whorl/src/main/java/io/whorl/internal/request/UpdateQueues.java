@@ -169,16 +169,6 @@ public final class UpdateQueues {
         return thread == Thread.currentThread();
     }
 
-    /**
-     * Unparks a thread that {@linkplain UpdateTurn#await awaits} its turn, unless it is the current thread. An unused
-     * permit would wake it from a later, unrelated wait.
-     */
-    public static void wake(Thread caller) {
-        if (Thread.currentThread() != caller) {
-            Platform.system().unpark(caller);
-        }
-    }
-
     /** An update's position in the queue of its key. */
     public final class UpdateTurn {
         private final KeyQueue queue;
