@@ -185,6 +185,11 @@ public final class ConnectedClient implements WhorlClient, OnPlatform {
         return platform;
     }
 
+    @Override
+    public PlantedBugs bugs() {
+        return requests.bugs();
+    }
+
     /** Returns the connections, for tests that send calls which no handle would send. */
     public MemberConnections connections() {
         return connections;

@@ -470,6 +470,11 @@ public final class EmbeddedNode extends ClusterOperationsDelegate implements OnP
         return platform;
     }
 
+    @Override
+    public PlantedBugs bugs() {
+        return requests.bugs();
+    }
+
     /** Returns the protocol's node, for the testkit. */
     public Node protocol() {
         return node;
