@@ -38,7 +38,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 
 /** Opens and creates buckets. */
 public final class BucketCatalog {
-    private static final long POLL_NANOS = 1_000_000L;
+    private static final long POLL_NANOS = 10_000_000L;
 
     private final RequestDispatcher requests;
     private final Platform platform;

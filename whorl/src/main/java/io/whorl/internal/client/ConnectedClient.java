@@ -55,7 +55,6 @@ import org.slf4j.LoggerFactory;
 public final class ConnectedClient implements WhorlClient, OnPlatform {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectedClient.class);
     private static final long DRAIN_NANOS = TimeUnit.SECONDS.toNanos(10);
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long CONNECT_ALL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Config config;
@@ -146,26 +145,41 @@ public final class ConnectedClient implements WhorlClient, OnPlatform {
     }
 
     private void discover() {
+        Thread caller = Thread.currentThread();
+        connections.onProgress(() -> requests.wake(caller));
+        try {
+            ClusterState state = awaitState();
+            discovered.complete(state);
+            awaitConnections(state);
+        } finally {
+            connections.onProgress(() -> {});
+        }
+    }
+
+    private ClusterState awaitState() {
         long deadline = platform.nanoTime() + config.nanos(HostOptions.START_TIMEOUT);
         while (connections.state().isEmpty()) {
-            if (platform.nanoTime() - deadline >= 0) {
+            long remainingNanos = deadline - platform.nanoTime();
+            if (remainingNanos <= 0) {
                 throw new StartFailedException(describeConnectTimeout(), null);
             }
             connections.discover();
-            platform.parkNanos(this, POLL_NANOS);
+            platform.parkNanos(this, Math.min(remainingNanos, MemberConnections.DISCOVERY_INTERVAL_NANOS));
             if (Thread.interrupted()) {
                 Thread.currentThread().interrupt();
                 throw new StartFailedException("the calling thread was interrupted while the client connected", null);
             }
         }
-        ClusterState state = connections.state().get();
-        discovered.complete(state);
-        // Some members may be down.
-        long connectDeadline = platform.nanoTime() + CONNECT_ALL_NANOS;
-        while (connectDeadline - platform.nanoTime() > 0
+        return connections.state().get();
+    }
+
+    /** Waits only briefly, because some members may be down. */
+    private void awaitConnections(ClusterState state) {
+        long deadline = platform.nanoTime() + CONNECT_ALL_NANOS;
+        while (deadline - platform.nanoTime() > 0
                 && !Thread.currentThread().isInterrupted()
                 && !state.members().stream().map(Member::id).allMatch(connections::isConnected)) {
-            platform.parkNanos(this, POLL_NANOS);
+            platform.parkNanos(this, deadline - platform.nanoTime());
         }
     }
 

@@ -37,7 +37,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class MemberConnections implements Transport.Sink {
     private static final long REFRESH_NANOS = 5_000_000_000L;
-    private static final long DISCOVERY_INTERVAL_NANOS = 200_000_000L;
+    static final long DISCOVERY_INTERVAL_NANOS = 200_000_000L;
     /** A TLS handshake can take seconds in a new JVM on a busy machine. */
     private static final long MAX_CONNECT_WAIT_NANOS = 5_000_000_000L;
     /** The request number of discovery calls, which go to addresses whose node ids are still unknown. */
@@ -63,6 +63,7 @@ public final class MemberConnections implements Transport.Sink {
     private final AtomicBoolean probeScheduled = new AtomicBoolean();
     private volatile ClusterState state;
     private volatile Optional<String> lastRejection = Optional.empty();
+    private volatile Runnable progressListener = () -> {};
 
     MemberConnections(
             String clusterName, List<Address> contactPoints, Transport transport, Lane timer, RandomSource random) {
@@ -80,6 +81,11 @@ public final class MemberConnections implements Transport.Sink {
 
     public Optional<ClusterState> state() {
         return Optional.ofNullable(state);
+    }
+
+    /** Sets the task that runs, on any thread, when a member has connected or a newer cluster state has arrived. */
+    void onProgress(Runnable listener) {
+        progressListener = listener;
     }
 
     /** Returns the reason why a member last rejected this client, if any. */
@@ -225,6 +231,7 @@ public final class MemberConnections implements Transport.Sink {
                 awaitedSince.remove(member.id());
             }
         }
+        progressListener.run();
     }
 
     /** Resolves the retirement number in a dot set to the retired actors that it denotes. */
@@ -335,6 +342,7 @@ public final class MemberConnections implements Transport.Sink {
         binding.onMemberSeen();
         connected.put(peer, peerIncarnation);
         lastRejection = Optional.empty();
+        progressListener.run();
     }
 
     @Override
