@@ -36,6 +36,7 @@ import io.whorl.core.runtime.NodeListener;
 import io.whorl.core.runtime.Ports;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.RandomSource;
+import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.Transport;
 import io.whorl.core.state.ClusterChange.ChangeBucket;
@@ -92,6 +93,7 @@ public final class EmbeddedNode extends ClusterOperationsDelegate implements OnP
     private final NodeThreads threads;
     private final Address address;
     private final Node node;
+    private final StorageEngine storage;
     private final CallbackExecutor callbacks;
     private final EventSubscribers subscribers;
     private final RequestDispatcher requests;
@@ -120,6 +122,7 @@ public final class EmbeddedNode extends ClusterOperationsDelegate implements OnP
         this.config = config;
         this.platform = environment.platform();
         this.threads = threads;
+        this.storage = resources.storage();
         this.address = config.find(NodeOptions.ADVERTISE)
                 .orElseGet(() -> resources.transport().map(Transport::address).orElse(new Address("localhost", 0)));
         this.callbacks = new CallbackExecutor(
@@ -192,6 +195,18 @@ public final class EmbeddedNode extends ClusterOperationsDelegate implements OnP
      * @throws StartFailedException if the node cannot start; nothing is left open
      */
     public static EmbeddedNode open(Config config, NodeEnvironment environment) {
+        EmbeddedNode created = create(config, environment);
+        created.start();
+        return created;
+    }
+
+    /**
+     * Opens a node's resources, but does not start its {@linkplain #protocol protocol}. The simulator does that itself,
+     * because it must not wait for the shutdown after a failed start.
+     *
+     * @throws StartFailedException if a resource cannot be opened; nothing is left open
+     */
+    public static EmbeddedNode create(Config config, NodeEnvironment environment) {
         String listenAddress =
                 config.find(HostOptions.LISTEN).map(Address::toString).orElse("local");
         NodeThreads threads = new NodeThreads(
@@ -208,19 +223,22 @@ public final class EmbeddedNode extends ClusterOperationsDelegate implements OnP
             throw e;
         }
         opening.complete(opened);
+        return opened;
+    }
+
+    private void start() {
         try {
             config.find(HostOptions.COPY_OF)
-                    .ifPresent(original -> CopiedCluster.separate(
-                            resources.storage(), original, config.get(NodeOptions.CLUSTER_NAME)));
-            opened.node.start();
+                    .ifPresent(original ->
+                            CopiedCluster.separate(storage, original, config.get(NodeOptions.CLUSTER_NAME)));
+            node.start();
         } catch (RuntimeException e) {
-            opened.stop(new StopReason(StopReason.Kind.START_FAILED, String.valueOf(e.getMessage()), Optional.of(e)));
+            stop(new StopReason(StopReason.Kind.START_FAILED, String.valueOf(e.getMessage()), Optional.of(e)));
             throw new StartFailedException("the node could not start: " + e.getMessage(), e);
         } catch (Error e) {
-            opened.stop(new StopReason(StopReason.Kind.START_FAILED, e.toString(), Optional.of(e)));
+            stop(new StopReason(StopReason.Kind.START_FAILED, e.toString(), Optional.of(e)));
             throw e;
         }
-        return opened;
     }
 
     private static NodeResources openResources(
