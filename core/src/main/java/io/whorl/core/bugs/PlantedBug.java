@@ -201,6 +201,14 @@ public enum PlantedBug {
     EVICTION_REMOVES_UNSEEN,
     /** Each lane keeps the bound of a bucket by itself, so that the node holds a multiple of it. */
     BOUND_PER_LANE,
+    /** A call on an interrupted thread sends nothing, but reports an unknown outcome. */
+    INTERRUPT_BEFORE_SEND_IS_UNKNOWN,
+    /** An update of a bucket calls its function again after a write whose outcome is unknown. */
+    UPDATE_RETRIES_UNKNOWN_WRITE,
+    /** A bulk write is reported as not applied if none of its keys was acknowledged. */
+    BULK_UNKNOWN_IS_NOT_APPLIED,
+    /** After a page that ends inside a partition, a scan continues with the next partition. */
+    SCAN_SKIPS_REST_OF_PARTITION,
     /** A touch gives its copy a later timestamp than the touched value has. */
     TOUCH_IS_NEWER,
     /** A write is forwarded to a replica node that is suspected or has been quiet, without checking that it answers. */

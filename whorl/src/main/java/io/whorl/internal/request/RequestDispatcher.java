@@ -3,6 +3,7 @@ package io.whorl.internal.request;
 import io.whorl.api.Outcome;
 import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.WhorlException;
+import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
@@ -134,8 +135,11 @@ public final class RequestDispatcher {
         }
     }
 
-    private static void requireNoInterrupt(String name) {
+    private void requireNoInterrupt(String name) {
         if (Thread.currentThread().isInterrupted()) {
+            if (bugs.has(PlantedBug.INTERRUPT_BEFORE_SEND_IS_UNKNOWN)) {
+                throw new RequestInterruptedException(name + ": the calling thread was interrupted");
+            }
             throw new RequestInterruptedException(
                     Outcome.NOT_APPLIED, name + ": the calling thread was interrupted before anything was sent");
         }

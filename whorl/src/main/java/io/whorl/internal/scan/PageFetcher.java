@@ -1,5 +1,6 @@
 package io.whorl.internal.scan;
 
+import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.request.Gateway;
@@ -168,6 +169,10 @@ public abstract class PageFetcher<E, T> {
             for (int i = 0; i < count; i++) {
                 Optional<ScanPosition> next = add(responses.get(i), startOf(i), maxKeys);
                 if (next.isPresent()) {
+                    if (source.requests().bugs().has(PlantedBug.SCAN_SKIPS_REST_OF_PARTITION)) {
+                        continueAt(startOf(i + 1), 1);
+                        return;
+                    }
                     continueAt(next.get(), 1);
                     return;
                 }

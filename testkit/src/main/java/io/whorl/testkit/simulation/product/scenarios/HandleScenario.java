@@ -1,0 +1,65 @@
+package io.whorl.testkit.simulation.product.scenarios;
+
+import io.whorl.BucketOperations;
+import io.whorl.api.BucketOptions;
+import io.whorl.api.Durability;
+import io.whorl.api.Quorums;
+import io.whorl.testkit.simulation.product.Caller;
+import io.whorl.testkit.simulation.product.Callers;
+import io.whorl.testkit.simulation.product.Scenario;
+import io.whorl.testkit.simulation.product.SimulatedCluster;
+import io.whorl.testkit.simulation.product.World;
+import java.time.Duration;
+
+/**
+ * The script of the scenarios in which callers on nodes and clients use one bucket through its handle. The seed decides
+ * whether the bucket is strict or sloppy. It is always synced, so that a power loss cannot excuse a stale strict read.
+ */
+abstract class HandleScenario implements Scenario {
+    static final int CALLERS = 4;
+    private static final Duration MEAN_PAUSE = Duration.ofMillis(300);
+
+    private World world;
+    private boolean isStrict;
+
+    /** Creates the bucket with these options and those of its kind, and the ledgers. */
+    abstract void setUp(BucketOperations whorl, BucketOptions.Builder options);
+
+    /** Opens the handles of a caller, and returns the step that the caller repeats. */
+    abstract World.Task open(Caller caller, CallMixer calls);
+
+    /** Checks the content of the bucket, once the cluster has settled. */
+    abstract void checkFinal(BucketOperations whorl);
+
+    final World world() {
+        return world;
+    }
+
+    final boolean isStrict() {
+        return isStrict;
+    }
+
+    @Override
+    public final void run(World newWorld) throws InterruptedException {
+        world = newWorld;
+        isStrict = world.random("quorums").chance(0.5);
+        SimulatedCluster cluster = world.startCluster();
+        setUp(
+                cluster.anyNode(),
+                BucketOptions.builder()
+                        .durability(Durability.FSYNC)
+                        .quorums(isStrict ? Quorums.STRICT : Quorums.SLOPPY));
+        cluster.settle();
+        Callers callers = Callers.start(
+                world,
+                cluster,
+                name(),
+                CALLERS,
+                Callers.Placement.ANYWHERE,
+                caller -> caller.repeat(MEAN_PAUSE, open(caller, new CallMixer(world, caller))));
+        world.injectFaults();
+        callers.stop();
+        cluster.settle();
+        checkFinal(cluster.anyNode());
+    }
+}
