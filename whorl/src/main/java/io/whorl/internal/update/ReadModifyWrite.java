@@ -93,7 +93,7 @@ abstract class ReadModifyWrite<R> implements KeyUpdate<R> {
             return new ReturnStep<>(shared.get());
         }
         if (!retryPolicy.hasTimeForWrite()) {
-            throw nothingWritten("other updates of the key on this node were queued ahead of it");
+            throw outOfTime("other updates of the key on this node were queued ahead of it");
         }
         return new KeyReadStep();
     }
@@ -128,7 +128,7 @@ abstract class ReadModifyWrite<R> implements KeyUpdate<R> {
                 throw interrupted();
             }
             if (!retryPolicy.isRetrying()) {
-                throw failure;
+                throw forCaller(failure);
             }
             return retryAfter(failure);
         }
@@ -208,9 +208,16 @@ abstract class ReadModifyWrite<R> implements KeyUpdate<R> {
     /** Returns the backoff before the key is read again, or throws the failure if it is not retried. */
     private UpdateStep<R> retryAfter(RuntimeException failure) {
         if (failure instanceof WhorlException known && retryPolicy.mayRetry(known)) {
-            return new BackoffStep<>(retryPolicy.nextBackoff(), failure, KeyReadStep::new);
+            return new BackoffStep<>(retryPolicy.nextBackoff(), forCaller(failure), KeyReadStep::new);
         }
-        throw failure;
+        throw forCaller(failure);
+    }
+
+    /** The outcome of the last request would hide that earlier writes of the call have been applied. */
+    private RuntimeException forCaller(RuntimeException failure) {
+        return isPartlyApplied() && failure instanceof WhorlException known && known.outcome() == Outcome.NOT_APPLIED
+                ? partlyWritten("of this failure: " + known.getMessage())
+                : failure;
     }
 
     /** Completes the call, and offers its result to equal calls that are queued. */
@@ -222,7 +229,7 @@ abstract class ReadModifyWrite<R> implements KeyUpdate<R> {
 
     private void requireTimeForRetry() {
         if (conflicts > 0 && !retryPolicy.hasTimeForWrite()) {
-            throw nothingWritten("others had changed the key " + conflicts + (conflicts == 1 ? " time" : " times")
+            throw outOfTime("others had changed the key " + conflicts + (conflicts == 1 ? " time" : " times")
                     + ", each time after it was read for this " + name);
         }
     }
@@ -239,14 +246,29 @@ abstract class ReadModifyWrite<R> implements KeyUpdate<R> {
                         Outcome.NOT_APPLIED, name + ": the calling thread was interrupted before anything was written");
     }
 
-    private ReplicasFailedException nothingWritten(String reason) {
-        int required = view.writing().quorum().orElse(view.options().writeQuorum());
+    private ReplicasFailedException outOfTime(String reason) {
+        if (isPartlyApplied()) {
+            return partlyWritten("until the deadline " + reason);
+        }
         return new ReplicasFailedException(
                 Outcome.NOT_APPLIED,
                 0,
-                required,
+                writeQuorum(),
                 name + ": nothing was written, because until the deadline " + reason
                         + ". Reduce the number of callers that update one key,"
                         + " make the function faster, or raise WriteOptions.timeout");
+    }
+
+    private ReplicasFailedException partlyWritten(String reason) {
+        return new ReplicasFailedException(
+                Outcome.UNKNOWN,
+                0,
+                writeQuorum(),
+                name + ": only some siblings were written, and it is safe to repeat the call. It ended because "
+                        + reason);
+    }
+
+    private int writeQuorum() {
+        return view.writing().quorum().orElse(view.options().writeQuorum());
     }
 }
