@@ -16,10 +16,7 @@ import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.RequestKind;
 import io.whorl.api.RequestResult;
 import io.whorl.api.ValueTooLargeException;
-import io.whorl.api.WhorlException;
-import io.whorl.api.WriteOptions;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -134,49 +131,6 @@ class BulkOperationsTest {
             entries.put("key-" + i, "value");
         }
         return entries;
-    }
-
-    /** Asserts that every key without a failure was written, and that no key reported as not applied was. */
-    private void assertAccurate(PartialFailureException failure, Map<String, String> entries) {
-        Map<String, String> stored = carts.getAll(entries.keySet());
-        assertThat(stored.isEmpty() || failure.outcome() == Outcome.UNKNOWN).isTrue();
-        for (String key : entries.keySet()) {
-            WhorlException keyFailure = failure.failures().get(key);
-            if (keyFailure == null || keyFailure.outcome() == Outcome.NOT_APPLIED) {
-                assertThat(stored.containsKey(key)).as(key).isEqualTo(keyFailure == null);
-            }
-        }
-    }
-
-    @Test
-    void a_call_that_times_out_reports_which_keys_were_written() {
-        Map<String, String> entries = manyEntries();
-        Bucket<String, String> shortTimeout = carts.with(WriteOptions.defaults().timeout(Duration.ofMillis(20)));
-        assertAccurate(
-                catchThrowableOfType(PartialFailureException.class, () -> shortTimeout.putAll(entries)), entries);
-    }
-
-    @Test
-    void a_caller_interrupted_during_the_call_learns_which_keys_were_written() throws Exception {
-        Map<String, String> entries = manyEntries();
-        Thread caller = Thread.currentThread();
-        Thread other = new Thread(() -> {
-            while (node.metrics().requests(RequestKind.PUT).count(RequestResult.OK) < 100) {
-                Thread.onSpinWait();
-            }
-            caller.interrupt();
-        });
-        other.start();
-        PartialFailureException failure =
-                catchThrowableOfType(PartialFailureException.class, () -> carts.putAll(entries));
-        // On a busy machine the call may have finished before the interrupt.
-        while (!Thread.interrupted()) {
-            Thread.onSpinWait();
-        }
-        other.join();
-        if (failure != null) {
-            assertAccurate(failure, entries);
-        }
     }
 
     /** At whatever point the node closes, each key was either written or has a failure. */

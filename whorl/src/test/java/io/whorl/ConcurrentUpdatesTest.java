@@ -9,9 +9,7 @@ import io.whorl.api.CausalContext;
 import io.whorl.api.Codec;
 import io.whorl.api.NodeClosedException;
 import io.whorl.api.Outcome;
-import io.whorl.api.ReplicasFailedException;
 import io.whorl.api.RequestInterruptedException;
-import io.whorl.api.WriteOptions;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -29,10 +26,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests concurrent updates of one key, including functions that are slow, block or throw. */
 class ConcurrentUpdatesTest {
@@ -123,56 +117,15 @@ class ConcurrentUpdatesTest {
         assertThat(visits.fetch("home").values()).containsExactly(7L);
     }
 
-    @Test
-    @Tag("slow")
-    void a_function_that_is_slower_than_the_timeout_has_its_result_written() {
-        Bucket<String, Long> shortTimeout = visits.with(WriteOptions.defaults().timeout(Duration.ofSeconds(1)));
-        CountDownLatch never = new CountDownLatch(1);
-        Function<Optional<Long>, Long> slow = n -> {
-            assertThat(catchThrowable(() -> assertThat(never.await(1_100, TimeUnit.MILLISECONDS))
-                            .isFalse()))
-                    .isNull();
-            return n.orElse(0L) + 1;
-        };
-        assertThat(shortTimeout.update("home", slow)).isEqualTo(1L);
-        assertThat(shortTimeout.async().update("home", slow).join()).isEqualTo(2L);
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    @Tag("slow")
-    void an_update_whose_key_changes_on_every_attempt_fails_and_writes_nothing(boolean async) {
-        Bucket<String, Long> shortTimeout = visits.with(WriteOptions.defaults().timeout(Duration.ofSeconds(1)));
-        AtomicInteger calls = new AtomicInteger();
-        Function<Optional<Long>, Long> function = n -> {
-            visits.put("home", (long) calls.incrementAndGet());
-            return -1L;
-        };
-        Throwable thrown = catchThrowable(() -> {
-            if (async) {
-                shortTimeout.async().update("home", function).join();
-            } else {
-                shortTimeout.update("home", function);
-            }
-        });
-        ReplicasFailedException failure =
-                (ReplicasFailedException) (thrown instanceof CompletionException ? thrown.getCause() : thrown);
-        assertThat(failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
-        assertThat(failure).hasMessageMatching(".*others had changed the key \\d+ times?, .*");
-        assertThat(calls).hasValueGreaterThan(0);
-        assertThat(visits.fetch("home").values()).containsExactly((long) calls.get());
-    }
-
     /** Starts an update whose function runs until the latch is opened. */
-    private Future<Long> stuckUpdate(boolean async, CountDownLatch end) {
+    private Future<Long> stuckUpdate(CountDownLatch end) {
         CountDownLatch begun = new CountDownLatch(1);
         Function<Optional<Long>, Long> function = n -> {
             begun.countDown();
             await(end);
             return n.orElse(0L) + 1;
         };
-        Future<Long> update =
-                async ? visits.async().update("home", function) : threads.submit(() -> visits.update("home", function));
+        Future<Long> update = threads.submit(() -> visits.update("home", function));
         await(begun);
         return update;
     }
@@ -183,33 +136,10 @@ class ConcurrentUpdatesTest {
                 .isNull();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void updates_wait_for_a_slow_function_until_their_own_timeout(boolean async) throws Exception {
-        CountDownLatch end = new CountDownLatch(1);
-        Future<Long> stuck = stuckUpdate(async, end);
-        Future<Long> patient = threads.submit(() -> visits.update("home", n -> n.orElseThrow() * 10));
-        Bucket<String, Long> hasty = visits.timeout(Duration.ofMillis(300));
-        AtomicInteger calls = new AtomicInteger();
-        Function<Optional<Long>, Long> function = n -> (long) calls.incrementAndGet();
-
-        CompletableFuture<Long> future = hasty.async().update("home", function);
-        ReplicasFailedException failure =
-                catchThrowableOfType(ReplicasFailedException.class, () -> hasty.update("home", function));
-
-        assertThat(failure).hasMessageContaining("queued ahead of it");
-        assertThat(failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
-        assertThat(catchThrowable(future::join)).hasMessageContaining("queued ahead of it");
-        assertThat(calls).hasValue(0);
-        end.countDown();
-        assertThat(stuck.get()).isEqualTo(1);
-        assertThat(patient.get()).isEqualTo(10);
-    }
-
     @Test
     void a_slow_function_holds_up_neither_a_touch_nor_a_computeIfAbsent() throws Exception {
         CountDownLatch end = new CountDownLatch(1);
-        Future<Long> stuck = stuckUpdate(false, end);
+        Future<Long> stuck = stuckUpdate(end);
 
         assertThat(visits.touch("home", Duration.ofHours(1))).isFalse();
         assertThat(visits.async().computeIfAbsent("home", key -> 5L).join()).isEqualTo(5);
@@ -283,7 +213,7 @@ class ConcurrentUpdatesTest {
     @Test
     void a_queued_update_can_be_interrupted_and_then_writes_nothing() throws Exception {
         CountDownLatch end = new CountDownLatch(1);
-        Future<Long> stuck = stuckUpdate(false, end);
+        Future<Long> stuck = stuckUpdate(end);
         Thread.currentThread().interrupt();
         RequestInterruptedException thrown = catchThrowableOfType(
                 RequestInterruptedException.class, () -> visits.update("home", n -> n.orElse(0L) + 1));

@@ -1,18 +1,13 @@
 package io.whorl.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 
 import io.whorl.BucketOperations;
 import io.whorl.api.Bucket;
-import io.whorl.api.BucketOptions;
 import io.whorl.api.CausalContext;
 import io.whorl.api.Codec;
 import io.whorl.api.CompositeKey;
-import io.whorl.api.Outcome;
-import io.whorl.api.PartialFailureException;
-import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.Sets;
 import java.time.Duration;
 import java.util.Arrays;
@@ -119,42 +114,5 @@ class ClearTest {
         Sets<String, String> tags = cluster.node(0).sets("invalid", Codec.utf8(), Codec.utf8());
         assertThatNullPointerException().isThrownBy(() -> tags.addAll("alice", Arrays.asList("red", null)));
         assertThat(tags.size("alice")).isZero();
-    }
-
-    @Test
-    @Tag("slow")
-    void fails_without_a_quorum_and_can_be_repeated() {
-        Bucket<String, String> values = text(cluster.node(0), "isolated");
-        values.putAll(entries(20));
-        cluster.awaitConvergence();
-        cluster.isolate(0);
-
-        assertThatExceptionOfType(QuorumUnavailableException.class).isThrownBy(values::clear);
-        cluster.heal();
-        assertThat(values.scan().count()).isEqualTo(20);
-        values.clear();
-        assertThat(values.scan().count()).isZero();
-    }
-
-    @Test
-    @Tag("slow")
-    void reports_an_unknown_outcome_if_only_some_keys_were_deleted() {
-        cluster.node(0)
-                .createBucket(
-                        "some",
-                        BucketOptions.builder()
-                                .replicas(2)
-                                .readQuorum(1)
-                                .writeQuorum(2)
-                                .build());
-        Bucket<String, String> values = text(cluster.node(0), "some").strict();
-        values.putAll(entries(50));
-        cluster.isolate(2);
-
-        assertThatExceptionOfType(PartialFailureException.class)
-                .isThrownBy(values::clear)
-                .withCauseInstanceOf(QuorumUnavailableException.class)
-                .satisfies(failure -> assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN));
-        assertThat(values.scan().count()).isBetween(1L, 49L);
     }
 }

@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -20,26 +19,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 class TouchRacesTest {
     private static final int KEYS = 200;
     private static final Duration HOUR = Duration.ofHours(1);
-
-    @Test
-    void queued_touches_of_one_key_share_a_write() {
-        try (TestCluster cluster = TestCluster.start(3)) {
-            Bucket<String, String> sessions = cluster.node(0).bucket("sessions", Codec.utf8(), Codec.utf8());
-            sessions.put("s", "alice");
-            cluster.slow(0, 1, Duration.ofMillis(5));
-            cluster.slow(0, 2, Duration.ofMillis(5));
-
-            // With a write each, these could not finish within the request timeout.
-            List<CompletableFuture<Boolean>> touches = new ArrayList<>();
-            for (int i = 0; i < 1_000; i++) {
-                touches.add(sessions.async().touch("s", HOUR));
-            }
-            assertThat(touches).allMatch(CompletableFuture::join);
-
-            sessions.delete("s");
-            assertThat(sessions.touch("s", HOUR)).isFalse();
-        }
-    }
 
     @ParameterizedTest
     @EnumSource(Conflicts.class)

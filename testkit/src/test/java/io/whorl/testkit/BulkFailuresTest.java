@@ -1,0 +1,140 @@
+package io.whorl.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.whorl.api.Bucket;
+import io.whorl.api.BucketOptions;
+import io.whorl.api.Codec;
+import io.whorl.api.Outcome;
+import io.whorl.api.PartialFailureException;
+import io.whorl.api.QuorumUnavailableException;
+import io.whorl.api.WhorlException;
+import io.whorl.testkit.simulation.product.SimulatedCluster;
+import io.whorl.testkit.simulation.product.VirtualTime;
+import io.whorl.testkit.simulation.product.World;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Tests calls on many keys that time out, are interrupted or lose their quorum, on virtual time. */
+class BulkFailuresTest {
+    /** Several times the number of requests that a call has in flight. */
+    private static final int MANY_KEYS = 1_500;
+
+    private World world;
+    private SimulatedCluster cluster;
+    private Bucket<String, String> carts;
+
+    private void run(BucketOptions options, World.Task test) {
+        VirtualTime.run(newWorld -> {
+            world = newWorld;
+            cluster = world.startCluster();
+            cluster.node(0).createBucket("carts", options);
+            cluster.settle();
+            carts = cluster.node(0).bucket("carts", Codec.utf8(), Codec.utf8()).strict();
+            test.run();
+        });
+    }
+
+    private static Map<String, String> entries(String prefix, int count) {
+        Map<String, String> entries = new LinkedHashMap<>();
+        for (int i = 0; i < count; i++) {
+            entries.put(prefix + i, "value");
+        }
+        return entries;
+    }
+
+    private Duration thirdOfTimeOfPutAll() {
+        long start = world.now();
+        carts.putAll(entries("sample", MANY_KEYS));
+        return Duration.ofNanos((world.now() - start) / 3);
+    }
+
+    /** Asserts that every key without a failure was written, and that no key reported as not applied was. */
+    private void assertAccurate(PartialFailureException failure, Map<String, String> entries, String reasonOfUnsent)
+            throws InterruptedException {
+        cluster.settle();
+        Map<String, String> stored = carts.getAll(entries.keySet());
+        assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN);
+        assertThat(failure.failures()).hasSizeLessThan(entries.size());
+        assertThat(failure.failures().values()).anyMatch(e -> e.getMessage().contains(reasonOfUnsent));
+        for (String key : entries.keySet()) {
+            WhorlException keyFailure = failure.failures().get(key);
+            if (keyFailure == null || keyFailure.outcome() == Outcome.NOT_APPLIED) {
+                assertThat(stored.containsKey(key)).as(key).isEqualTo(keyFailure == null);
+            }
+        }
+    }
+
+    @Test
+    void a_call_that_times_out_reports_which_keys_were_written() {
+        run(BucketOptions.defaults(), () -> {
+            Bucket<String, String> hasty = carts.timeout(thirdOfTimeOfPutAll());
+            Map<String, String> entries = entries("key", MANY_KEYS);
+
+            PartialFailureException failure =
+                    catchThrowableOfType(PartialFailureException.class, () -> hasty.putAll(entries));
+
+            assertAccurate(failure, entries, "timed out before this key was sent");
+        });
+    }
+
+    @Test
+    void a_caller_interrupted_during_the_call_learns_which_keys_were_written() {
+        run(BucketOptions.defaults(), () -> {
+            Duration delay = thirdOfTimeOfPutAll();
+            Map<String, String> entries = entries("key", MANY_KEYS);
+            Thread caller = Thread.currentThread();
+            world.spawn("interrupter", () -> {
+                world.sleep(delay);
+                caller.interrupt();
+            });
+
+            PartialFailureException failure =
+                    catchThrowableOfType(PartialFailureException.class, () -> carts.putAll(entries));
+
+            assertThat(Thread.interrupted()).isTrue();
+            assertAccurate(failure, entries, "interrupted before this key was sent");
+        });
+    }
+
+    @Test
+    void clear_fails_without_a_quorum_and_can_be_repeated() {
+        run(BucketOptions.defaults(), () -> {
+            carts.putAll(entries("key", 20));
+            crash(1);
+            crash(2);
+
+            assertThatExceptionOfType(QuorumUnavailableException.class).isThrownBy(carts::clear);
+
+            cluster.startAll();
+            cluster.awaitReady();
+            assertThat(carts.scan().count()).isEqualTo(20);
+            carts.clear();
+            assertThat(carts.scan().count()).isZero();
+        });
+    }
+
+    @Test
+    void clear_reports_an_unknown_outcome_if_only_some_keys_were_deleted() {
+        run(BucketOptions.builder().replicas(2).readQuorum(1).writeQuorum(2).build(), () -> {
+            carts.putAll(entries("key", 50));
+            crash(2);
+
+            assertThatExceptionOfType(PartialFailureException.class)
+                    .isThrownBy(carts::clear)
+                    .withCauseInstanceOf(QuorumUnavailableException.class)
+                    .satisfies(failure -> assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN));
+            assertThat(carts.scan().count()).isBetween(1L, 49L);
+        });
+    }
+
+    /** Kills a node, and waits until the others have known that for a while. */
+    private void crash(int node) throws InterruptedException {
+        cluster.hosts().get(node).crash(false, world.random("crash"));
+        world.sleep(Duration.ofMinutes(1));
+    }
+}
