@@ -6,6 +6,7 @@ import io.whorl.api.PartialFailureException;
 import io.whorl.api.RequestKind;
 import io.whorl.api.WhorlException;
 import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Mutation;
@@ -179,7 +180,8 @@ public final class BulkOps<K, V> {
             }
         });
         if (!failures.isEmpty()) {
-            if (view.requests().bugs().has(PlantedBug.BULK_UNKNOWN_IS_NOT_APPLIED)) {
+            PlantedBugs bugs = view.requests().bugs();
+            if (bugs.has(PlantedBug.BULK_UNKNOWN_IS_NOT_APPLIED)) {
                 boolean allFailed = failures.size() >= list.requestCount();
                 throw failure("written", allFailed ? Outcome.NOT_APPLIED : Outcome.UNKNOWN, failures, Map.of());
             }

@@ -1,6 +1,7 @@
 package io.whorl.internal.scan;
 
 import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.request.Gateway;
@@ -169,7 +170,8 @@ public abstract class PageFetcher<E, T> {
             for (int i = 0; i < count; i++) {
                 Optional<ScanPosition> next = add(responses.get(i), startOf(i), maxKeys);
                 if (next.isPresent()) {
-                    if (source.requests().bugs().has(PlantedBug.SCAN_SKIPS_REST_OF_PARTITION)) {
+                    PlantedBugs bugs = source.requests().bugs();
+                    if (bugs.has(PlantedBug.SCAN_SKIPS_REST_OF_PARTITION)) {
                         continueAt(startOf(i + 1), 1);
                         return;
                     }

@@ -5,6 +5,7 @@ import io.whorl.api.ReplicasFailedException;
 import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.WhorlException;
 import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Callback;
@@ -189,7 +190,8 @@ abstract class ReadModifyWrite<R> implements KeyUpdate<R> {
             if (failure instanceof RequestInterruptedException e && e.outcome() == Outcome.NOT_APPLIED) {
                 throw interrupted();
             }
-            if (view.requests().bugs().has(PlantedBug.UPDATE_RETRIES_UNKNOWN_WRITE)) {
+            PlantedBugs bugs = view.requests().bugs();
+            if (bugs.has(PlantedBug.UPDATE_RETRIES_UNKNOWN_WRITE)) {
                 return new KeyReadStep();
             }
             return retryAfter(failure);
