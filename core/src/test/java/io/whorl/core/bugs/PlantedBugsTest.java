@@ -14,9 +14,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Enforces the one spelling of planted bugs in core's sources, which {@link PlantedBugs} describes. */
+/** Enforces the one spelling of planted bugs in the sources, which {@link PlantedBugs} describes. */
 class PlantedBugsTest {
-    private static final Path SOURCES = Path.of("src", "main", "java");
+    /** The modules whose classes run under seeds, relative to this one. */
+    private static final List<String> MODULES = List.of(".", "../whorl", "../extensions/backup");
+
     private static final Pattern GUARD = Pattern.compile("( +)if \\(bugs\\.has\\(PlantedBug\\.([A-Z_]+)\\)\\) \\{");
     private static final Pattern USE = Pattern.compile("\\bPlantedBug\\.[A-Z]|\\bbugs(\\(\\))?\\.has\\(");
     private static final Pattern COMMENT = Pattern.compile("\\s*(//|/\\*|\\*).*");
@@ -93,8 +95,12 @@ class PlantedBugsTest {
     }
 
     private static List<Path> sources() throws IOException {
-        try (Stream<Path> files = Files.walk(SOURCES)) {
-            return files.filter(file -> file.toString().endsWith(".java")).toList();
+        List<Path> sources = new ArrayList<>();
+        for (String module : MODULES) {
+            try (Stream<Path> files = Files.walk(Path.of(module, "src", "main", "java"))) {
+                files.filter(file -> file.toString().endsWith(".java")).forEach(sources::add);
+            }
         }
+        return sources;
     }
 }
