@@ -4,7 +4,6 @@ import io.whorl.api.Outcome;
 import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.WhorlException;
-import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.changes.ChangeListener;
 import io.whorl.core.changes.ChangeToken;
 import io.whorl.core.changes.FollowPosition;
@@ -98,7 +97,7 @@ public final class ChangeFeed implements AutoCloseable {
         this.thread =
                 new FeedThread(platform, "whorl-changes-" + bucket.definition().name(), this::onTaskFailure);
         this.follower = new Follower(
-                thread, this::send, scope, bucket.definition().options(), new EndingListener(), PlantedBugs.NONE);
+                thread, this::send, scope, bucket.definition().options(), new EndingListener(), requests.bugs());
         this.clock = new FeedClock(platform, requests.node().clock());
     }
 
