@@ -43,7 +43,7 @@ public final class BucketCatalog {
     private final RequestDispatcher requests;
     private final Platform platform;
     private final LocalLocks localLocks;
-    private final NearCaches nearCaches = new NearCaches();
+    private final NearCaches nearCaches;
     private final Duration requestTimeout;
     private final int maxValueSize;
     private final CompletableFuture<ClusterState> admitted;
@@ -62,6 +62,7 @@ public final class BucketCatalog {
         this.requests = requests;
         this.platform = requests.platform();
         this.localLocks = localLocks;
+        this.nearCaches = new NearCaches(platform);
         this.requestTimeout = requestTimeout;
         this.maxValueSize = maxValueSize;
         this.admitted = admitted;

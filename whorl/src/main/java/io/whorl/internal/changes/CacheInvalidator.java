@@ -88,8 +88,9 @@ final class CacheInvalidator implements ChangeListener {
         NearCache cache = existing == null ? null : existing.get();
         if (cache == null) {
             cache = new NearCache(this, feed, budget, capacity, shape.scalarKeys);
-            budget.register(cache);
-            caches.put(shape, new WeakReference<>(cache));
+            WeakReference<NearCache> reference = followed.platform().newWeakReference(cache);
+            budget.register(reference);
+            caches.put(shape, reference);
         }
         return cache;
     }

@@ -110,7 +110,7 @@ public record ChangesHandle<K, V>(FollowedBucket<K, V> bucket, FollowScope scope
 
     @Override
     public View<K, V> view() {
-        return view(Runtime.getRuntime().maxMemory() / 2);
+        return view(bucket.platform().maxHeapBytes() / 2);
     }
 
     @Override

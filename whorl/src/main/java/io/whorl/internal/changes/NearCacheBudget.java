@@ -28,9 +28,9 @@ final class NearCacheBudget {
         this.maxBytes = maxBytes;
     }
 
-    synchronized void register(NearCache cache) {
+    synchronized void register(WeakReference<NearCache> cache) {
         caches.removeIf(collected -> collected.refersTo(null));
-        caches.add(new WeakReference<>(cache));
+        caches.add(cache);
     }
 
     /** Returns false for a result so large that it would displace many others. */

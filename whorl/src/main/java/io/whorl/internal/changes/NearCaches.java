@@ -1,5 +1,6 @@
 package io.whorl.internal.changes;
 
+import io.whorl.internal.platform.Platform;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -11,8 +12,8 @@ public final class NearCaches {
     private final NearCacheBudget budget;
 
     /** Creates near caches that may together use a quarter of the JVM's maximum heap. */
-    public NearCaches() {
-        this(Runtime.getRuntime().maxMemory() / 4);
+    public NearCaches(Platform platform) {
+        this(platform.maxHeapBytes() / 4);
     }
 
     NearCaches(long maxBytes) {

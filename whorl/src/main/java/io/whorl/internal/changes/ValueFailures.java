@@ -1,5 +1,7 @@
 package io.whorl.internal.changes;
 
+import io.whorl.internal.platform.Platform;
+
 /** Decides whether what the application's code has thrown for one value concerns only that value. */
 final class ValueFailures {
     private ValueFailures() {}
@@ -9,12 +11,9 @@ final class ValueFailures {
      * that left those out would pass a part of its bucket for the whole. Every other throwable is the value's own, including
      * an overflowing stack, a missing class, and a request for an absurdly large array.
      */
-    static void rethrowIfHeapIsFull(Throwable thrown) {
-        if (thrown instanceof OutOfMemoryError error) {
-            Runtime runtime = Runtime.getRuntime();
-            if (runtime.totalMemory() - runtime.freeMemory() > runtime.maxMemory() / 4 * 3) {
-                throw error;
-            }
+    static void rethrowIfHeapIsFull(Platform platform, Throwable thrown) {
+        if (thrown instanceof OutOfMemoryError error && platform.usedHeapBytes() > platform.maxHeapBytes() / 4 * 3) {
+            throw error;
         }
     }
 }

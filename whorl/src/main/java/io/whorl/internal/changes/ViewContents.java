@@ -216,7 +216,7 @@ final class ViewContents<K, V> {
     }
 
     private synchronized void onDecodeFailure(Throwable thrown) {
-        ValueFailures.rethrowIfHeapIsFull(thrown);
+        ValueFailures.rethrowIfHeapIsFull(platform, thrown);
         if (firstDecodeFailure == null) {
             firstDecodeFailure = thrown instanceof RuntimeException exception
                     ? exception

@@ -17,6 +17,7 @@ final class ViewIndex<K, V> {
 
     private static final Logger LOG = LoggerFactory.getLogger(ViewIndex.class);
 
+    private final Platform platform;
     private final ViewContents<K, V> contents;
     private final Function<? super V, ?> termFunction;
     private final ThrottledWarning termFailure;
@@ -26,6 +27,7 @@ final class ViewIndex<K, V> {
     private final Map<Object, Object> terms = new HashMap<>();
 
     ViewIndex(Platform platform, ViewContents<K, V> contents, String bucket, Function<? super V, ?> termFunction) {
+        this.platform = platform;
         this.contents = contents;
         this.termFunction = termFunction;
         this.termFailure = new ThrottledWarning(
@@ -88,7 +90,7 @@ final class ViewIndex<K, V> {
     }
 
     private void onFailure(Throwable thrown) {
-        ValueFailures.rethrowIfHeapIsFull(thrown);
+        ValueFailures.rethrowIfHeapIsFull(platform, thrown);
         termFailure.log(thrown);
     }
 
