@@ -230,6 +230,16 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
         }
     }
 
+    private void forgetFailed(int partition) {
+        for (Iterator<FailedChange> changes = failed.values().iterator(); changes.hasNext(); ) {
+            FailedChange next = changes.next();
+            if (next.partition == partition) {
+                changes.remove();
+                forget(next);
+            }
+        }
+    }
+
     private void scheduleRetry() {
         if (!retryScheduled && !failed.isEmpty()) {
             retryScheduled = true;
@@ -312,6 +322,8 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
     @Override
     public void onListingStart(int partition, ListingCause cause) {
         if (cause == ListingCause.ROLLBACK) {
+            // The failed states may be lost writes. The listing delivers all keys that still exist.
+            forgetFailed(partition);
             // Keys may go back in this listing, which the subscriber must learn first.
             addMissed(partition);
             publishMissed();
