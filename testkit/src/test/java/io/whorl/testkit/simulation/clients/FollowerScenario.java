@@ -6,19 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.api.BucketOptions;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
-import io.whorl.core.changes.ChangeToken;
 import io.whorl.core.changes.Follower;
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
-import io.whorl.core.message.FollowMessage.FollowQuery;
-import io.whorl.core.message.FollowMessage.FollowResult;
 import io.whorl.core.message.Message;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.ring.BucketDefinition;
-import io.whorl.core.version.RetiredIncarnations;
 import io.whorl.testkit.simulation.SimulationOptions;
 import io.whorl.testkit.simulation.Violation;
 import io.whorl.testkit.simulation.checks.ClientRequest;
@@ -61,14 +57,7 @@ final class FollowerScenario {
     private final CheckedCalls calls;
     private final BucketDefinition bucket;
     private final FollowerProcess process;
-    private Follower follower;
-
-    // One of these two is the follower's listener.
     private FollowerMap map;
-    private SimulatedNearCache cache;
-
-    /** Runs before the follower sends a query for a further page of a listing; null for nothing. */
-    private Runnable betweenPages;
 
     /** Starts the cluster and creates the bucket. The follower will send its queries to host A. */
     FollowerScenario(long seed, Optional<PlantedBug> bug) {
@@ -175,10 +164,7 @@ final class FollowerScenario {
 
     /** Starts a put, or a delete if the value is null. The host stores it whether or not a quorum follows. */
     ClientRequest startWrite(SimulatedHost host, String key, String value) {
-        return startWrite(host, key, new Mutation(value == null ? null : value.getBytes(UTF_8), null, 0));
-    }
-
-    ClientRequest startWrite(SimulatedHost host, String key, Mutation write) {
+        Mutation write = new Mutation(value == null ? null : value.getBytes(UTF_8), null, 0);
         return calls.write(host, bucket, key.getBytes(UTF_8), write);
     }
 
@@ -194,52 +180,13 @@ final class FollowerScenario {
     /** Starts a view, and lets it load. */
     void startView() {
         map = new FollowerMap("the view", bucket, options.partitions(), true, violations, kernel);
-        follower = new Follower(process, this::send, map.scope(), bucket.options(), map, bugs);
-        follower.startFromBeginning();
+        new Follower(process, process, map.scope(), bucket.options(), map, bugs).startFromBeginning();
         run(500);
-    }
-
-    void stopView() {
-        follower.stop();
-    }
-
-    /** Starts another subscription from the map and the token of the stopped one. */
-    void resumeView() {
-        byte[] token = map.token();
-        map = map.checkpoint();
-        follower = new Follower(process, this::send, map.scope(), bucket.options(), map, bugs);
-        follower.startAt(ChangeToken.decode(token).positions(), retired());
-    }
-
-    void startCache() {
-        cache = new SimulatedNearCache(bucket, options.partitions());
-        follower = new Follower(process, this::send, cache.scope(), bucket.options(), cache, bugs);
-        this.<Void>await(started -> follower.startFromNow(options.timeout(), started));
-        run(500);
-    }
-
-    /** Reads a key, and returns true if the near cache keeps the result. */
-    boolean readThroughCache(SimulatedHost host, String key) {
-        return cache.offer(follower, key.getBytes(UTF_8), read(host, key));
     }
 
     /** Makes the follower send its next queries to this host. A parked query stays where it is. */
     void followThrough(SimulatedHost host) {
         process.pinTo(host);
-    }
-
-    /** Runs a step after each page of a listing that has a successor, and gives the step time to take effect. */
-    void betweenPages(Runnable step) {
-        betweenPages = step;
-    }
-
-    private void send(int partition, FollowQuery query, Callback<FollowResult> callback) {
-        if (betweenPages == null || query.listFrom().length == 0) {
-            process.send(partition, query, callback);
-        } else {
-            betweenPages.run();
-            process.schedule(100 * Kernel.MILLI, () -> process.send(partition, query, callback));
-        }
     }
 
     // ---- faults
@@ -248,20 +195,10 @@ final class FollowerScenario {
         network.conditions().lostMessages = messages;
     }
 
-    /** Kills a node without a power loss, and starts it again. */
-    void restart(SimulatedHost host) {
-        host.crash(false, random.fork("crash"));
-        startHosts();
-    }
-
     /** Starts the hosts that are down, and waits until all are ready. */
     void startHosts() {
         hosts.all().forEach(SimulatedHost::startIfDown);
         runUntil("all nodes are ready", () -> hosts.all().stream().allMatch(SimulatedHost::isReady));
-    }
-
-    RetiredIncarnations retired() {
-        return hosts.newestState().orElseThrow().retirement().retired();
     }
 
     /** Ends the faults, lets the cluster settle, compares the follower with it, and returns all violations of the run. */
@@ -270,7 +207,7 @@ final class FollowerScenario {
         hosts.all().forEach(host -> host.disk().faults().clear());
         startHosts();
         run(SETTLE_MILLIS);
-        new FollowerCheck(kernel, hosts, violations).awaitEqual(List.of(map != null ? map : cache));
+        new FollowerCheck(kernel, hosts, violations).awaitEqual(List.of(map));
         return violations.toList();
     }
 }
