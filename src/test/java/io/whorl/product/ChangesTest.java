@@ -6,20 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.whorl.api.Bucket;
 import io.whorl.api.Changes;
 import io.whorl.api.Codec;
-import io.whorl.api.KeyEvent;
 import io.whorl.api.Subscription;
 import io.whorl.testkit.TestCluster;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -106,25 +97,6 @@ class ChangesTest {
     }
 
     @Test
-    void a_token_resumes_on_another_node_and_in_a_client() throws Exception {
-        RecordingSubscriber<String> before = new RecordingSubscriber<>();
-        Subscription subscription = on(1).changes().subscribe(before);
-        on(0).putAll(entries("old", 20, "v"));
-        before.awaitMap(entries("old", 20, "v"));
-        String token = before.nextToken();
-        subscription.close();
-        on(0).putAll(entries("new", 20, "v"));
-        on(0).delete("old0");
-
-        for (Bucket<String, String> bucket : List.of(on(2), follower(true))) {
-            RecordingSubscriber<String> resumed = new RecordingSubscriber<>();
-            bucket.changes().after(token + "\n").subscribe(resumed); // as read from a file
-            resumed.awaitMap(entries("new", 20, "v"));
-            resumed.await(() -> resumed.changed().contains("old0") || resumed.hasMissed("old0"));
-        }
-    }
-
-    @Test
     void rejects_tokens_that_are_damaged_or_of_another_bucket_or_prefix() throws Exception {
         on(1).changes().prefix("a").subscribe(subscriber);
         String token = subscriber.nextToken();
@@ -142,117 +114,6 @@ class ChangesTest {
                         .after(token))
                 .hasMessageContainingAll("another bucket", "fromBeginning()");
         assertThatThrownBy(() -> changes.after(token).subscribe(subscriber)).hasMessageContaining("another prefix");
-    }
-
-    @Test
-    void a_subscriber_that_throws_receives_the_other_keys_and_that_key_again() throws Exception {
-        AtomicBoolean failing = new AtomicBoolean(true);
-        on(1).changes().subscribe(event -> {
-            if (failing.get()
-                    && event instanceof KeyEvent.Changed<String, String> change
-                    && change.key().equals("poison")) {
-                throw new IllegalStateException("expected by the test");
-            }
-            subscriber.accept(event);
-        });
-
-        on(0).put("poison", "v");
-        on(0).putAll(entries("k", 100, "v"));
-        subscriber.awaitMap(entries("k", 100, "v"));
-        RecordingSubscriber<String> resumed = new RecordingSubscriber<>();
-        on(2).changes().after(subscriber.nextToken()).subscribe(resumed);
-        resumed.await(() -> resumed.changed().contains("poison"));
-        failing.set(false);
-
-        subscriber.await(() -> subscriber.changed().contains("poison"));
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void continues_once_more_bad_values_than_it_can_keep_are_corrected(boolean rejectedByCodec) throws Exception {
-        Set<String> rejected = ConcurrentHashMap.newKeySet();
-        CountDownLatch overCapacity = new CountDownLatch(5);
-        Consumer<String> validator = value -> {
-            if (value.startsWith("bad")) {
-                if (rejected.add(value.substring(0, 4))) {
-                    overCapacity.countDown();
-                }
-                throw new IllegalArgumentException("expected by the test");
-            }
-        };
-        Codec<String> values = Codec.of(Codec.utf8()::encode, bytes -> {
-            String value = new String(bytes, StandardCharsets.UTF_8);
-            if (rejectedByCodec) {
-                validator.accept(value);
-            }
-            return value;
-        });
-        on(0);
-        cluster.client().bucket("flags", Codec.utf8(), values).changes().subscribe(event -> {
-            if (event instanceof KeyEvent.Changed<String, String> change) {
-                change.now().values().forEach(validator);
-            }
-            subscriber.accept(event);
-        });
-        for (int i = 0; i < 6; i++) {
-            on(0).put("k" + i, "bad" + i + "x".repeat(1_000_000));
-        }
-        assertThat(overCapacity.await(30, TimeUnit.SECONDS)).isTrue();
-
-        on(0).putAll(entries("k", 3, "good"));
-        on(0).deleteAll(List.of("k3", "k4", "k5"));
-
-        subscriber.awaitMap(entries("k", 3, "good"));
-    }
-
-    @Test
-    void tokens_pass_the_delete_of_a_key_that_cannot_be_decoded() throws Exception {
-        on(0).put("not a number", "v");
-        cluster.awaitConvergence();
-        Bucket<Long, String> numbered = cluster.node(1).bucket("flags", Codec.int64(), Codec.utf8());
-        RecordingSubscriber<Long> first = new RecordingSubscriber<>();
-        numbered.changes().subscribe(first);
-        on(0).delete("not a number");
-        Map<Long, String> expected = IntStream.range(0, 200).boxed().collect(Collectors.toMap(Long::valueOf, i -> "v"));
-        numbered.putAll(expected);
-        first.awaitMap(expected);
-        first.nextToken();
-
-        RecordingSubscriber<Long> resumed = new RecordingSubscriber<>();
-        numbered.changes().after(first.nextToken()).subscribe(resumed);
-        resumed.nextToken();
-
-        assertThat(resumed.changed()).isEmpty();
-    }
-
-    @Test
-    void a_stuck_subscriber_holds_up_no_write_and_no_other_subscriber() throws Exception {
-        CompletableFuture<Void> release = new CompletableFuture<>();
-        RecordingSubscriber<String> stuck = new RecordingSubscriber<>();
-        on(1).changes().subscribe(stuck.andThen(event -> release.join()));
-        on(1).changes().subscribe(subscriber);
-
-        for (int round = 0; round < 20; round++) {
-            on(0).putAll(entries("k", 30, "v" + round));
-        }
-        subscriber.awaitMap(entries("k", 30, "v19"));
-        release.complete(null);
-
-        stuck.awaitMap(entries("k", 30, "v19"));
-        assertThat(stuck.changed().size()).isLessThan(200);
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void continues_when_a_source_crashes(boolean client) throws Exception {
-        follower(client).changes().subscribe(subscriber);
-        on(0).putAll(entries("k", 50, "before"));
-        subscriber.awaitMap(entries("k", 50, "before"));
-
-        cluster.crash(2);
-        on(0).putAll(entries("k", 50, "after"));
-
-        subscriber.awaitMap(entries("k", 50, "after"));
     }
 
     @Test

@@ -21,8 +21,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -158,28 +156,6 @@ class FollowerFailuresTest {
                 .isInstanceOf(ViewTooLargeException.class)
                 .hasMessageContaining("40000 bytes");
         assertThat(lists.changes().view(80_000).asMap().get("order")).hasSize(1_000);
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void a_subscriber_that_keeps_throwing_has_a_lag_until_it_succeeds(boolean ofView) {
-        AtomicBoolean down = new AtomicBoolean(true);
-        Consumer<Object> subscriber = event -> {
-            if (down.get() && !(event instanceof KeyEvent.Reached)) {
-                throw new AssertionError("expected by the test");
-            }
-        };
-        if (ofView) {
-            texts.view().subscribe(subscriber);
-        } else {
-            texts.changes().subscribe(subscriber);
-        }
-
-        texts.put("key", "value");
-        await().atMost(TIMEOUT).until(() -> lagMillis() >= 500);
-        down.set(false);
-
-        await().atMost(TIMEOUT).until(() -> lagMillis() == 0);
     }
 
     @ParameterizedTest

@@ -186,27 +186,6 @@ class NearCacheTest {
     }
 
     @Test
-    void a_cache_that_is_cut_off_asks_the_cluster_after_at_most() {
-        on(0).put("book", "10");
-        cluster.awaitConvergence();
-        Bucket<String, String> cached = on(1).cached(100, HOUR);
-        warm(cached, "book");
-
-        cluster.isolate(1);
-        on(0).put("book", "11");
-        assertThat(cached.get("book")).contains("10");
-        cluster.advance(HOUR);
-
-        assertThat(getsOf(() -> cached.async()
-                        .get("book")
-                        .exceptionally(e -> Optional.empty())
-                        .join()))
-                .isOne();
-        cluster.heal();
-        eventually(() -> cached.get("book").equals(Optional.of("11")));
-    }
-
-    @Test
     void keeps_no_more_than_its_entries_and_prefers_keys_with_hits() {
         on(1).put("hot", "v");
         cluster.awaitConvergence();

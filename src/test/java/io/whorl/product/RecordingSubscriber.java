@@ -46,6 +46,10 @@ final class RecordingSubscriber<K> implements Consumer<KeyEvent<K, String>> {
         return List.copyOf(changed);
     }
 
+    synchronized List<String> tokens() {
+        return List.copyOf(tokens);
+    }
+
     synchronized boolean hasMissed(K key) {
         return missed.stream().anyMatch(concerns -> concerns.test(key));
     }

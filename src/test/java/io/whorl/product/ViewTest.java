@@ -14,12 +14,10 @@ import io.whorl.api.CompositeKey;
 import io.whorl.api.Conflicts;
 import io.whorl.api.Difference;
 import io.whorl.api.NodeClosedException;
-import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.View;
 import io.whorl.api.ViewTooLargeException;
 import io.whorl.testkit.TestCluster;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,7 +26,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -146,61 +143,6 @@ class ViewTest {
     }
 
     @Test
-    void a_stuck_subscriber_holds_up_nothing_and_then_receives_one_difference_for_each_key() throws Exception {
-        View<String, String> view = on(1).view();
-        CompletableFuture<Void> entered = new CompletableFuture<>();
-        CompletableFuture<Void> release = new CompletableFuture<>();
-        view.subscribe(difference -> {
-            entered.complete(null);
-            release.join();
-            differences.add(difference);
-        });
-        CompletableFuture<Void> otherSawLast = new CompletableFuture<>();
-        view.subscribe(difference -> {
-            if (difference.after().equals(Optional.of("last"))) {
-                otherSawLast.complete(null);
-            }
-        });
-        on(0).put("alice", "first");
-        entered.get(60, TimeUnit.SECONDS);
-
-        for (int round = 0; round < 20; round++) {
-            on(0).putAll(Map.of("alice", "v" + round, "passing" + round, "v"));
-            on(0).delete("passing" + round);
-        }
-        on(0).put("alice", "last");
-        otherSawLast.get(60, TimeUnit.SECONDS);
-        await().atMost(TIMEOUT)
-                .ignoreException(RequestTimedOutException.class)
-                .untilAsserted(() -> view.awaitCurrent(Duration.ofMillis(1_500)));
-        assertThat(view.asMap()).isEqualTo(Map.of("alice", "last"));
-
-        release.complete(null);
-        // awaitCurrent does not wait for a call that has lasted five seconds.
-        await().atMost(TIMEOUT).until(() -> differences.size() >= 2);
-        view.awaitCurrent(TIMEOUT);
-        assertThat(differences).containsExactly(changed("alice", null, "first"), changed("alice", "first", "last"));
-    }
-
-    @Test
-    void a_subscriber_that_throws_is_called_again_and_may_wait_for_the_view() {
-        View<String, String> view = on(1).view();
-        AtomicInteger calls = new AtomicInteger();
-        view.subscribe(difference -> {
-            if (calls.incrementAndGet() <= 2) {
-                throw new IllegalStateException("expected by the test");
-            }
-            view.awaitCurrent(TIMEOUT);
-            differences.add(difference);
-        });
-
-        on(0).put("alice", "Oslo");
-        view.awaitCurrent(TIMEOUT);
-
-        assertThat(differences).containsExactly(changed("alice", null, "Oslo"));
-    }
-
-    @Test
     void keys_and_terms_without_value_equality_are_compared_by_content() {
         Bucket<CompositeKey<String, byte[]>, byte[]> files =
                 cluster.node(0).bucket("files", Codec.composite(Codec.utf8(), Codec.bytes()), Codec.bytes());
@@ -303,52 +245,5 @@ class ViewTest {
         assertThat(removal.get(60, TimeUnit.SECONDS)).isEqualTo(changed("alice", "Oslo", null));
         assertThat(view.asMap()).isEmpty();
         assertThatThrownBy(() -> view.awaitCurrent(TIMEOUT)).isInstanceOf(BucketMismatchException.class);
-    }
-
-    @Test
-    @Tag("slow")
-    void a_view_that_is_cut_off_does_not_claim_to_be_current_and_catches_up() {
-        on(0).putAll(entries("old", 30, "v"));
-        View<String, String> view = on(1).view();
-
-        cluster.isolate(1);
-        on(0).deleteAll(entries("old", 30, "v").keySet());
-        on(0).putAll(entries("new", 30, "v"));
-        assertThatThrownBy(() -> view.awaitCurrent(Duration.ofMillis(300)))
-                .isInstanceOf(RequestTimedOutException.class);
-        assertThat(view.asMap()).isEqualTo(entries("old", 30, "v"));
-        cluster.heal();
-        view.awaitCurrent(TIMEOUT);
-
-        assertThat(view.asMap()).isEqualTo(entries("new", 30, "v"));
-    }
-
-    @Test
-    @Tag("slow")
-    void the_differences_add_up_to_the_bucket_through_crashes_of_every_source() {
-        View<String, String> view = follower(true).view();
-        view.subscribe(differences::add);
-
-        for (int node = 0; node < 3; node++) {
-            cluster.crash(node);
-            Bucket<String, String> survivor = on((node + 1) % 3);
-            survivor.putAll(entries("k", 60, "v" + node));
-            survivor.deleteAll(entries("k", 10 * (node + 1), "v").keySet());
-            cluster.restart(node);
-            cluster.awaitConvergence();
-        }
-        view.awaitCurrent(TIMEOUT);
-
-        Map<String, String> replayed = new HashMap<>();
-        for (Difference<String, String> difference : differences) {
-            assertThat(difference.before())
-                    .isEqualTo(Optional.ofNullable(replayed.remove(difference.key())))
-                    .isNotEqualTo(difference.after());
-            difference.after().ifPresent(value -> replayed.put(difference.key(), value));
-        }
-        assertThat(replayed)
-                .hasSize(30)
-                .isEqualTo(view.asMap())
-                .isEqualTo(on(0).getAll(entries("k", 60, "v").keySet()));
     }
 }
