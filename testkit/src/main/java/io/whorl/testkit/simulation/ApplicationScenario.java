@@ -1,6 +1,7 @@
 package io.whorl.testkit.simulation;
 
 import io.whorl.BucketOperations;
+import io.whorl.api.WhorlException;
 import io.whorl.testkit.simulation.product.Callers;
 import io.whorl.testkit.simulation.product.Scenario;
 import io.whorl.testkit.simulation.product.SimulatedCluster;
@@ -8,6 +9,9 @@ import io.whorl.testkit.simulation.product.World;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -25,6 +29,7 @@ record ApplicationScenario(
     static final ApplicationScenario EMPTY = new ApplicationScenario(List.of(), List.of(), List.of());
 
     private static final Duration MEAN_PAUSE = Duration.ofMillis(100);
+    private static final Duration FIRST_SUCCESS_LIMIT = Duration.ofMinutes(1);
 
     /** Callers that run the same code. */
     record CallerGroup(int count, BiConsumer<BucketOperations, RandomGenerator> call) {}
@@ -51,22 +56,52 @@ record ApplicationScenario(
 
     @Override
     public void run(World world) throws InterruptedException {
+        world.isolateProcesses();
         SimulatedCluster cluster = world.startCluster();
-        setUps.forEach(setUp -> setUp.accept(cluster.anyNode()));
+        runOnNode(world, cluster, "setUp", setUps);
         cluster.settle();
         List<Callers> running = new ArrayList<>();
         for (CallerGroup group : groups) {
-            String name = "callers" + (running.size() + 1);
-            running.add(Callers.start(world, cluster, name, group.count(), Callers.Placement.ANYWHERE, caller -> {
-                RandomGenerator random = caller.random().fork("application")::next;
-                caller.repeat(MEAN_PAUSE, () -> group.call().accept(caller.whorl(), random));
-            }));
+            running.add(start(world, cluster, "callers" + (running.size() + 1), group));
         }
         world.injectFaults();
         for (Callers callers : running) {
             callers.stop();
         }
         cluster.settle();
-        finalChecks.forEach(check -> check.accept(cluster.anyNode()));
+        runOnNode(world, cluster, "finallyCheck", finalChecks);
+    }
+
+    private static void runOnNode(
+            World world, SimulatedCluster cluster, String name, List<Consumer<BucketOperations>> steps) {
+        int host = cluster.hosts().get(0).index();
+        CompletableFuture<Void> done =
+                world.spawn(cluster.platform(host), name, () -> steps.forEach(step -> step.accept(cluster.node(host))));
+        world.home().platform().join(done);
+    }
+
+    /** Starts callers, and waits for their first call that succeeds. A run in which none can would prove nothing. */
+    private static Callers start(World world, SimulatedCluster cluster, String name, CallerGroup group)
+            throws InterruptedException {
+        AtomicBoolean hasSucceeded = new AtomicBoolean();
+        AtomicReference<WhorlException> lastFailure = new AtomicReference<>();
+        Callers callers = Callers.start(world, cluster, name, group.count(), Callers.Placement.ANYWHERE, caller -> {
+            RandomGenerator random = caller.random().fork("application")::next;
+            caller.repeat(MEAN_PAUSE, () -> {
+                try {
+                    group.call().accept(caller.whorl(), random);
+                    hasSucceeded.set(true);
+                } catch (WhorlException e) {
+                    lastFailure.set(e);
+                    throw e;
+                }
+            });
+        });
+        if (!world.holdsWithin(FIRST_SUCCESS_LIMIT, hasSucceeded::get) && lastFailure.get() != null) {
+            throw new AssertionError(
+                    "every call of " + name + " has failed for a minute, before any fault was injected",
+                    lastFailure.get());
+        }
+        return callers;
     }
 }

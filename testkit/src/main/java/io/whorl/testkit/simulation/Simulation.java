@@ -1,6 +1,7 @@
 package io.whorl.testkit.simulation;
 
 import io.whorl.BucketOperations;
+import io.whorl.api.WhorlException;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.testkit.simulation.ApplicationScenario.CallerGroup;
 import io.whorl.testkit.simulation.product.RunOutcome;
@@ -8,11 +9,18 @@ import io.whorl.testkit.simulation.product.RunSettings;
 import io.whorl.testkit.simulation.product.Scenario;
 import io.whorl.testkit.simulation.product.SimulatedCluster;
 import io.whorl.testkit.simulation.product.World;
+import io.whorl.testkit.simulation.threads.SimulatedPlatform;
+import io.whorl.testkit.simulation.world.SplitMixRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -110,16 +118,17 @@ public final class Simulation {
      * pause in between, until the faults have ended. Further calls of this method add further callers.
      *
      * <p>A caller dies with its process, in the middle of the function and without running {@code finally} blocks. It
-     * starts anew when the process has restarted. A {@link io.whorl.api.WhorlException} that the function throws counts as
+     * starts anew when the process has restarted. A {@link WhorlException} that the function throws counts as
      * a failed request. Any other throwable fails the run.
      *
      * <p>The callers take turns, and change only while one of them waits in a blocking call of Whorl. They can therefore
      * share ordinary collections. The function must take its random numbers from the generator, and must not read a real
-     * clock; otherwise the seed does not determine the run. It must not start threads or wait in any other way, for
-     * example in {@link Thread#sleep(long)} or {@link java.util.concurrent.Future#get()}; that fails the run.
+     * clock; otherwise the seed does not determine the run. It must not start threads. Apart from Whorl's blocking
+     * calls, it may wait only in {@link #sleep} and {@link #join}; any other wait fails the run.
      *
      * <p>No fault destroys an acknowledged write, so {@link Faults#swarm()} leaves out the classes that destroy disks or
-     * drop buckets.
+     * drop buckets. It also leaves out {@link FaultClass#CLOCK}. The faults begin after the first successful call. If all
+     * calls fail for a simulated minute, so does the run.
      *
      * @throws IllegalArgumentException if the simulation would not have 1 to 16 callers
      * @throws IllegalStateException if the simulation has a {@linkplain #workload workload}
@@ -150,6 +159,35 @@ public final class Simulation {
      */
     public Simulation finallyCheck(Consumer<BucketOperations> check) {
         return with(application.withFinalCheck(Objects.requireNonNull(check, "check")));
+    }
+
+    /**
+     * Lets simulated time pass for the calling {@linkplain #callers caller}, set-up or final check, as
+     * {@link Thread#sleep(long)} does in real time. An interrupt ends the pause, and the interrupt flag remains set.
+     *
+     * @throws IllegalStateException if the calling thread does not belong to a simulation
+     */
+    public static void sleep(Duration time) {
+        try {
+            SimulatedPlatform.current().sleep(TimeUnit.NANOSECONDS.convert(time));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /**
+     * Waits in simulated time for the result of an asynchronous call. Unlike {@link CompletableFuture#join()}, it throws a
+     * {@link WhorlException} without wrapping it.
+     *
+     * @throws CompletionException if the call has failed with any other exception
+     * @throws IllegalStateException if the calling thread does not belong to a simulation
+     */
+    public static <T> T join(CompletionStage<T> result) {
+        try {
+            return SimulatedPlatform.current().join(result.toCompletableFuture());
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof WhorlException cause ? cause : e;
+        }
     }
 
     private Simulation with(ApplicationScenario newApplication) {
@@ -212,7 +250,7 @@ public final class Simulation {
     }
 
     private SimulationResult run(Scenario script) {
-        RunOutcome outcome = World.run(new RunSettings(seed, nodes, faults::enabledClasses, duration, bug), script);
+        RunOutcome outcome = World.run(new RunSettings(seed, nodes, this::enabledFaults, duration, bug), script);
         return new SimulationResult(
                 seed,
                 this,
@@ -228,6 +266,16 @@ public final class Simulation {
                 outcome.fired(),
                 outcome.probes(),
                 List.of());
+    }
+
+    private Set<FaultClass> enabledFaults(SplitMixRandom random) {
+        Set<FaultClass> enabled = faults.enabledClasses(random);
+        if (hasApplication() && faults.equals(Faults.swarm())) {
+            // Values expire by the wall clocks, so an application's checks of expiry would fail for no fault of its
+            // own.
+            enabled.remove(FaultClass.CLOCK);
+        }
+        return enabled;
     }
 
     private boolean hasApplication() {

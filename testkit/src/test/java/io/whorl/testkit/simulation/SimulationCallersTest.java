@@ -7,7 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whorl.BucketOperations;
 import io.whorl.WhorlClient;
+import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
+import io.whorl.api.NodeClosedException;
+import io.whorl.api.Outcome;
 import io.whorl.api.Registers;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -136,6 +139,54 @@ class SimulationCallersTest {
         });
 
         assertThat(result.report()).contains("THREAD_STUCK", "synchronized block", "SimulationCallersTest");
+    }
+
+    @Test
+    void a_run_in_which_no_call_can_succeed_fails_with_the_reason() {
+        SimulationResult result = Simulation.seed(1)
+                .callers(1, (whorl, random) -> {
+                    Simulation.sleep(Duration.ofSeconds(5));
+                    throw new NodeClosedException(Outcome.NOT_APPLIED, "the reason");
+                })
+                .run(SHORT_RUN);
+
+        assertThat(result.report()).contains("every call of callers1 has failed", "the reason");
+    }
+
+    @Test
+    void a_handle_of_another_process_is_rejected() {
+        List<Registers<String, Long>> kept = new ArrayList<>();
+
+        SimulationResult result = Simulation.seed(1)
+                .setUp(whorl -> kept.add(totals(whorl)))
+                .callers(6, (whorl, random) -> kept.get(0).get("k"))
+                .run(SHORT_RUN);
+
+        assertThat(result.report()).contains("this handle belongs to another simulated process");
+    }
+
+    @Test
+    void code_waits_for_futures_and_for_an_expiry_in_simulated_time() {
+        Simulation.seed(1)
+                .faults(Faults.none())
+                .finallyCheck(whorl -> {
+                    Bucket<String, Long> values = whorl.bucket("values", Codec.utf8(), Codec.int64());
+                    values.put("k", 1L, Duration.ofMinutes(1));
+                    assertThat(Simulation.join(values.async().get("k"))).contains(1L);
+
+                    Simulation.sleep(Duration.ofMinutes(2));
+
+                    assertThat(values.get("k")).isEmpty();
+                })
+                .run(Duration.ofSeconds(1))
+                .check();
+    }
+
+    @Test
+    void only_a_simulated_thread_can_sleep_in_simulated_time() {
+        assertThatIllegalStateException()
+                .isThrownBy(() -> Simulation.sleep(SHORT_RUN))
+                .withMessageContaining("is not a thread of a simulation");
     }
 
     @Test

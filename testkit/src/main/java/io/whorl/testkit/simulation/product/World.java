@@ -224,6 +224,11 @@ public final class World {
         return settings;
     }
 
+    /** See {@link ThreadScheduler#isolateProcesses}. */
+    public void isolateProcesses() {
+        scheduler.isolateProcesses();
+    }
+
     void add(SimulatedCluster cluster) {
         clusters.add(cluster);
     }

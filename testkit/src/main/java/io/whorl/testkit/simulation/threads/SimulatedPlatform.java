@@ -44,6 +44,15 @@ public final class SimulatedPlatform implements Platform {
         this.generator = this.random::next;
     }
 
+    /**
+     * Returns the platform of the calling thread.
+     *
+     * @throws IllegalStateException if that is not a simulated thread
+     */
+    public static SimulatedPlatform current() {
+        return SimulatedThread.current().platform();
+    }
+
     /** Starts a thread with the given name. */
     public Thread startThread(String name, Runnable task) {
         Thread thread = newThread(task);
@@ -59,6 +68,13 @@ public final class SimulatedPlatform implements Platform {
 
     @Override
     public long nanoTime() {
+        // Every request reads the clock for its deadline, so this is where a foreign handle shows.
+        if (scheduler.isIsolated()
+                && Thread.currentThread() instanceof SimulatedThread thread
+                && thread.platform() != this) {
+            throw new IllegalStateException("this handle belongs to another simulated process, or to one that has"
+                    + " crashed; obtain handles anew from the argument of each call, and do not keep them in fields");
+        }
         return process.nanoTime();
     }
 
@@ -105,7 +121,7 @@ public final class SimulatedPlatform implements Platform {
 
     @Override
     public Thread newThread(Runnable task) {
-        return new SimulatedThread(scheduler, process, wakeups, task);
+        return new SimulatedThread(scheduler, this, process, wakeups, task);
     }
 
     @Override

@@ -19,6 +19,7 @@ final class SimulatedThread extends Thread {
     private static final long MAX_TIMED_WAIT_NANOS = Long.MAX_VALUE / 4;
 
     private final ThreadScheduler scheduler;
+    private final SimulatedPlatform platform;
     private final SimulatedProcess process;
     private final SplitMixRandom random;
     private final Runnable task;
@@ -47,9 +48,15 @@ final class SimulatedThread extends Thread {
         }
     }
 
-    SimulatedThread(ThreadScheduler scheduler, SimulatedProcess process, SplitMixRandom random, Runnable task) {
+    SimulatedThread(
+            ThreadScheduler scheduler,
+            SimulatedPlatform platform,
+            SimulatedProcess process,
+            SplitMixRandom random,
+            Runnable task) {
         super("simulated");
         this.scheduler = scheduler;
+        this.platform = platform;
         this.process = process;
         this.random = random;
         this.task = task;
@@ -62,7 +69,11 @@ final class SimulatedThread extends Thread {
             return simulated;
         }
         throw new IllegalStateException("thread " + Thread.currentThread().getName()
-                + " made a blocking call in a simulation; only the simulation's own threads may do that");
+                + " is not a thread of a simulation, so it cannot wait in simulated time; make the call from a caller");
+    }
+
+    SimulatedPlatform platform() {
+        return platform;
     }
 
     /** Completes during the thread's last turn. */

@@ -28,6 +28,9 @@ public final class ThreadScheduler {
     private final Map<Object, List<SimulatedThread>> monitorWaiters = new IdentityHashMap<>();
 
     private Thread loop;
+    /** The only thread that may use the handles of other processes; null if all may. */
+    private Thread director;
+
     private volatile SimulatedThread running;
     private volatile long turns;
     private volatile boolean ended;
@@ -83,6 +86,16 @@ public final class ThreadScheduler {
                 thread.join(UNWIND_MILLIS);
             }
         }
+    }
+
+    /** From now on, every thread but the calling one fails if it uses a handle of another process. */
+    public void isolateProcesses() {
+        director = Thread.currentThread();
+    }
+
+    /** Returns true if the calling thread must stay within its own process. */
+    boolean isIsolated() {
+        return director != null && director != Thread.currentThread();
     }
 
     /** Records a thread that is about to start. Returns false if the simulation has ended. */

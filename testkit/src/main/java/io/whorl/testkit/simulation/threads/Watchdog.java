@@ -83,8 +83,8 @@ final class Watchdog {
     }
 
     private static String waiting() {
-        return "waits outside the simulator, where simulated time stands still. A caller may wait only in Whorl's"
-                + " blocking calls, and not in Thread.sleep, Future.get or a lock of the JDK";
+        return "waits outside the simulator, where simulated time stands still. Use Simulation.sleep in place of"
+                + " Thread.sleep, and Simulation.join in place of Future.get; do not wait for a lock of the JDK";
     }
 
     private static String blocked() {
@@ -93,8 +93,8 @@ final class Watchdog {
     }
 
     private static String spinning() {
-        return "has computed for 30 s without a call that waits, and simulated time stands still meanwhile. Return"
-                + " from the caller instead of polling; it is called again";
+        return "has computed for 30 s without a call that waits, and simulated time stands still meanwhile. If it"
+                + " polls or retries, call Simulation.sleep between its attempts";
     }
 
     private static String describe(Thread thread, String problem, StackTraceElement[] stack) {
