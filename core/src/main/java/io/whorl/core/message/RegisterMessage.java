@@ -194,7 +194,7 @@ public sealed interface RegisterMessage extends Message {
      *
      * @param version the version of the current value; if there is no value, at least the version of the register's
      *     last change
-     * @param value the current value; null if there is none, and if the change was applied
+     * @param value the current value; null if there is none, and if the change was applied with the request's value
      * @param detail the reason for a rejection, otherwise empty
      * @param age how long the register has had the value
      * @param unappliedAfter for {@code STANDS}, a version after which no change of the register was made by this

@@ -2,7 +2,7 @@ package io.whorl.core.register;
 
 import io.whorl.core.ring.KeyHash;
 import java.util.ArrayDeque;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.Queue;
 
 /**
@@ -17,29 +17,31 @@ final class RecentChanges {
 
     private final Queue<CommittedChange> changes = new ArrayDeque<>();
 
-    private record CommittedChange(long keyHash, long operation, long previousVersion, long version) {}
-
     /**
-     * Records a change that a majority has stored.
+     * A change in the log.
      *
      * @param previousVersion an upper bound for the version of the register's change before this one
+     * @param replacedValue true if the register had a value, whose version is then {@code previousVersion}
      */
-    void add(byte[] key, long operation, long previousVersion, long version) {
+    record CommittedChange(long keyHash, long operation, long previousVersion, boolean replacedValue, long version) {}
+
+    /** Records a change that a majority has stored. */
+    void add(byte[] key, long operation, long previousVersion, boolean replacedValue, long version) {
         if (changes.size() == MAX_CHANGES) {
             changes.remove();
         }
-        changes.add(new CommittedChange(KeyHash.of(key), operation, previousVersion, version));
+        changes.add(new CommittedChange(KeyHash.of(key), operation, previousVersion, replacedValue, version));
     }
 
-    /** Returns the version with which an operation has changed a register, or empty if the log has no such change. */
-    OptionalLong versionOf(byte[] key, long operation) {
+    /** Returns the change that an operation has made to a register, or empty if the log has no such change. */
+    Optional<CommittedChange> changeBy(byte[] key, long operation) {
         long keyHash = KeyHash.of(key);
         for (CommittedChange change : changes) {
             if (change.operation == operation && change.keyHash == keyHash) {
-                return OptionalLong.of(change.version);
+                return Optional.of(change);
             }
         }
-        return OptionalLong.empty();
+        return Optional.empty();
     }
 
     /** Returns the version after which the log has every change of a register that has the given version now. */

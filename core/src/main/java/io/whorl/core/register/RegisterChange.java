@@ -167,12 +167,17 @@ final class RegisterChange implements RegisterRequestTable.ResponseListener {
             return;
         }
         switch (response.reply()) {
-            case APPLIED -> succeed(new RegisterResult(true, response.version(), command.value()));
+            case APPLIED -> onApplied(response);
             case STANDS -> onNotApplied(response);
             case REFUSED -> onRejected(response);
             case UNABLE -> tryNextReplica(from, response);
             case LOST -> retryDue = true;
         }
+    }
+
+    private void onApplied(RegisterWriterResponse response) {
+        succeed(new RegisterResult(
+                true, response.version(), response.value() == null ? command.value() : response.value()));
     }
 
     /**

@@ -8,8 +8,10 @@ import io.whorl.core.message.RegisterMessage.RegisterWriterRequest;
 import io.whorl.core.message.RegisterMessage.RegisterWriterStatus;
 import io.whorl.core.message.consensus.RegisterAge;
 import io.whorl.core.message.consensus.RegisterRecord;
+import io.whorl.core.register.RecentChanges.CommittedChange;
 import io.whorl.core.store.ByteKey;
-import java.util.OptionalLong;
+import java.util.Arrays;
+import java.util.Optional;
 
 /**
  * Executes a caller's operation on a register, on the partition's writer.
@@ -146,7 +148,8 @@ final class RegisterExecution implements WriterTask {
                 return false;
             }
             writer.cache(key, record);
-            writer.recentChanges().add(request.key(), request.operation(), previousVersion, record.version());
+            writer.recentChanges()
+                    .add(request.key(), request.operation(), previousVersion, !previous.removed(), record.version());
             end(RegisterWriterStatus.APPLIED, record.version(), null);
             return true;
         });
@@ -179,15 +182,31 @@ final class RegisterExecution implements WriterTask {
             end(RegisterWriterStatus.STANDS, version, value);
             return;
         }
-        RecentChanges recent = writer.recentChanges();
-        OptionalLong applied = current != null && current.operation() == request.operation()
-                ? OptionalLong.of(version)
-                : recent.versionOf(request.key(), request.operation());
-        if (applied.isPresent()) {
-            end(RegisterWriterStatus.APPLIED, applied.getAsLong(), null);
-        } else {
-            end(RegisterWriterStatus.STANDS, version, value, recent.completeAfter(request.key(), version));
+        if (current != null && current.operation() == request.operation()) {
+            // Each attempt of an update computes a value of its own, and the caller must get the one that was stored.
+            boolean isOtherValue = request.value() != null && !Arrays.equals(value, request.value());
+            end(RegisterWriterStatus.APPLIED, version, isOtherValue ? value : null);
+            return;
         }
+        RecentChanges recent = writer.recentChanges();
+        Optional<CommittedChange> applied = recent.changeBy(request.key(), request.operation());
+        if (applied.isEmpty()) {
+            end(RegisterWriterStatus.STANDS, version, value, recent.completeAfter(request.key(), version));
+        } else if (hasSameCondition(applied.get())) {
+            end(RegisterWriterStatus.APPLIED, applied.get().version(), null);
+        } else {
+            // The value that the other attempt stored is gone, so the response leaves the outcome open.
+            end(RegisterWriterStatus.STANDS, version, value);
+        }
+    }
+
+    /** Returns false if the request writes a value that was computed from another state than the change has replaced. */
+    private boolean hasSameCondition(CommittedChange change) {
+        return switch (request.type()) {
+            case PUT_IF_ABSENT -> !change.replacedValue();
+            case REPLACE -> change.replacedValue() && change.previousVersion() == request.expected();
+            case REMOVE, GET, SETTLE -> true;
+        };
     }
 
     private void end(RegisterWriterStatus reply, long version, byte[] value) {

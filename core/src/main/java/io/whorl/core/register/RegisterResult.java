@@ -8,7 +8,7 @@ import io.whorl.core.message.consensus.RegisterAge;
  * @param applied whether the change was applied; false for a get
  * @param version the version of the applied change, or else of the current value. If there is no value, it is at least
  *     the version of the register's last change
- * @param value the current value; null if there is none, or if the change was applied
+ * @param value the value that the applied change wrote, or else the current value; null if there is none
  * @param age how long the register has had that value
  */
 public record RegisterResult(boolean applied, long version, byte[] value, RegisterAge age) {
