@@ -11,13 +11,11 @@ import io.whorl.api.Lock;
 import io.whorl.api.LockHeldException;
 import io.whorl.api.Locks;
 import io.whorl.api.Registers;
-import io.whorl.api.RequestInterruptedException;
 import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -25,14 +23,12 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests what happens to a lock when its owner dies, is interrupted, or closes its node or client. */
+/** Tests the calls on a lock, and its owner's node or client closing. {@link LockLeasesTest} tests what takes time. */
 class LocksTest {
-    private static final Duration SHORT_LEASE = Duration.ofMillis(500);
     private static final Duration LONG_LEASE = Duration.ofHours(1);
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -75,96 +71,12 @@ class LocksTest {
         }
     }
 
-    private static boolean newClientTriesOnce(String key) {
-        try (WhorlClient client = cluster.newClient()) {
-            return tryOnce(client.locks("jobs"), key, LONG_LEASE);
-        }
-    }
-
     private static void await(BooleanSupplier condition) {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             assertThat(deadline - System.nanoTime()).as("time left to wait").isPositive();
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
         }
-    }
-
-    @Test
-    @Tag("slow")
-    @Tag("every-jdk")
-    void a_new_client_that_tries_once_gets_a_dead_owners_lock_whichever_node_was_the_writer() {
-        int keys = 8;
-        for (int key = 0; key < keys; key++) {
-            locks(0).acquire("dead-" + key, SHORT_LEASE, TIMEOUT);
-        }
-
-        cluster.crash(0);
-
-        for (int key = 0; key < keys; key++) {
-            String name = "dead-" + key;
-            await(() -> newClientTriesOnce(name));
-        }
-    }
-
-    @Test
-    void the_lease_of_the_owner_applies_and_not_that_of_the_caller() {
-        locks(0).acquire("long", LONG_LEASE, TIMEOUT);
-        cluster.crash(0);
-
-        assertThatThrownBy(() -> locks(1).acquire("long", Duration.ofMillis(100), SHORT_LEASE))
-                .isInstanceOf(LockHeldException.class);
-    }
-
-    @Test
-    void the_lock_of_a_dead_owner_of_an_older_release_becomes_free() {
-        byte[] owner = ByteBuffer.allocate(3 * Long.BYTES)
-                .putLong(SHORT_LEASE.toNanos())
-                .putLong(1)
-                .putLong(2)
-                .array();
-        registers(0).putIfAbsent("old", owner);
-
-        await(() -> newClientTriesOnce("old"));
-    }
-
-    @Test
-    void an_acquire_that_is_interrupted_during_its_write_leaves_no_lock() throws Exception {
-        Locks locks = locks(0);
-        cluster.slow(0, 1, Duration.ofMillis(100));
-        cluster.slow(0, 2, Duration.ofMillis(100));
-        long reads = reads();
-        long deletes = count("requests.delete.ok");
-        CompletableFuture<Lock> acquired = new CompletableFuture<>();
-        Thread caller = new Thread(() -> {
-            try {
-                acquired.complete(locks.acquire("interrupted", LONG_LEASE, TIMEOUT));
-            } catch (RequestInterruptedException e) {
-                acquired.complete(null);
-            }
-        });
-        caller.start();
-
-        await(() -> !caller.isAlive() || reads() > reads && caller.getState() == Thread.State.TIMED_WAITING);
-        caller.interrupt();
-        Lock tooLateToInterrupt = acquired.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-        if (tooLateToInterrupt != null) {
-            tooLateToInterrupt.close();
-        }
-
-        await(() -> count("requests.delete.ok") > deletes
-                && registers(1).get("interrupted").isEmpty());
-    }
-
-    private static long reads() {
-        return count("requests.get.ok");
-    }
-
-    private static long count(String metric) {
-        long[] count = {0};
-        cluster.node(0)
-                .metrics()
-                .forEach((name, value) -> count[0] += name.equals(metric) ? ((Number) value).longValue() : 0);
-        return count[0];
     }
 
     @Test
@@ -220,17 +132,6 @@ class LocksTest {
     }
 
     @Test
-    void a_lock_that_is_closed_without_a_quorum_is_released_when_the_quorum_returns() {
-        Lock lock = locks(0).acquire("cut-off", LONG_LEASE, TIMEOUT);
-        cluster.isolate(0);
-        lock.close();
-
-        cluster.heal();
-
-        await(() -> tryOnce(locks(1), "cut-off", LONG_LEASE));
-    }
-
-    @Test
     void try_acquire_and_is_locked_follow_the_lock() {
         Locks client = cluster.client().locks("jobs");
         assertThat(client.isLocked("tried")).isFalse();
@@ -264,17 +165,6 @@ class LocksTest {
             assertThat(locks(1).isLocked("stuck")).isTrue();
         }
         assertThat(locks(node).forceRelease("stuck")).isFalse();
-    }
-
-    @Test
-    @Tag("slow")
-    void a_forced_release_frees_the_lock_of_a_dead_owner() {
-        locks(0).acquire("orphan", LONG_LEASE, TIMEOUT);
-        cluster.crash(0);
-
-        assertThat(cluster.client().locks("jobs").forceRelease("orphan")).isTrue();
-
-        assertThat(tryOnce(locks(1), "orphan", LONG_LEASE)).isTrue();
     }
 
     @Test

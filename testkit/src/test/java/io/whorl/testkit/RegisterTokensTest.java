@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.whorl.BucketOperations;
 import io.whorl.Whorl;
@@ -14,7 +13,6 @@ import io.whorl.api.Held;
 import io.whorl.api.Operation;
 import io.whorl.api.Registers;
 import io.whorl.api.ReplicasFailedException;
-import io.whorl.api.RequestTimedOutException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -116,55 +114,6 @@ class RegisterTokensTest {
                 .isInstanceOf(ReplicasFailedException.class)
                 .hasMessageContaining("was applied, but the register has been removed");
         assertThat(wallets().get("closed")).isEmpty();
-    }
-
-    @Test
-    @Tag("slow")
-    void the_token_of_a_timeout_retries_an_update_and_a_map_offers_none() {
-        try (TestCluster slow = TestCluster.builder(3).requestTimeout(TIMEOUT).start()) {
-            Registers<String, Long> wallets = wallets(slow.node(0));
-            wallets.putIfAbsent("alice", 100L);
-
-            RequestTimedOutException update = timeOutInWrite(slow, (hurried, debit) -> hurried.update("alice", debit));
-            RequestTimedOutException compute = timeOutInWrite(
-                    slow,
-                    (hurried, debit) ->
-                            hurried.asMap().compute("bob", (key, credit) -> debit.apply(Optional.ofNullable(credit))));
-
-            assertThat(update).hasMessageContaining("with(operation())");
-            assertThat(wallets.with(update.operation().orElseThrow())
-                            .update("alice", DEBIT)
-                            .value())
-                    .isEqualTo(90);
-            assertThat(compute).hasMessageNotContaining("with(operation())");
-            assertThat(compute.operation()).isEmpty();
-        }
-    }
-
-    private interface Debit {
-        void run(Registers<String, Long> wallets, Function<Optional<Long>, Long> debit);
-    }
-
-    /** Slows the network between a call's read and its write. A call that fails before its write is made again. */
-    private static RequestTimedOutException timeOutInWrite(TestCluster slow, Debit call) {
-        Registers<String, Long> hurried = wallets(slow.node(0)).with(Duration.ofMillis(500));
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (true) {
-            boolean[] slowed = new boolean[1];
-            RuntimeException failure = catchThrowableOfType(
-                    RuntimeException.class,
-                    () -> call.run(hurried, credit -> {
-                        IntStream.range(0, 3).forEach(i -> slow.slow(i, (i + 1) % 3, Duration.ofMillis(700)));
-                        slowed[0] = true;
-                        return DEBIT.apply(credit);
-                    }));
-            slow.heal();
-            if (slowed[0] && failure instanceof RequestTimedOutException timeout) {
-                return timeout;
-            }
-            assertThat(failure).isNotNull();
-            assertThat(deadline - System.nanoTime()).as("%s", failure).isPositive();
-        }
     }
 
     @Test

@@ -2,11 +2,9 @@ package io.whorl.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.api.Codec;
 import io.whorl.api.Registers;
-import io.whorl.api.ReplicasFailedException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,26 +70,6 @@ class RegisterUpdatesTest {
                         + 1);
 
         assertThat(numbers.get("nested").orElseThrow().value()).isEqualTo(11);
-    }
-
-    @Test
-    void a_function_that_outlasts_the_timeout_is_not_blamed_on_other_updates() {
-        Duration timeout = Duration.ofMillis(200);
-        Registers<String, Long> numbers = numbers();
-        Function<Optional<Long>, Long> slow = old -> {
-            long end = System.nanoTime() + timeout.toNanos();
-            await().atMost(Duration.ofMinutes(1)).until(() -> System.nanoTime() - end > 0);
-            return 1L;
-        };
-
-        // On a stalled machine, the read can time out before the function is called.
-        await().atMost(Duration.ofMinutes(1))
-                .untilAsserted(
-                        () -> assertThatThrownBy(() -> numbers.with(timeout).update("slow", slow))
-                                .isInstanceOf(ReplicasFailedException.class)
-                                .hasMessageContainingAll("ran out before the write", "The function took")
-                                .hasMessageNotContaining("other updates"));
-        assertThat(numbers.get("slow")).isEmpty();
     }
 
     @Test

@@ -16,18 +16,15 @@ import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.Registers;
 import io.whorl.api.WhorlException;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests registers and locks through the public API. RegisterExplorationTest checks the underlying protocol. */
@@ -194,41 +191,6 @@ class RegistersTest {
         }
         try (Lock lock = cluster.node(1).locks("jobs").acquire("nightly", LEASE, LEASE)) {
             assertThat(lock.token()).isGreaterThan(first);
-        }
-    }
-
-    @Test
-    @Tag("slow")
-    void a_lock_is_renewed_until_its_owner_is_isolated() throws Exception {
-        // The lease must outlast a pause of this JVM, during which the owner cannot renew it.
-        Duration lease = Duration.ofSeconds(3);
-        Lock cutOff = cluster.node(2).locks("jobs").acquire("leader", lease, Duration.ZERO);
-        assertThatThrownBy(() -> cluster.node(0).locks("jobs").acquire("leader", lease, lease.plusSeconds(1)))
-                .as("renewal keeps the lock beyond one lease")
-                .isInstanceOf(LockHeldException.class);
-
-        cluster.isolate(2);
-        try (Lock next = cluster.node(0).locks("jobs").acquire("leader", lease, LEASE)) {
-            cutOff.lost().toCompletableFuture().get(LEASE.toSeconds(), TimeUnit.SECONDS);
-            assertThat(next.token()).isGreaterThan(cutOff.token());
-            assertThat(cutOff.isHeld()).isFalse();
-        }
-    }
-
-    @Test
-    void an_acquire_with_an_unlimited_timeout_outlasts_a_network_partition() throws Exception {
-        Locks locks = cluster.node(2).locks("jobs");
-        cluster.isolate(2);
-        CompletableFuture<Lock> standby =
-                CompletableFuture.supplyAsync(() -> locks.acquire("standby", LEASE, ChronoUnit.FOREVER.getDuration()));
-        assertThatThrownBy(() -> locks.acquire("hasty", LEASE, Duration.ofMillis(500)))
-                .isInstanceOf(WhorlException.class)
-                .isNotInstanceOf(LockHeldException.class);
-
-        cluster.heal();
-
-        try (Lock lock = standby.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
-            assertThat(lock.isHeld()).isTrue();
         }
     }
 

@@ -166,6 +166,18 @@ public enum PlantedBug {
     REMOVAL_FORGOTTEN_EARLY,
     /** A change of a register does not reset its age, so a lock that is being renewed looks expired. */
     AGE_KEPT_ON_CHANGE,
+    /** An update of a register ignores its idempotency token, so a retry is applied again. */
+    RETRIED_UPDATE_IGNORES_TOKEN,
+    /** An idempotency token is made without reading its register, so even its first use may have an unknown outcome. */
+    TOKEN_MADE_WITHOUT_READ,
+    /** The owner of a lock counts its first lease from the response instead of the request. */
+    LEASE_COUNTED_FROM_RESPONSE,
+    /** The release of a lock removes whichever owner it finds. */
+    RELEASE_IGNORES_OWNER,
+    /** An acquire that fails or is interrupted does not release what it may have written. */
+    FAILED_ACQUIRE_KEEPS_LOCK,
+    /** A caller takes a free lock although earlier callers wait for it. */
+    LOCK_WAITERS_OVERTAKEN,
     /** A replica that reaches no majority accepts operations on registers instead of rejecting them. */
     CUT_OFF_WRITER_ACCEPTS,
     /** A scan of registers takes the keys from the first replica that responds, instead of from a majority. */

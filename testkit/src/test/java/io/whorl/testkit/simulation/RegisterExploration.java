@@ -49,7 +49,7 @@ final class RegisterExploration {
     /** The key of a register that is read occasionally, and may have been changed before the run began. */
     private static final int OLD_KEY = -1;
     /** Every operation that starts after this time must succeed. */
-    static final long HEALED_AT = 20 * Kernel.SECOND;
+    private static final long HEALED_AT = 20 * Kernel.SECOND;
 
     private static final long RUN_ENDS_AT = 24 * Kernel.SECOND;
     private static final long FAULTS_END_AT = 15 * Kernel.SECOND;
@@ -335,14 +335,6 @@ final class RegisterExploration {
     }
 
     // ---- running and faults
-
-    /** Runs the exploration with contenders for a lock instead of ordinary callers. */
-    LockExploration runWithLocks() {
-        LockExploration locks = new LockExploration(this);
-        scheduleRepeating(100 * Kernel.MILLI, locks::startContenders);
-        run();
-        return locks;
-    }
 
     void runWithCallers() {
         scheduleRepeating(100 * Kernel.MILLI, this::callRandomOperation);

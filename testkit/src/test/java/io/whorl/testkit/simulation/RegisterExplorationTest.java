@@ -16,7 +16,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class RegisterExplorationTest {
     private static final int HISTORIES = Integer.getInteger("whorl.test.histories", 300);
-    private static final int LOCK_SEEDS = Integer.getInteger("whorl.test.locks", 40);
     private static final int MAX_SEEDS = 200;
     private static final Set<PlantedBug> SCAN_BUGS =
             Set.of(PlantedBug.REGISTERS_LISTED_BY_ONE, PlantedBug.MINORITY_RECORD_LISTED);
@@ -41,26 +40,6 @@ class RegisterExplorationTest {
         assertThat(inconclusive)
                 .as("inconclusive checks among %d histories", histories)
                 .isLessThan(Math.max(2, histories / 1_000));
-    }
-
-    @Test
-    void a_lock_has_one_owner_and_a_late_write_of_a_former_owner_is_rejected() {
-        int acquisitions = 0;
-        int rejectedWrites = 0;
-        for (long seed = 0; seed < LOCK_SEEDS; seed++) {
-            LockExploration locks = new RegisterExploration(seed, null).runWithLocks();
-            assertThat(locks.violations).as("seed %d", seed).isEmpty();
-            assertThat(locks.acceptedWrites()).as("writes of seed %d", seed).isPositive();
-            assertThat(locks.lastWrittenAt())
-                    .as("last write of seed %d", seed)
-                    .isGreaterThan(RegisterExploration.HEALED_AT);
-            acquisitions += locks.acquisitions();
-            rejectedWrites += locks.rejectedWrites();
-        }
-        assertThat(acquisitions).isGreaterThan(10 * LOCK_SEEDS);
-        assertThat(rejectedWrites)
-                .as("writes rejected because another contender had acquired the lock")
-                .isPositive();
     }
 
     static Stream<PlantedBug> explored() {

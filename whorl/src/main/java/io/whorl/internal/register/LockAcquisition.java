@@ -13,6 +13,8 @@ import io.whorl.api.ReplicasFailedException;
 import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.WhorlException;
+import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.internal.platform.Platform;
 import io.whorl.internal.register.LocalLockTurns.LockName;
 import io.whorl.internal.request.RequestDispatcher;
@@ -228,7 +230,12 @@ final class LockAcquisition {
                     .orElse(null);
             return winner == null && mayRetryAtOnce() ? new Undecided() : new BehindOwner(winner, platform.nanoTime());
         }
-        LockHandle lock = new LockHandle(ops, locks, key, change.current().orElseThrow(), sentAt);
+        PlantedBugs bugs = requests.bugs();
+        if (bugs.has(PlantedBug.LEASE_COUNTED_FROM_RESPONSE)) {
+            sentAt = platform.nanoTime();
+        }
+        LockHandle lock =
+                new LockHandle(ops, locks, key, change.current().orElseThrow(), sentAt, claim.hasUnknownWrite());
         // A write can take longer than a short lease, for example while the register's writer changes.
         return !lock.isHeld() && mayRetryAtOnce() ? new Undecided() : start(lock);
     }

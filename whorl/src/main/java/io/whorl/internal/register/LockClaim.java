@@ -3,10 +3,10 @@ package io.whorl.internal.register;
 import io.whorl.api.Change;
 import io.whorl.api.Held;
 import io.whorl.api.Outcome;
-import io.whorl.api.OverloadedException;
-import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.RequestKind;
-import io.whorl.api.StorageFullException;
+import io.whorl.api.WhorlException;
+import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.register.RegisterResult;
 import io.whorl.internal.request.Op;
@@ -33,10 +33,13 @@ final class LockClaim {
     private final LockOwnership owner;
 
     /**
-     * The last write that is in flight, was applied, or has an unknown outcome; null if there is none. It completes when
-     * the write has ended, even if the caller has stopped waiting for it.
+     * The writes that are in flight, were applied, or have an unknown outcome; null if there is none. The future completes
+     * when they have ended, even if the caller has stopped waiting, and with true if an outcome is unknown.
      */
-    private CompletableFuture<Void> lastPossibleWrite;
+    private CompletableFuture<Boolean> possibleWrites;
+
+    /** True if the caller has seen a write fail with an unknown outcome. */
+    private boolean hasUnknownWrite;
 
     LockClaim(RegisterOps<String, LockOwnership> ops, LocalLocks locks, String key, LockOwnership owner) {
         this.ops = ops;
@@ -48,19 +51,20 @@ final class LockClaim {
     /** Writes the owner, on the condition that the register is still as it was read. */
     Change<LockOwnership> write(Optional<Held<LockOwnership>> current) {
         RegisterOperation write = ops.writeRequest(key, current, owner);
-        CompletableFuture<Void> earlierWrite = lastPossibleWrite;
+        CompletableFuture<Boolean> earlierWrites = possibleWrites;
         RegisterResult result;
         try {
             result = Op.counted(ops.requests(), RequestKind.PUT, () -> prepare(write))
                     .await();
-        } catch (QuorumUnavailableException | OverloadedException | StorageFullException e) {
+        } catch (WhorlException e) {
             if (e.outcome() == Outcome.NOT_APPLIED) {
-                lastPossibleWrite = earlierWrite;
+                possibleWrites = earlierWrites;
             }
+            hasUnknownWrite |= e.outcome() == Outcome.UNKNOWN;
             throw e;
         }
         if (!result.applied()) {
-            lastPossibleWrite = earlierWrite;
+            possibleWrites = earlierWrites;
         }
         return ops.toChange(write, result);
     }
@@ -68,7 +72,9 @@ final class LockClaim {
     private PreparedOp<RegisterResult> prepare(RegisterOperation write) {
         RequestSender<RegisterResult> sender = (gateway, callback) -> {
             WatchedCallback<RegisterResult> watched = new WatchedCallback<>(callback);
-            lastPossibleWrite = watched.ended();
+            possibleWrites = possibleWrites == null
+                    ? watched.ended()
+                    : possibleWrites.thenCombine(watched.ended(), Boolean::logicalOr);
             ops.sender(write).send(gateway, watched);
         };
         return new SingleRequest<>(ops.requests(), "acquiring a lock", ops.timeoutNanos(), sender, Function.identity());
@@ -76,14 +82,23 @@ final class LockClaim {
 
     /** Returns true if a write is in flight, was applied, or has an unknown outcome. */
     boolean mayBeStored() {
-        return lastPossibleWrite != null;
+        return possibleWrites != null;
+    }
+
+    /** Returns true if a write that has failed may yet be applied. */
+    boolean hasUnknownWrite() {
+        return hasUnknownWrite;
     }
 
     /** Releases whatever the writes may have acquired, and waits a limited time for that. */
     void withdraw() {
+        PlantedBugs bugs = ops.requests().bugs();
+        if (bugs.has(PlantedBug.FAILED_ACQUIRE_KEEPS_LOCK)) {
+            return;
+        }
         if (mayBeStored()) {
             LockRelease release = new LockRelease(ops, locks, key, owner);
-            release.startAfter(lastPossibleWrite);
+            release.startAfter(possibleWrites);
             release.await(RELEASE_WAIT_NANOS);
         }
     }

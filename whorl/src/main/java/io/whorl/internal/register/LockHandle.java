@@ -34,6 +34,7 @@ final class LockHandle implements Lock {
     private final String key;
     private final LockOwnership owner;
     private final LockLease tenure;
+    private final boolean hasUnknownWrite;
     private final String acquiredBy = Thread.currentThread().getName();
     private final CompletableFuture<Void> lost = new CompletableFuture<>();
     private Lane.Timer nextRenewal = () -> {};
@@ -45,13 +46,15 @@ final class LockHandle implements Lock {
      * Creates a lock that is not renewed until {@link #start} is called.
      *
      * @param acquired when the request that acquired the lock was sent
+     * @param hasUnknownWrite true if an earlier request to acquire the lock has an unknown outcome
      */
     LockHandle(
             RegisterOps<String, LockOwnership> ops,
             LocalLocks locks,
             String key,
             Held<LockOwnership> held,
-            long acquired) {
+            long acquired,
+            boolean hasUnknownWrite) {
         this.ops = ops;
         this.locks = locks;
         this.requests = ops.requests();
@@ -60,6 +63,7 @@ final class LockHandle implements Lock {
         this.key = key;
         this.owner = held.value();
         this.tenure = new LockLease(held.version(), owner.leaseNanos(), acquired);
+        this.hasUnknownWrite = hasUnknownWrite;
     }
 
     /** Returns the name of the thread that acquired the lock. */
@@ -322,7 +326,7 @@ final class LockHandle implements Lock {
     private LockRelease release() {
         LockRelease release = new LockRelease(ops, locks, key, owner);
         locks.remove(owner);
-        release.start(version());
+        release.start(version(), hasUnknownWrite);
         return release;
     }
 

@@ -1,6 +1,8 @@
 package io.whorl.internal.register;
 
 import io.whorl.api.ChangeRefusedException;
+import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.register.RegisterPage;
@@ -77,7 +79,7 @@ final class LockQueue {
      * The entries that this caller may have written without learning the outcome, because it was interrupted or the
      * write failed. Each future completes when the last write to that key has ended.
      */
-    private final Map<String, CompletableFuture<Void>> unconfirmed = new HashMap<>();
+    private final Map<String, CompletableFuture<Boolean>> unconfirmed = new HashMap<>();
 
     /** False if the member that serves this client runs a release that cannot list the waiters. */
     private boolean supported = true;
@@ -172,6 +174,10 @@ final class LockQueue {
 
     /** Records that the lock is free, and returns true if this caller may take it. */
     boolean mayTakeFreeLock() {
+        PlantedBugs bugs = ops.requests().bugs();
+        if (bugs.has(PlantedBug.LOCK_WAITERS_OVERTAKEN)) {
+            return true;
+        }
         if (ahead.isEmpty()) {
             return true;
         }

@@ -2,6 +2,8 @@ package io.whorl.internal.register;
 
 import io.whorl.api.Held;
 import io.whorl.api.RequestKind;
+import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
@@ -25,11 +27,16 @@ import org.slf4j.LoggerFactory;
  * executor, on which the caller may be waiting; and their requests are admitted while the node is closing. A failed
  * step is retried in the background for a limited time. If that fails too, the lock becomes free when its lease
  * expires.
+ *
+ * <p>A write with an unknown outcome may still be on its way, for example in the queue of a paused member, and then
+ * acquires the lock for a caller that has moved on. After such a write, the release therefore keeps checking the register
+ * for the same limited time.
  */
 final class LockRelease {
     private static final Logger LOG = LoggerFactory.getLogger(LockRelease.class);
     private static final long RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long MAX_RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long LATE_WRITE_CHECK_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final RegisterOps<String, LockOwnership> ops;
     private final LocalLocks locks;
@@ -42,6 +49,9 @@ final class LockRelease {
     /** Completed when the lock is released, or when further waiting is pointless; never exceptionally. */
     private final CompletableFuture<Void> settled = new CompletableFuture<>();
 
+    /** True if a write of the owner may yet be applied. Confined to the timer lane. */
+    private boolean expectsLateWrite;
+
     LockRelease(RegisterOps<String, LockOwnership> ops, LocalLocks locks, String key, LockOwnership owner) {
         this.ops = ops;
         this.locks = locks;
@@ -53,14 +63,29 @@ final class LockRelease {
         locks.track(settled);
     }
 
-    /** Releases a lock that the owner last saw under this version. */
-    void start(long version) {
-        requests.onTimer(0, () -> remove(version));
+    /**
+     * Releases a lock that the owner last saw under this version.
+     *
+     * @param hasUnknownWrite true if one of the writes that tried to acquire the lock has an unknown outcome
+     */
+    void start(long version, boolean hasUnknownWrite) {
+        begin(hasUnknownWrite, () -> remove(version));
     }
 
-    /** Releases a lock that a change may have acquired, once that change has ended. */
-    void startAfter(CompletableFuture<?> change) {
-        change.thenRun(() -> requests.onTimer(0, this::read));
+    /**
+     * Releases a lock that some writes may have acquired.
+     *
+     * @param writes completes when they have ended, with true if one of them has an unknown outcome
+     */
+    void startAfter(CompletableFuture<Boolean> writes) {
+        writes.thenAccept(hasUnknownWrite -> begin(hasUnknownWrite, this::read));
+    }
+
+    private void begin(boolean hasUnknownWrite, Runnable firstStep) {
+        requests.onTimer(0, () -> {
+            expectsLateWrite = hasUnknownWrite;
+            firstStep.run();
+        });
     }
 
     /**
@@ -82,11 +107,23 @@ final class LockRelease {
     }
 
     private void removeIfOwned(RegisterOperation request, RegisterResult result) {
+        PlantedBugs bugs = requests.bugs();
+        if (bugs.has(PlantedBug.RELEASE_IGNORES_OWNER)) {
+            ops.toHeld(request, result).map(Held::version).ifPresentOrElse(this::remove, this::onReleased);
+            return;
+        }
         ops.toHeld(request, result)
                 .filter(current ->
                         current.value().equals(owner) || current.value().equals(owner.revoked()))
                 .map(Held::version)
-                .ifPresentOrElse(this::remove, () -> settled.complete(null));
+                .ifPresentOrElse(this::remove, this::onReleased);
+    }
+
+    private void onReleased() {
+        settled.complete(null);
+        if (expectsLateWrite && !requests.isClosed() && retryUntil - platform.nanoTime() > 0) {
+            requests.onTimer(LATE_WRITE_CHECK_NANOS, this::read);
+        }
     }
 
     private void send(RequestKind kind, RegisterOperation request, Consumer<RegisterResult> next) {

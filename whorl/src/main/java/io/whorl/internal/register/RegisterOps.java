@@ -6,6 +6,8 @@ import io.whorl.api.Operation;
 import io.whorl.api.RequestKind;
 import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.WhorlException;
+import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.register.RegisterOperation;
@@ -67,6 +69,10 @@ public record RegisterOps<K, V>(
     /** Returns a token whose {@code after} is not below the version of any change that the register has had so far. */
     Operation operation(K key) {
         byte[] bytes = encoding.key(key);
+        PlantedBugs bugs = requests.bugs();
+        if (bugs.has(PlantedBug.TOKEN_MADE_WITHOUT_READ)) {
+            return binding(bytes).token(newOperationId(), highestVersions.get(partition(bytes)));
+        }
         RegisterOperation read =
                 new RegisterOperation(bytes, RegisterOperationType.GET, RegisterOperation.NEEDS_BOUND, 1, null, false);
         try {
@@ -107,17 +113,23 @@ public record RegisterOps<K, V>(
     }
 
     Op<Held<V>> update(K key, Function<? super Optional<V>, ? extends V> function) {
-        return Op.counted(requests, RequestKind.UPDATE, () -> {
-            Objects.requireNonNull(function, "function");
-            if (repeatedOperation != null) {
-                requireTokenForUpdate(encoding.key(key));
-            }
-            RegisterEdit<V> edit =
-                    current -> Optional.of(writeRequest(key, current, function.apply(current.map(Held::value))));
-            return new UpdateLoop<>(
-                    requests,
-                    new RegisterUpdate<K, V, Held<V>>(this, key, edit, Optional::orElseThrow, this::withRetryToken));
-        });
+        PlantedBugs bugs = requests.bugs();
+        if (bugs.has(PlantedBug.RETRIED_UPDATE_IGNORES_TOKEN)) {
+            return Op.counted(requests, RequestKind.UPDATE, () -> with(null).prepareUpdate(key, function));
+        }
+        return Op.counted(requests, RequestKind.UPDATE, () -> prepareUpdate(key, function));
+    }
+
+    private PreparedOp<Held<V>> prepareUpdate(K key, Function<? super Optional<V>, ? extends V> function) {
+        Objects.requireNonNull(function, "function");
+        if (repeatedOperation != null) {
+            requireTokenForUpdate(encoding.key(key));
+        }
+        RegisterEdit<V> edit =
+                current -> Optional.of(writeRequest(key, current, function.apply(current.map(Held::value))));
+        return new UpdateLoop<>(
+                requests,
+                new RegisterUpdate<K, V, Held<V>>(this, key, edit, Optional::orElseThrow, this::withRetryToken));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.whorl.internal.register;
 
+import io.whorl.api.Outcome;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import java.util.concurrent.CompletableFuture;
@@ -10,27 +11,30 @@ import java.util.concurrent.CompletableFuture;
  */
 final class WatchedCallback<T> implements Callback<T> {
     private final Callback<T> callback;
-    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
     WatchedCallback(Callback<T> callback) {
         this.callback = callback;
     }
 
-    /** Returns a future that completes normally when the request has succeeded or failed. */
-    CompletableFuture<Void> ended() {
+    /**
+     * Returns a future that completes normally when the request has succeeded or failed. Its value is true if the outcome
+     * is unknown.
+     */
+    CompletableFuture<Boolean> ended() {
         return ended;
     }
 
     @Override
     public void onSuccess(T result) {
         callback.onSuccess(result);
-        ended.complete(null);
+        ended.complete(false);
     }
 
     @Override
     public void onFailure(Failure failure) {
         callback.onFailure(failure);
-        ended.complete(null);
+        ended.complete(failure.outcome() == Outcome.UNKNOWN);
     }
 
     @Override

@@ -61,12 +61,22 @@ public final class Caller {
      * @param meanPause the mean time between two steps
      */
     public void repeat(Duration meanPause, World.Task step) throws InterruptedException {
+        repeat(meanPause, Duration.ZERO, step);
+    }
+
+    /**
+     * Like {@link #repeat(Duration, World.Task)}, for a caller that backs off.
+     *
+     * @param backOff the additional pause after a failed call
+     */
+    public void repeat(Duration meanPause, Duration backOff, World.Task step) throws InterruptedException {
         while (!isStopping()) {
             try {
                 step.run();
                 world.count(true);
             } catch (WhorlException e) {
                 world.count(false);
+                platform.sleep(backOff.toNanos());
             }
             platform.sleep(1 + random.exponential(meanPause.toNanos()));
         }

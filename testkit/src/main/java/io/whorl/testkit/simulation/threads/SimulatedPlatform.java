@@ -4,6 +4,7 @@ import io.whorl.internal.platform.Platform;
 import io.whorl.internal.platform.TimerWorker;
 import io.whorl.internal.platform.WorkerPool;
 import io.whorl.testkit.simulation.world.Kernel;
+import io.whorl.testkit.simulation.world.SimulatedHost;
 import io.whorl.testkit.simulation.world.SimulatedProcess;
 import io.whorl.testkit.simulation.world.SplitMixRandom;
 import java.lang.ref.WeakReference;
@@ -64,6 +65,11 @@ public final class SimulatedPlatform implements Platform {
     /** Returns true until the process has ended. */
     public boolean isAlive() {
         return process.isAlive();
+    }
+
+    /** Returns the host on which the process runs. */
+    public SimulatedHost host() {
+        return process.host();
     }
 
     @Override

@@ -19,7 +19,7 @@ public final class SimulatedProcess {
         this.startedAt = kernel.now();
     }
 
-    SimulatedHost host() {
+    public SimulatedHost host() {
         return host;
     }
 
