@@ -9,9 +9,10 @@ import java.util.stream.Collectors;
 /**
  * Rewrites the library's messages, which name Java methods and exceptions, so that they name commands and options. The
  * rewriting happens here because many messages come from a member, which does not know what kind of client it serves.
+ * {@code ShellWordingTest} fails when a phrase is reworded at its source.
  */
 public final class ShellWording {
-    private static final Map<String, String> PHRASES = Map.ofEntries(
+    static final Map<String, String> PHRASES = Map.ofEntries(
             Map.entry("foundingNodes(1)", "--founding-nodes 1"),
             Map.entry("foundingNodes", "--founding-nodes"),
             Map.entry("clusterName", "--cluster"),
@@ -30,7 +31,7 @@ public final class ShellWording {
             Map.entry("maxBytes", "--max-bytes"),
             Map.entry("keepChanges", "--keep-changes"),
             Map.entry(", or use a smaller quorum", "; 'whorl status' shows which are missing"),
-            Map.entry(", or use a smaller quorum or a sloppy one", "; 'whorl status' shows which are missing"),
+            Map.entry(" or a sloppy one", ""),
             Map.entry("expireAfter", "the expiry"),
             Map.entry("this node's maxValueSize", "the limit"),
             Map.entry("call recoverFrom on a surviving node", "run 'whorl recover' with the surviving nodes"),
@@ -72,11 +73,17 @@ public final class ShellWording {
     private static final Pattern JAVA_WORDS = Pattern.compile(QUOTED + "|"
             + PHRASES.keySet().stream()
                     .sorted(Comparator.comparing(String::length).reversed())
-                    .map(Pattern::quote)
+                    .map(ShellWording::wholeWords)
                     .collect(Collectors.joining("|", "(?<!/)(?:", ")"))
             + "|" + EXCEPTION_NAME);
 
     private ShellWording() {}
+
+    /** Returns a pattern for the phrase that does not match a part of a word, such as "int" in "integer". */
+    static String wholeWords(String phrase) {
+        String insideWord = "(?<=\\w)\\w";
+        return "(?!" + insideWord + ")" + Pattern.quote(phrase) + "(?!" + insideWord + ")";
+    }
 
     /** Returns the message in the words of the command line. */
     public static String of(String message) {
