@@ -107,6 +107,8 @@
     <!-- mvn verify -Djacoco.skip=false measures coverage. -->
     <jacoco.skip>true</jacoco.skip>
     <whorl.test.heap>1g</whorl.test.heap>
+    <!-- JUnit interrupts a test, or its set-up, after this time. -->
+    <whorl.test.limit>10m</whorl.test.limit>
     <!-- Many tests spend their time waiting, so three JVMs keep two cores busy. -->
     <whorl.test.forks>3</whorl.test.forks>
     <!-- Tests tagged "slow" are skipped. With -Dtests=all the expression is "slow & all", which matches no test. -->
@@ -264,6 +266,15 @@
     </dependencies>
   </dependencyManagement>
 
+  <dependencies>
+    <!-- For src/test/support, which the tests of every module may use. -->
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+
   <build>
     <!-- Every jar contains the licence, including the jars of sources and of tests. -->
     <resources>
@@ -330,6 +341,15 @@
                 </compilerArgs>
               </configuration>
             </execution>
+            <execution>
+              <id>default-testCompile</id>
+              <configuration>
+                <compileSourceRoots>
+                  <root>${project.build.testSourceDirectory}</root>
+                  <root>${maven.multiModuleProjectDirectory}/src/test/support</root>
+                </compileSourceRoots>
+              </configuration>
+            </execution>
           </executions>
         </plugin>
         <plugin>
@@ -346,7 +366,23 @@
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
               <org.slf4j.simpleLogger.defaultLogLevel>warn</org.slf4j.simpleLogger.defaultLogLevel>
+              <junit.jupiter.execution.timeout.default>${whorl.test.limit}</junit.jupiter.execution.timeout.default>
+              <junit.jupiter.execution.timeout.mode>disabled_on_debug</junit.jupiter.execution.timeout.mode>
+              <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
+              <!-- The developer's own files and connection settings must not reach a test. -->
+              <user.home>${project.build.directory}</user.home>
             </systemPropertyVariables>
+            <environmentVariables>
+              <HOME>${project.build.directory}</HOME>
+            </environmentVariables>
+            <excludedEnvironmentVariables>
+              <variable>WHORL_AT</variable>
+              <variable>WHORL_CLUSTER</variable>
+              <variable>WHORL_CONFIG</variable>
+              <variable>WHORL_CONTACT_POINTS</variable>
+              <variable>WHORL_MEMBERS</variable>
+              <variable>WHORL_TLS</variable>
+            </excludedEnvironmentVariables>
           </configuration>
         </plugin>
         <plugin>
@@ -876,6 +912,20 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+
+    <!-- .ci/run starts these tests at the lowest priority, so they may get little CPU time for many minutes. -->
+    <profile>
+      <id>background</id>
+      <activation>
+        <property>
+          <name>groups</name>
+          <value>background</value>
+        </property>
+      </activation>
+      <properties>
+        <whorl.test.limit>1h</whorl.test.limit>
+      </properties>
     </profile>
 
     <!-- Newer compilers add warnings, which must not break the build. -->

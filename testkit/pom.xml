@@ -61,11 +61,6 @@
       <artifactId>assertj-core</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
-      <scope>test</scope>
-    </dependency>
     <!-- The contract tests of ConcurrentMap. -->
     <dependency>
       <groupId>com.google.guava</groupId>

@@ -106,6 +106,8 @@
           </statelessTestsetInfoReporter>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <systemPropertyVariables>
+            <junit.jupiter.execution.timeout.default>10m</junit.jupiter.execution.timeout.default>
+            <user.home>${project.build.directory}</user.home>
             <restarts>1</restarts>
           </systemPropertyVariables>
           <!-- How a pod is replaced does not depend on the version of Spring Boot. -->

@@ -97,6 +97,10 @@
             <disable>true</disable>
           </statelessTestsetInfoReporter>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
+          <systemPropertyVariables>
+            <junit.jupiter.execution.timeout.default>10m</junit.jupiter.execution.timeout.default>
+            <user.home>${project.build.directory}</user.home>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
       <plugin>

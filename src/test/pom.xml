@@ -99,11 +99,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
       <scope>test</scope>
@@ -133,6 +128,7 @@
               <!-- The transport's TLS fixtures are compiled from source, without that package's tests. -->
               <compileSourceRoots>
                 <root>${project.basedir}/java</root>
+                <root>${project.basedir}/support</root>
                 <root>${maven.multiModuleProjectDirectory}/transport/src/test/java/io/whorl/transport/tls</root>
               </compileSourceRoots>
               <testExcludes>
@@ -145,7 +141,7 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- One JVM: these tests start many processes, and restart them on the same ports. -->
+          <!-- One JVM: these tests start many processes. -->
           <forkCount>1</forkCount>
         </configuration>
         <executions>
@@ -219,6 +215,7 @@
           <java>
             <includes>
               <include>java/**/*.java</include>
+              <include>support/**/*.java</include>
             </includes>
           </java>
         </configuration>

@@ -20,7 +20,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -49,7 +48,7 @@ class ChangesAfterUpgradeTest {
     @Test
     void changes_are_rejected_until_the_last_member_is_upgraded_and_then_include_the_old_data() throws Exception {
         String released = ReleasedVersion.SECOND.classPath();
-        try (ProcessCluster cluster = new ProcessCluster(3, directory, new SplittableRandom(35))) {
+        try (ProcessCluster cluster = new ProcessCluster(3, directory)) {
             cluster.connectDirectly();
             for (int node = 0; node < cluster.size(); node++) {
                 cluster.setClassPath(node, released);

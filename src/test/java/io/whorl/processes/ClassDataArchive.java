@@ -1,5 +1,6 @@
 package io.whorl.processes;
 
+import io.whorl.support.ReservedPorts;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -7,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.spi.ToolProvider;
 
 /**
@@ -29,7 +29,9 @@ record ClassDataArchive(String classPath, List<String> options) {
             Path directory = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "shared-classes");
             String classPath = packIntoJars(directory);
             Path archive = directory.resolve("classes.jsa");
-            recordArchive(classPath, archive);
+            try (ReservedPorts ports = new ReservedPorts(1)) {
+                recordArchive(classPath, archive, ports.address(0));
+            }
             return new ClassDataArchive(
                     classPath,
                     Files.exists(archive) ? List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:disable") : List.of());
@@ -58,8 +60,8 @@ record ClassDataArchive(String classPath, List<String> options) {
         return String.join(File.pathSeparator, jars);
     }
 
-    private static void recordArchive(String classPath, Path archive) throws IOException, InterruptedException {
-        String address = "127.0.0.1:" + FreePorts.find(1, new SplittableRandom())[0];
+    private static void recordArchive(String classPath, Path archive, String address)
+            throws IOException, InterruptedException {
         ChildProcess process = ChildProcess.start(
                 List.of("-XX:ArchiveClassesAtExit=" + archive, "-Xlog:disable"),
                 classPath,

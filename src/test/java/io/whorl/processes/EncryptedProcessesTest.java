@@ -7,7 +7,6 @@ import io.whorl.transport.tls.TestAuthority.CertificateRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -35,7 +34,7 @@ class EncryptedProcessesTest {
         String both = old.certificate() + next.certificate();
         Path pem = old.write("node.pem", first.key() + first.certificate() + both);
 
-        try (ProcessCluster cluster = new ProcessCluster(NODES, directory, new SplittableRandom(19));
+        try (ProcessCluster cluster = new ProcessCluster(NODES, directory);
                 RollingRestartDriver load = new RollingRestartDriver(cluster)) {
             cluster.connectDirectly();
             cluster.keepLogs();

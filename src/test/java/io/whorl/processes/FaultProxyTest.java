@@ -3,6 +3,7 @@ package io.whorl.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whorl.support.ReservedPorts;
 import io.whorl.transport.wire.Wire;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -28,6 +29,7 @@ class FaultProxyTest {
     private static final int SHORT_WAIT_MILLIS = 200;
     private static final int TIMEOUT_MILLIS = 30_000;
 
+    private final ReservedPorts ports = new ReservedPorts(1);
     private ServerSocket server;
     private ServerSocket other;
     private FaultProxy proxy;
@@ -43,7 +45,7 @@ class FaultProxyTest {
 
     @BeforeEach
     void open() throws IOException {
-        server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        server = new ServerSocket(ports.port(0), 50, InetAddress.getLoopbackAddress());
         other = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         proxy = new FaultProxy(server.getLocalPort(), other.getLocalPort());
     }
@@ -53,6 +55,7 @@ class FaultProxyTest {
         proxy.close();
         server.close();
         other.close();
+        ports.close();
     }
 
     @Test
@@ -165,13 +168,12 @@ class FaultProxyTest {
 
     @Test
     void a_connection_fails_until_the_target_node_listens() throws Exception {
-        int port = server.getLocalPort();
         server.close();
         try (Socket dialer = dial(0)) {
             dialer.getOutputStream().write(helloFrame(proxy.address(1)));
             assertThatThrownBy(() -> dialer.getInputStream().read()).isInstanceOf(IOException.class);
         }
-        server = new ServerSocket(port, 50, InetAddress.getLoopbackAddress());
+        server = new ServerSocket(ports.port(0), 50, InetAddress.getLoopbackAddress());
         try (SocketPair ends = connect()) {
             ends.dialer().getOutputStream().write(5);
             assertThat(ends.accepted().getInputStream().read()).isEqualTo(5);

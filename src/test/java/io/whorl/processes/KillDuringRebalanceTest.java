@@ -47,7 +47,7 @@ class KillDuringRebalanceTest {
     @Timeout(value = 60, unit = TimeUnit.MINUTES)
     void no_write_is_lost_when_a_target_a_source_or_a_voter_is_killed_during_moves() throws Exception {
         SplittableRandom random = new SplittableRandom(1);
-        try (ProcessCluster cluster = new ProcessCluster(NODES, BOOTSTRAP_NODES, directory, random.split())) {
+        try (ProcessCluster cluster = new ProcessCluster(NODES, BOOTSTRAP_NODES, directory)) {
             for (int i = 0; i < BOOTSTRAP_NODES; i++) {
                 cluster.start(i);
             }

@@ -47,7 +47,7 @@ class KilledProcessTest {
     void no_acknowledged_write_is_lost_when_processes_are_killed_paused_and_partitioned() throws Exception {
         SplittableRandom random = new SplittableRandom(SEED);
         long start = System.nanoTime();
-        try (ProcessCluster cluster = new ProcessCluster(NODES, directory, random.split())) {
+        try (ProcessCluster cluster = new ProcessCluster(NODES, directory)) {
             for (int i = 0; i < NODES; i++) {
                 cluster.start(i);
             }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,7 +41,7 @@ class PausedLockOwnerTest {
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void a_fenced_resource_rejects_an_owner_that_was_paused_or_killed() throws Exception {
         FencedResource resource = new FencedResource();
-        try (ProcessCluster cluster = new ProcessCluster(NODES, directory, new SplittableRandom(5))) {
+        try (ProcessCluster cluster = new ProcessCluster(NODES, directory)) {
             cluster.setRequestTimeout(Duration.ofSeconds(30));
             for (int node = 0; node < NODES; node++) {
                 cluster.start(node);

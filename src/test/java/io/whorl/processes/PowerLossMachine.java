@@ -1,5 +1,6 @@
 package io.whorl.processes;
 
+import io.whorl.support.ReservedPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +18,7 @@ final class PowerLossMachine implements RequestTargets, AutoCloseable {
     private static final long LARGE_BUFFER = 8 << 20;
 
     private final Path directory;
-    private final int[] ports;
+    private final ReservedPorts ports = new ReservedPorts(NODES);
     private final SplittableRandom random;
     private final byte[][] marks = new byte[NODES][0];
     private Path disk;
@@ -26,10 +27,9 @@ final class PowerLossMachine implements RequestTargets, AutoCloseable {
     private int tornLogs;
     private volatile ChildProcess process;
 
-    PowerLossMachine(Path directory, SplittableRandom random) throws IOException {
+    PowerLossMachine(Path directory, SplittableRandom random) {
         this.directory = directory;
         this.random = random;
-        this.ports = FreePorts.find(NODES, random);
         this.disk = directory.resolve("disk-0");
     }
 
@@ -53,9 +53,9 @@ final class PowerLossMachine implements RequestTargets, AutoCloseable {
                 PowerLossProcess.class,
                 disk.toString(),
                 Long.toString(buffer),
-                Integer.toString(ports[0]),
-                Integer.toString(ports[1]),
-                Integer.toString(ports[2]));
+                Integer.toString(ports.port(0)),
+                Integer.toString(ports.port(1)),
+                Integer.toString(ports.port(2)));
     }
 
     /** Makes every later sync report success without syncing. */
@@ -109,6 +109,7 @@ final class PowerLossMachine implements RequestTargets, AutoCloseable {
 
     @Override
     public void close() {
+        ports.close();
         if (process != null) {
             try {
                 process.kill();

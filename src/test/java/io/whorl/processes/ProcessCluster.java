@@ -1,5 +1,6 @@
 package io.whorl.processes;
 
+import io.whorl.support.ReservedPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +12,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.stream.Collectors;
@@ -28,7 +28,7 @@ final class ProcessCluster implements RequestTargets, AutoCloseable {
 
     private final Path directory;
     private final int bootstrapNodes;
-    private final int[] ports;
+    private final ReservedPorts ports;
     private final FaultProxy proxy;
     private final List<List<String>> options = new ArrayList<>();
     private final ChildProcess[] processes;
@@ -40,18 +40,18 @@ final class ProcessCluster implements RequestTargets, AutoCloseable {
     private boolean keepsLogs;
     private boolean direct;
 
-    ProcessCluster(int nodes, Path directory, SplittableRandom random) throws IOException {
-        this(nodes, 0, directory, random);
+    ProcessCluster(int nodes, Path directory) throws IOException {
+        this(nodes, 0, directory);
     }
 
     /**
      * @param bootstrapNodes the number of nodes that bootstrap the cluster, or 0 for all; the other nodes join later
      */
-    ProcessCluster(int nodes, int bootstrapNodes, Path directory, SplittableRandom random) throws IOException {
+    ProcessCluster(int nodes, int bootstrapNodes, Path directory) throws IOException {
         this.bootstrapNodes = bootstrapNodes;
         this.directory = directory;
-        this.ports = FreePorts.find(nodes, random);
-        this.proxy = new FaultProxy(ports);
+        this.ports = new ReservedPorts(nodes);
+        this.proxy = new FaultProxy(IntStream.range(0, nodes).map(ports::port).toArray());
         options.addAll(Collections.nCopies(nodes, List.of()));
         this.processes = new ChildProcess[nodes];
         this.ids = new String[nodes];
@@ -90,7 +90,7 @@ final class ProcessCluster implements RequestTargets, AutoCloseable {
     }
 
     private String address(int node) {
-        return direct ? "127.0.0.1:" + ports[node] : proxy.address(node);
+        return direct ? ports.address(node) : proxy.address(node);
     }
 
     /** Returns the addresses of all nodes, separated by commas. */
@@ -140,7 +140,7 @@ final class ProcessCluster implements RequestTargets, AutoCloseable {
     /** Starts a node's process, without waiting until the node is ready. */
     void start(int node) throws IOException {
         List<String> arguments = new ArrayList<>(List.of(
-                "127.0.0.1:" + ports[node],
+                ports.address(node),
                 address(node),
                 directory.resolve("node-" + node).toString(),
                 contactPoints()));
@@ -295,6 +295,7 @@ final class ProcessCluster implements RequestTargets, AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
+            ports.close();
             proxy.close();
         }
     }

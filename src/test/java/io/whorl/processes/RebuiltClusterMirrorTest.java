@@ -11,9 +11,8 @@ import io.whorl.api.Codec;
 import io.whorl.backup.Mirror;
 import io.whorl.backup.MirrorStatus.MirrorState;
 import io.whorl.backup.RunningMirror;
-import java.io.IOException;
+import io.whorl.support.ReservedPorts;
 import java.time.Duration;
-import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,11 +38,13 @@ class RebuiltClusterMirrorTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"source", "spare"})
-    void the_mirror_is_blocked_with_advice_and_changes_neither_cluster(String rebuilt) throws IOException {
-        int port = FreePorts.find(1, new SplittableRandom())[0];
+    void the_mirror_is_blocked_with_advice_and_changes_neither_cluster(String rebuilt) {
+        ReservedPorts ports = new ReservedPorts(1);
+        int port = ports.port(0);
         boolean isSource = rebuilt.equals("source");
         Whorl lost = node(port);
-        try (lost;
+        try (ports;
+                lost;
                 Whorl survivor = node(0);
                 WhorlClient client = Whorl.builder()
                         .contactPoints(lost.address())

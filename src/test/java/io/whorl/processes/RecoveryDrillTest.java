@@ -18,6 +18,7 @@ import io.whorl.backup.MirrorStatus.MirrorState;
 import io.whorl.backup.Restore;
 import io.whorl.backup.RunningMirror;
 import io.whorl.console.Console;
+import io.whorl.support.ReservedPorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -26,18 +27,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Queue;
-import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -54,15 +53,11 @@ class RecoveryDrillTest {
     private static final String OTHER_CLUSTER = "belongs to another cluster";
 
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
-    private int[] ports;
+    private final ReservedPorts ports = closeLater(new ReservedPorts(2));
+    private int nodes = 2;
 
     @TempDir
     Path directory;
-
-    @BeforeEach
-    void findPorts() throws IOException {
-        ports = FreePorts.find(2, new SplittableRandom());
-    }
 
     @AfterEach
     void closeAll() throws Exception {
@@ -124,7 +119,7 @@ class RecoveryDrillTest {
 
     @Test
     void a_client_does_not_reach_another_bucket_after_the_cluster_was_started_from_older_copies() throws Exception {
-        ports = Arrays.copyOf(ports, 1);
+        nodes = 1;
         Whorl original = awaitReady(startNode(0, "original")).get(0);
         fill(original, "carts");
         original.close();
@@ -148,7 +143,7 @@ class RecoveryDrillTest {
     }
 
     private String[] addresses() {
-        return Arrays.stream(ports).mapToObj(port -> "127.0.0.1:" + port).toArray(String[]::new);
+        return IntStream.range(0, nodes).mapToObj(ports::address).toArray(String[]::new);
     }
 
     private WhorlBuilder builder() {
@@ -161,7 +156,7 @@ class RecoveryDrillTest {
 
     private Whorl startNode(int index, String generation) {
         return closeLater(builder()
-                .listen("127.0.0.1", ports[index])
+                .listen("127.0.0.1", ports.port(index))
                 .partitions(8)
                 .dataDirectory(directory.resolve(generation + "-" + index))
                 .startAsync());

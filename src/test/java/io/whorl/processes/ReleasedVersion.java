@@ -174,7 +174,10 @@ enum ReleasedVersion {
     }
 
     private void git(String... arguments) throws InterruptedException {
-        List<String> command = new ArrayList<>(List.of("git", "-C", "../.."));
+        // Tests do not see the account's Git configuration, which may be what lets it read another owner's clone.
+        Path repository = Path.of("..", "..").toAbsolutePath().normalize();
+        List<String> command =
+                new ArrayList<>(List.of("git", "-c", "safe.directory=" + repository, "-C", repository.toString()));
         command.addAll(List.of(arguments));
         String reason;
         try {

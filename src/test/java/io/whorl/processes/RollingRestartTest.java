@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,7 +21,7 @@ class RollingRestartTest {
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void no_request_fails_and_no_warning_or_error_is_logged() throws Exception {
-        try (ProcessCluster cluster = new ProcessCluster(NODES, directory, new SplittableRandom(3));
+        try (ProcessCluster cluster = new ProcessCluster(NODES, directory);
                 RollingRestartDriver load = new RollingRestartDriver(cluster)) {
             cluster.keepLogs();
             load.start();

@@ -34,7 +34,7 @@ class TwoVersionsTest {
         String released = ReleasedVersion.FIRST.classPath();
         String current = ClassDataArchive.INSTANCE.classPath();
         SplittableRandom random = new SplittableRandom(1);
-        try (ProcessCluster cluster = new ProcessCluster(NODES, directory, random.split())) {
+        try (ProcessCluster cluster = new ProcessCluster(NODES, directory)) {
             for (int node = 0; node < NODES; node++) {
                 cluster.setClassPath(node, released);
             }
@@ -61,7 +61,7 @@ class TwoVersionsTest {
         String current = ClassDataArchive.INSTANCE.classPath();
         SplittableRandom random = new SplittableRandom(2);
         List<ChildProcess> clients = new ArrayList<>();
-        try (ProcessCluster cluster = new ProcessCluster(NODES, directory, random.split())) {
+        try (ProcessCluster cluster = new ProcessCluster(NODES, directory)) {
             cluster.connectDirectly();
             for (int node = 0; node < NODES; node++) {
                 cluster.setClassPath(node, released);

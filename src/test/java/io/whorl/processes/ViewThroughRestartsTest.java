@@ -47,7 +47,7 @@ class ViewThroughRestartsTest {
 
     @Test
     void a_view_stays_right_through_a_kill_and_a_rolling_restart() throws Exception {
-        try (ProcessCluster cluster = new ProcessCluster(NODES, directory, new SplittableRandom(11))) {
+        try (ProcessCluster cluster = new ProcessCluster(NODES, directory)) {
             cluster.connectDirectly();
             cluster.startUntilServing(0, 1, 2);
             try (WhorlClient client = connect(cluster)) {

@@ -24,6 +24,9 @@ class HouseRulesTest {
 
     private static final Pattern SLEEP = Pattern.compile("Thread\\.sl" + "eep|TimeUnit\\.\\w+\\.sl" + "eep");
 
+    private static final Pattern FIXED_CONTACT_POINT =
+            Pattern.compile("(contactPoints\\(|contact-points|--at\\b|\"at=)[^;\n]*(127\\.0\\.0\\.1|localhost):\\d");
+
     private final List<Path> sources = javaSources(repository());
 
     @Test
@@ -69,6 +72,15 @@ class HouseRulesTest {
     void tests_wait_for_conditions_and_never_sleep() {
         assertThat(offenders(text -> SLEEP.matcher(text).find()))
                 .as("files that sleep: wait for a condition with a deadline")
+                .noneMatch(name -> name.contains("src/test/java/"));
+    }
+
+    /** The snippets of the manual that name ports are compiled, but never run. */
+    @Test
+    void tests_dial_no_fixed_port() {
+        assertThat(offenders(text -> FIXED_CONTACT_POINT.matcher(text).find()))
+                .as("tests that dial a port which may be another program's: use port 0 or ReservedPorts")
+                .filteredOn(name -> !name.matches("src/test/java/io/whorl/docs/\\w+Examples\\.java"))
                 .noneMatch(name -> name.contains("src/test/java/"));
     }
 

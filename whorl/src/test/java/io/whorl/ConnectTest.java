@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.api.StartFailedException;
+import io.whorl.support.ReservedPorts;
 import java.io.File;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -44,14 +45,17 @@ class ConnectTest {
 
     @Test
     void rejects_options_that_apply_only_to_nodes() {
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> Whorl.builder()
-                        .contactPoints("127.0.0.1:7701")
-                        .listen("127.0.0.1", 0)
-                        .dataDirectory(Path.of("data"))
-                        .connect())
-                .withMessage("the set of node-only options was [dataDirectory, listen]; expected none, since connect()"
-                        + " creates a client; use start() for a node");
+        try (ReservedPorts ports = new ReservedPorts(1)) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> Whorl.builder()
+                            .contactPoints(ports.address(0))
+                            .listen("127.0.0.1", 0)
+                            .dataDirectory(Path.of("data"))
+                            .connect())
+                    .withMessage(
+                            "the set of node-only options was [dataDirectory, listen]; expected none, since connect()"
+                                    + " creates a client; use start() for a node");
+        }
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Whorl.builder().connect())
                 .withMessageStartingWith("contactPoints was []");

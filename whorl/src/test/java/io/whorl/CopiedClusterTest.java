@@ -7,18 +7,14 @@ import static org.awaitility.Awaitility.await;
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.api.StartFailedException;
+import io.whorl.support.ReservedPorts;
 import java.io.IOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -35,12 +31,13 @@ class CopiedClusterTest {
     private Path directory;
 
     private final List<Whorl> opened = new ArrayList<>();
+    private final List<ReservedPorts> reserved = new ArrayList<>();
     private List<Whorl> originals;
     private String[] addresses;
 
     @BeforeEach
     void copy_a_cluster_while_it_is_down() throws IOException {
-        addresses = freeAddresses();
+        addresses = reserveAddresses();
         originals = start("shop", "original", addresses, 3, false);
         bucket(originals.get(0)).put("alice", "book");
         originals.forEach(Whorl::close);
@@ -51,11 +48,12 @@ class CopiedClusterTest {
     @AfterEach
     void close() {
         opened.forEach(node -> node.close(Duration.ZERO));
+        reserved.forEach(ReservedPorts::close);
     }
 
     @Test
     void copies_form_a_separate_cluster_with_all_data_across_restarts() throws IOException {
-        String[] others = freeAddresses();
+        String[] others = reserveAddresses();
         for (int start = 0; start < 2; start++) {
             List<Whorl> copies = start("rehearsal", "copy", others, 3, true);
             assertThat(bucket(copies.get(1)).get("alice")).contains(start == 0 ? "book" : "pen");
@@ -70,7 +68,7 @@ class CopiedClusterTest {
 
     @Test
     void the_copy_of_one_directory_serves_alone_after_a_recovery() throws IOException {
-        String[] others = freeAddresses();
+        String[] others = reserveAddresses();
         Whorl copy = start("rehearsal", "copy", others, 1, true).get(0);
         copy.recoverFrom(Set.of(copy.nodeId()));
         await().atMost(TIMEOUT)
@@ -83,7 +81,7 @@ class CopiedClusterTest {
 
     @Test
     void a_copy_started_like_its_original_is_rejected_with_a_remedy() throws IOException {
-        String[] others = freeAddresses();
+        String[] others = reserveAddresses();
         others[1] = addresses[1];
         others[2] = addresses[2];
         assertThatThrownBy(() -> node("shop", "copy", others, 0).start())
@@ -95,7 +93,7 @@ class CopiedClusterTest {
 
     @Test
     void a_copy_of_a_different_cluster_than_declared_is_rejected() throws IOException {
-        String[] others = freeAddresses();
+        String[] others = reserveAddresses();
         assertThatThrownBy(() ->
                         node("rehearsal", "copy", others, 0).copyOf("stock").start())
                 .isInstanceOf(StartFailedException.class)
@@ -167,18 +165,10 @@ class CopiedClusterTest {
         return node.bucket("carts", Codec.utf8(), Codec.utf8());
     }
 
-    private static String[] freeAddresses() throws IOException {
-        // The ports are below the ephemeral range, so that another test cannot be given one while its node is down.
-        Set<String> free = new LinkedHashSet<>();
-        while (free.size() < 3) {
-            int port = ThreadLocalRandom.current().nextInt(20_000, 30_000);
-            try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                free.add("127.0.0.1:" + socket.getLocalPort());
-            } catch (BindException e) {
-                continue; // in use by another node or process
-            }
-        }
-        return free.toArray(String[]::new);
+    private String[] reserveAddresses() {
+        ReservedPorts ports = new ReservedPorts(3);
+        reserved.add(ports);
+        return new String[] {ports.address(0), ports.address(1), ports.address(2)};
     }
 
     private static void copy(Path from, Path to) throws IOException {

@@ -11,6 +11,7 @@ import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.ReadOptions;
 import io.whorl.api.StartFailedException;
 import io.whorl.api.WriteOptions;
+import io.whorl.support.ReservedPorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -34,10 +35,12 @@ class NodeStartTest {
     private Path directory;
 
     private final List<Whorl> opened = new ArrayList<>();
+    private final ReservedPorts ports = new ReservedPorts(2);
 
     @AfterEach
     void close() {
         opened.forEach(node -> node.close(Duration.ZERO));
+        ports.close();
         await().untilAsserted(() -> assertThat(whorlThreads()).isEmpty());
     }
 
@@ -161,7 +164,7 @@ class NodeStartTest {
     void a_bootstrap_that_times_out_reports_what_was_missing() {
         Whorl first = opened(listening().foundingNodes(3).startAsync());
         StartFailedException failure = failureOf(listening()
-                .contactPoints(first.address(), "127.0.0.1:1")
+                .contactPoints(first.address(), ports.address(0))
                 .foundingNodes(3)
                 .startTimeout(Duration.ofMillis(400)));
         assertThat(failure)
@@ -206,15 +209,16 @@ class NodeStartTest {
     @Test
     void a_restarted_node_waits_for_its_peers_but_not_for_dead_ones() {
         Path data = directory.resolve("second");
-        Whorl first = opened(listening().foundingNodes(2).startAsync());
-        int port;
-        WhorlBuilder builder =
-                listening().contactPoints(first.address()).foundingNodes(2).dataDirectory(data);
+        Whorl first = opened(
+                listening().listen("127.0.0.1", ports.port(0)).foundingNodes(2).startAsync());
+        WhorlBuilder builder = listening()
+                .listen("127.0.0.1", ports.port(1))
+                .contactPoints(first.address())
+                .foundingNodes(2)
+                .dataDirectory(data);
         try (Whorl second = builder.start()) {
-            port = Integer.parseInt(second.address().split(":")[1]);
             second.bucket("carts", Codec.utf8(), Codec.utf8()).put("alice", "book");
         }
-        builder.listen("127.0.0.1", port);
         try (Whorl second = builder.start()) {
             Bucket<String, String> carts = second.bucket("carts", Codec.utf8(), Codec.utf8());
             assertThat(carts.get("alice")).contains("book");

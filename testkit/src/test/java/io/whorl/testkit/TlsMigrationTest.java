@@ -7,6 +7,7 @@ import io.whorl.Whorl;
 import io.whorl.WhorlBuilder;
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
+import io.whorl.support.ReservedPorts;
 import io.whorl.transport.tls.TestAuthority;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,7 +37,7 @@ class TlsMigrationTest {
 
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
     private final List<Whorl> nodes = new ArrayList<>();
-    private final String[] addresses = new String[NODES];
+    private final ReservedPorts ports = new ReservedPorts(NODES);
 
     /** Writes and reads through one node until it is stopped. */
     private final class CallerThread extends Thread {
@@ -77,21 +78,18 @@ class TlsMigrationTest {
     }
 
     private Whorl start(int index, Optional<Tls> tls) {
-        String[] listen = addresses[index] == null ? new String[] {"127.0.0.1", "0"} : addresses[index].split(":");
         WhorlBuilder builder = Whorl.builder()
                 .clusterName("changing")
-                .listen(listen[0], Integer.parseInt(listen[1]))
+                .listen("127.0.0.1", ports.port(index))
                 .foundingNodes(1)
-                .requestTimeout(Duration.ofSeconds(30))
+                .requestTimeout(TIMEOUT)
                 .partitions(8)
                 .dataDirectory(directory.resolve("node-" + index));
         tls.ifPresent(builder::tls);
         if (index > 0) {
-            builder.contactPoints(addresses[0]);
+            builder.contactPoints(ports.address(0));
         }
-        Whorl node = builder.start();
-        addresses[index] = node.address();
-        return node;
+        return builder.start();
     }
 
     @Test
@@ -121,6 +119,7 @@ class TlsMigrationTest {
                     .isPositive();
         } finally {
             nodes.forEach(Whorl::close);
+            ports.close();
         }
     }
 }

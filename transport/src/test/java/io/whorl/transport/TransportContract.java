@@ -20,6 +20,7 @@ import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.Sibling;
+import io.whorl.support.ReservedPorts;
 import io.whorl.transport.codec.MessageCodec;
 import io.whorl.transport.codec.MessageGenerator;
 import java.time.Duration;
@@ -70,7 +71,18 @@ public abstract class TransportContract {
     }
 
     protected final RecordingNode node(long id, long incarnation) {
-        return node(anyAddress(), "cluster", id, incarnation, options());
+        return node(reservedAddress(), "cluster", id, incarnation, options());
+    }
+
+    /** Returns an address that stays this test's after its node has closed, since the peers keep dialing it. */
+    private Address reservedAddress() {
+        Address any = anyAddress();
+        if (!any.host().equals("127.0.0.1")) {
+            return any;
+        }
+        ReservedPorts ports = new ReservedPorts(1);
+        opened.add(ports);
+        return Address.parse(ports.address(0));
     }
 
     protected final RecordingNode node(
@@ -391,7 +403,7 @@ public abstract class TransportContract {
 
     @Test
     void close_without_start_releases_the_address() {
-        Transport unused = open(anyAddress(), options());
+        Transport unused = open(reservedAddress(), options());
         Address address = unused.address();
         unused.close();
         assertThat(node(address, "cluster", 1, 11, options()).address()).isEqualTo(address);

@@ -2,6 +2,7 @@ package io.whorl.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.support.ReservedPorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -39,10 +40,12 @@ class FileNamesTest {
 
     @Test
     void a_name_in_a_configuration_file_gets_the_remedy() throws Exception {
-        String output =
-                run("echo tls=/" + UMLAUT + " > config && exec \"$@\" status --at 127.0.0.1:1 --config config", 2);
+        try (ReservedPorts ports = new ReservedPorts(1)) {
+            String status = "status --at " + ports.address(0) + " --config config";
+            String output = run("echo tls=/" + UMLAUT + " > config && exec \"$@\" " + status, 2);
 
-        assertThat(output).contains("--tls", "LC_ALL=C.UTF-8");
+            assertThat(output).contains("--tls", "LC_ALL=C.UTF-8");
+        }
     }
 
     /** Runs a script whose arguments are the {@code whorl} program, and returns its output. */

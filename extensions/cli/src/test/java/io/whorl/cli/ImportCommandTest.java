@@ -102,6 +102,7 @@ class ImportCommandTest {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx64m",
+                        "-Duser.home=" + directory,
                         "-cp",
                         System.getProperty("java.class.path"),
                         Main.class.getName(),

@@ -3,6 +3,7 @@ package io.whorl.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.server.OperatorShell.CommandOutcome;
+import io.whorl.support.ReservedPorts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +30,7 @@ class OperatorsWalkTest {
 
     private final Map<Integer, WhorlProcess> servers = new TreeMap<>();
     private final Map<Integer, String> addresses = new TreeMap<>();
+    private final ReservedPorts ports = new ReservedPorts(4);
     private OperatorShell shell;
 
     @BeforeEach
@@ -39,6 +41,7 @@ class OperatorsWalkTest {
     @AfterEach
     void close() {
         shell.close();
+        ports.close();
     }
 
     @Test
@@ -62,7 +65,7 @@ class OperatorsWalkTest {
         shell.write("access", "ops.shop read,write *\nops.shop watch,operate\n");
         Path settings = shell.write(
                 "server.properties", "cluster=shop\nmembers=*.nodes.shop\naccess=access\npartitions=16\nlanes=1\n");
-        // The ports are not known in advance, so the first node bootstraps the cluster alone.
+        // The first node bootstraps the cluster alone.
         startServer(1);
         awaitServer(1);
         startServer(2);
@@ -77,14 +80,13 @@ class OperatorsWalkTest {
         assertThat(shell.succeedHere("status").lines().skip(1)).hasSize(3).allMatch(row -> row.contains("364 days"));
     }
 
-    /** Starts a server. One that has run before listens on the port that it was given then. */
     private void startServer(int number) throws Exception {
         List<String> arguments = new ArrayList<>(List.of("serve", "--config", "server.properties"));
         arguments.addAll(List.of("--data", "data-" + number, "--tls", "certs/n" + number + ".nodes.shop.pem"));
         if (!addresses.isEmpty()) {
             arguments.addAll(List.of("--contact-points", String.join(",", addresses.values())));
         }
-        Map<String, String> environment = Map.of("WHORL_LISTEN", addresses.getOrDefault(number, "127.0.0.1:0"));
+        Map<String, String> environment = Map.of("WHORL_LISTEN", ports.address(number - 1));
         servers.put(number, shell.start(environment, arguments.toArray(String[]::new)));
     }
 

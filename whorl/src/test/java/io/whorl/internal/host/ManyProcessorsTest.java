@@ -13,6 +13,7 @@ import io.whorl.core.ring.Address;
 import io.whorl.internal.HostOptions;
 import io.whorl.internal.NodeMemory;
 import io.whorl.internal.node.EmbeddedNode;
+import io.whorl.support.ReservedPorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,34 +40,35 @@ class ManyProcessorsTest {
     @TempDir
     private Path directory;
 
+    private final ReservedPorts ports = new ReservedPorts(3);
     private final List<Whorl> nodes = new ArrayList<>();
     private final Queue<Thread> threads = new ConcurrentLinkedQueue<>();
 
     @BeforeEach
     void start_cluster() {
-        nodes.add(open(0, 0, List.of()));
-        nodes.add(open(1, 0, List.of(address(0))));
-        nodes.add(open(2, 0, List.of(address(0))));
+        nodes.add(open(0, List.of()));
+        nodes.add(open(1, List.of(address(0))));
+        nodes.add(open(2, List.of(address(0))));
         nodes.forEach(node -> node.ready().toCompletableFuture().join());
     }
 
     @AfterEach
     void close_cluster() {
         nodes.forEach(Whorl::close);
+        ports.close();
     }
 
     private Address address(int index) {
-        return Address.parse(nodes.get(index).address());
+        return Address.parse(ports.address(index));
     }
 
-    private Whorl open(int index, int port, List<Address> contactPoints) {
-        Address listen = new Address("127.0.0.1", port);
+    private Whorl open(int index, List<Address> contactPoints) {
         Config config = Config.DEFAULTS
                 .with(NodeOptions.CLUSTER_NAME, "shop")
                 .with(NodeOptions.PARTITIONS, 16)
                 .with(NodeOptions.FOUNDING_NODES, 3)
                 .with(NodeOptions.CONTACT_POINTS, contactPoints)
-                .with(HostOptions.LISTEN, listen)
+                .with(HostOptions.LISTEN, address(index))
                 .with(HostOptions.DATA_DIRECTORY, directory.resolve("node-" + index))
                 .with(HostOptions.REQUEST_TIMEOUT, TIMEOUT)
                 .with(HostOptions.LANES, 8)
@@ -132,11 +134,10 @@ class ManyProcessorsTest {
     @Test
     void a_node_restarts_while_the_others_take_writes() throws Exception {
         List<Bucket<Long, Long>> survivors = List.of(numbers(nodes.get(0)), numbers(nodes.get(1)));
-        int port = address(2).port();
         nodes.get(2).close();
         writeAndRead(survivors, 1);
 
-        nodes.set(2, open(2, port, List.of(address(0))));
+        nodes.set(2, open(2, List.of(address(0))));
         writeAndRead(survivors, 2);
         nodes.get(2).ready().toCompletableFuture().join();
         writeAndRead(nodes.stream().map(ManyProcessorsTest::numbers).toList(), 3);

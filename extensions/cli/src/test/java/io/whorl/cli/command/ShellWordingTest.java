@@ -1,6 +1,8 @@
 package io.whorl.cli.command;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,15 +13,13 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import org.junit.jupiter.api.Test;
 
 class ShellWordingTest {
     private static final List<String> LIBRARIES =
@@ -55,7 +55,8 @@ class ShellWordingTest {
                 .filteredOn(phrase -> !phrase.startsWith("java.") && !PARSER_PHRASES.contains(phrase))
                 .allSatisfy(phrase -> assertThat(messages)
                         .as("messages with \"%s\"; if one was reworded, update ShellWording", phrase)
-                        .filteredOn(Pattern.compile(ShellWording.wholeWords(phrase)).asPredicate())
+                        .filteredOn(
+                                Pattern.compile(ShellWording.wholeWords(phrase)).asPredicate())
                         .hasSizeGreaterThanOrEqualTo(MIN_MESSAGES.getOrDefault(phrase, 1)));
     }
 
@@ -88,8 +89,8 @@ class ShellWordingTest {
     @ParameterizedTest
     @ValueSource(classes = {int.class, long.class})
     void replaces_the_parsers_names_of_number_types(Class<?> type) {
-        CommandLine line = new CommandLine(
-                CommandSpec.create().addOption(OptionSpec.builder("--count").type(type).build()));
+        CommandLine line = new CommandLine(CommandSpec.create()
+                .addOption(OptionSpec.builder("--count").type(type).build()));
 
         assertThatExceptionOfType(ParameterException.class)
                 .isThrownBy(() -> line.parseArgs("--count", "many"))

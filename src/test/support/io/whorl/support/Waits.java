@@ -1,0 +1,26 @@
+package io.whorl.support;
+
+import java.time.Duration;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+
+/** Waits on real time. All waits share one limit, which only a failing test reaches. */
+public final class Waits {
+    /** Long enough for a stalled machine. The system property {@code whorl.test.wait} overrides it. */
+    public static final long LIMIT_SECONDS = Long.getLong("whorl.test.wait", 180);
+
+    /** {@link #LIMIT_SECONDS} as a duration. */
+    public static final Duration LIMIT = Duration.ofSeconds(LIMIT_SECONDS);
+
+    private Waits() {}
+
+    /** Begins a wait for a condition, which fails after {@link #LIMIT}. */
+    public static ConditionFactory await() {
+        return Awaitility.await().atMost(LIMIT);
+    }
+
+    /** Like {@link #await()}, with a description of the condition for the failure message. */
+    public static ConditionFactory await(String condition) {
+        return await().alias(condition);
+    }
+}
