@@ -144,12 +144,16 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
     }
 
     /**
-     * Runs a task on the feed's thread, after the {@code Missed} that would otherwise wait for the next checkpoint. Can
-     * be called on any thread.
+     * Runs a task on the feed's thread, after the {@code Missed} and the token that would otherwise wait for the next
+     * checkpoint. Can be called on any thread.
      */
     public void afterPendingEvents(Runnable task) {
         feed.schedule(0, () -> {
             publishMissed();
+            String next = currentToken();
+            if (!next.equals(token)) {
+                publishToken(next);
+            }
             task.run();
         });
     }
@@ -404,15 +408,21 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
         String next = positionsChanged ? currentToken() : token;
         boolean changed = !next.equals(token);
         boolean isDue = changed || platform.nanoTime() - tokenSentAt >= REPEAT_NANOS;
-        boolean sent = isDue && feed.isRunning() && publish(new KeyEvent.Reached<>(next));
-        if (sent) {
-            token = next;
-            tokenSentAt = platform.nanoTime();
-        }
+        boolean sent = isDue && publishToken(next);
         positionsChanged = !failed.isEmpty() || !missed.isEmpty() || (isDue && !sent);
         idle = !positionsChanged && !changed;
         long untilRepeat = tokenSentAt + REPEAT_NANOS - platform.nanoTime();
         checkpointTimer = feed.schedule(Math.max(CHECKPOINT_NANOS, idle ? untilRepeat : 0), this::checkpoint);
+    }
+
+    /** Returns true if the subscriber has taken the token. */
+    private boolean publishToken(String next) {
+        boolean sent = feed.isRunning() && publish(new KeyEvent.Reached<>(next));
+        if (sent) {
+            token = next;
+            tokenSentAt = platform.nanoTime();
+        }
+        return sent;
     }
 
     private String currentToken() {
