@@ -65,6 +65,29 @@
   <build>
     <plugins>
       <plugin>
+        <groupId>de.thetaphi</groupId>
+        <artifactId>forbiddenapis</artifactId>
+        <executions>
+          <execution>
+            <!-- The simulator runs the mirror, so it follows the rules of the host. Backups and imports use files. -->
+            <id>platform</id>
+            <phase>process-classes</phase>
+            <goals>
+              <goal>check</goal>
+            </goals>
+            <configuration>
+              <signaturesFiles>
+                <signaturesFile>${maven.multiModuleProjectDirectory}/whorl/src/build/forbidden-host.txt</signaturesFile>
+              </signaturesFiles>
+              <includes>
+                <include>io/whorl/backup/*Mirror*.class</include>
+                <include>io/whorl/backup/mirror/*.class</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
       </plugin>
