@@ -136,7 +136,28 @@
               </testExcludes>
             </configuration>
           </execution>
+          <execution>
+            <!-- -Psimulate skips the tests, but needs the scenarios among them. -->
+            <id>scenarios</id>
+            <phase>${whorl.phase.simulation}</phase>
+            <goals>
+              <goal>testCompile</goal>
+            </goals>
+            <configuration>
+              <skip>false</skip>
+              <testIncludes>
+                <include>io/whorl/scenarios/*.java</include>
+              </testIncludes>
+            </configuration>
+          </execution>
         </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-resources-plugin</artifactId>
+        <configuration>
+          <!-- -Psimulate needs the list of the scenarios. -->
+          <skip>false</skip>
+        </configuration>
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>

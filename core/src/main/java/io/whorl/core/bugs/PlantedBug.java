@@ -249,4 +249,12 @@ public enum PlantedBug {
     CACHED_BEHIND_POSITION,
     /** A replica keeps its stamp after a write, so the followers that watch it are not woken. */
     STAMP_OUTLIVES_WRITE,
+    /** A mirror does not ask the members of its source whether they report a loss. */
+    MIRROR_IGNORES_REPORTED_LOSS,
+    /** A mirror takes absent keys for deleted ones, although the source lacks writes that were already mirrored. */
+    MIRROR_IGNORES_LOST_WRITES,
+    /** A mirror continues with a source bucket that has only the name of the one that it has copied. */
+    MIRROR_FOLLOWS_NAMESAKE,
+    /** A mirror does not compare the keys whose changes its stream has missed. */
+    MIRROR_SKIPS_COMPARISON,
 }

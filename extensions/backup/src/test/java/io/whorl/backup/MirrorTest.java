@@ -3,7 +3,6 @@ package io.whorl.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
@@ -16,13 +15,11 @@ import io.whorl.api.Codec;
 import io.whorl.api.Counters;
 import io.whorl.api.KeyEvent;
 import io.whorl.api.NodeClosedException;
-import io.whorl.api.Registers;
 import io.whorl.api.RequestKind;
 import io.whorl.api.Subscription;
 import io.whorl.api.Versioned;
 import io.whorl.api.View;
 import io.whorl.backup.MirrorStatus.MirrorState;
-import io.whorl.testkit.TestCluster;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -79,23 +76,13 @@ class MirrorTest {
         await().atMost(LONG).until(() -> mirror.status().get("carts").state() == state);
     }
 
-    private void awaitSavedToken() {
-        Registers<String, String> checkpoints = spare.registers("whorl-mirror", Codec.utf8(), Codec.utf8());
-        await("a token is saved")
-                .atMost(LONG)
-                .until(() -> !checkpoints.get("carts").orElseThrow().value().endsWith(" "));
-    }
-
     /** Leaves a position from which a later mirror has nothing to copy. */
     private void mirrorTwoCarts() {
         source.createBucket(
                 "carts",
                 BucketOptions.builder().keepChanges(Duration.ofHours(1)).build());
         carts(source).putAll(Map.of("alice", "book", "bob", "pen"));
-        try (RunningMirror mirror = Mirror.of(source).to(spare)) {
-            mirror.awaitCurrent(LONG);
-            awaitSavedToken();
-        }
+        catchUp(Mirror.of(source), spare);
     }
 
     private static void assertRejected(Mirror mirror, BucketOperations target, String... messages) {
@@ -188,10 +175,7 @@ class MirrorTest {
         carts(source).put("both", "second", empty);
         visits(source).add("home", 7);
         visits(source).add("gone", 1);
-        try (RunningMirror mirror = Mirror.of(source).to(spare)) {
-            mirror.awaitCurrent(LONG);
-            awaitSavedToken();
-        }
+        catchUp(Mirror.of(source), spare);
         carts(source).delete("deleted");
         carts(source).delete("both", first);
         visits(source).delete("gone");
@@ -340,66 +324,5 @@ class MirrorTest {
         }
 
         assertThat(contents(spare)).isEqualTo(Map.of("alice", "book"));
-    }
-
-    @Test
-    void a_bucket_that_is_dropped_in_the_spare_is_copied_again() {
-        carts(source).put("alice", "book");
-        try (RunningMirror mirror = Mirror.of(source).to(spare)) {
-            mirror.awaitCurrent(LONG);
-            spare.dropBucket("carts");
-            mirror.awaitCurrent(LONG);
-        }
-
-        assertThat(spare.buckets()).containsKey("carts");
-        assertThat(contents(spare)).isEqualTo(Map.of("alice", "book"));
-    }
-
-    @Test
-    void a_second_mirror_stands_by_and_one_in_the_opposite_direction_is_rejected() {
-        carts(source).put("alice", "book");
-        RunningMirror first = Mirror.of(source).to(spare);
-        first.awaitCurrent(LONG);
-        try (first;
-                RunningMirror second = Mirror.of(source).to(spare)) {
-            awaitState(second, MirrorState.STANDING_BY);
-            assertRejected(Mirror.of(spare).bucket("carts").overwrite(), source, "opposite direction");
-            assertThat(first.status().get("carts").written()).isPositive();
-            assertThat(second.status().get("carts").written()).isZero();
-            Duration lagOfStandby = second.lag();
-            assertThat(second.lag()).isGreaterThanOrEqualTo(lagOfStandby).isPositive();
-
-            first.close();
-            carts(source).put("alice", "pen");
-            second.awaitCurrent(LONG);
-        }
-
-        assertThat(contents(spare)).isEqualTo(Map.of("alice", "pen"));
-        assertThatIllegalStateException().isThrownBy(() -> first.awaitCurrent(LONG));
-    }
-
-    @Test
-    void a_mirror_between_clients_outlasts_outages_of_both_clusters() {
-        try (TestCluster from = TestCluster.builder(3).partitions(8).start();
-                TestCluster to = TestCluster.builder(3).partitions(8).start()) {
-            carts(from.node(0)).putAll(Map.of("alice", "book", "bob", "pen"));
-            try (RunningMirror mirror = Mirror.of(from.client()).to(to.client())) {
-                mirror.awaitCurrent(LONG);
-                IntStream.range(0, 3).forEach(to::stop);
-                carts(from.node(0)).delete("bob");
-                awaitState(mirror, MirrorState.RETRYING);
-                IntStream.range(0, 3).forEach(from::stop);
-                IntStream.range(0, 3).forEach(to::restart);
-                IntStream.range(0, 3).forEach(from::restart);
-                from.awaitConvergence();
-                carts(from.node(1)).put("carol", "tea");
-
-                await().atMost(LONG)
-                        .ignoreExceptions()
-                        .untilAsserted(() ->
-                                assertThat(contents(to.node(0))).isEqualTo(Map.of("alice", "book", "carol", "tea")));
-                awaitState(mirror, MirrorState.FOLLOWING);
-            }
-        }
     }
 }

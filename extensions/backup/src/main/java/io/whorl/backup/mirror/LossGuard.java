@@ -9,6 +9,8 @@ import io.whorl.api.DataLoss;
 import io.whorl.api.NodeStatus;
 import io.whorl.backup.bucket.ClusterNodes;
 import io.whorl.backup.mirror.MirrorCheckpoint.DueComparison;
+import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.internal.changes.FeedHealth;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +32,7 @@ import java.util.Optional;
 final class LossGuard {
     private final BucketOperations source;
     private final String bucket;
+    private final PlantedBugs bugs;
 
     /** Whether the session began without a position that covers all keys of the spare. */
     private final boolean beganUnverified;
@@ -38,9 +41,10 @@ final class LossGuard {
     private long notedLosses;
     private boolean seesReports = true;
 
-    LossGuard(BucketOperations source, String bucket, DueComparison atStart) {
+    LossGuard(BucketOperations source, String bucket, DueComparison atStart, PlantedBugs bugs) {
         this.source = source;
         this.bucket = bucket;
+        this.bugs = bugs;
         this.beganUnverified = atStart != DueComparison.NONE;
         this.hasLostWrites = atStart == DueComparison.AFTER_LOST_WRITES;
     }
@@ -51,6 +55,9 @@ final class LossGuard {
      * @throws MirrorSourceException if a member does not respond
      */
     Optional<MirrorRejectedException> reportedLoss() {
+        if (bugs.has(PlantedBug.MIRROR_IGNORES_REPORTED_LOSS)) {
+            return Optional.empty();
+        }
         return fromSource(this::statuses).stream()
                 .flatMap(status -> status.lost().stream()
                         .filter(loss -> loss.bucket().equals(bucket))
@@ -97,6 +104,9 @@ final class LossGuard {
 
     /** Returns why absent keys must stay, although {@link #reportedLoss} has just found nothing. */
     Optional<MirrorRejectedException> reasonToKeep(FeedHealth stream) {
+        if (bugs.has(PlantedBug.MIRROR_IGNORES_LOST_WRITES)) {
+            return Optional.empty();
+        }
         if (!seesReports && (hasLostWrites || beganUnverified || stream.hasRolledBack())) {
             return keeping(
                     "The mirror cannot see whether the source has deleted or lost them, because it cannot read the"

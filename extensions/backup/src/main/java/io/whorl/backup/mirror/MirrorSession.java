@@ -11,6 +11,7 @@ import io.whorl.api.WhorlException;
 import io.whorl.backup.mirror.ChangeBuffer.ChangeBatch;
 import io.whorl.backup.mirror.MirrorCheckpoint.DueComparison;
 import io.whorl.backup.mirror.SpareComparison.ComparingSession;
+import io.whorl.core.bugs.PlantedBug;
 import io.whorl.internal.changes.FeedHealth;
 import io.whorl.internal.changes.KeyEventStream;
 import io.whorl.internal.platform.Platform;
@@ -35,7 +36,9 @@ import org.slf4j.LoggerFactory;
  *       compares the spare's keys with the source. It does so only once the stream has caught up: a key that is deleted
  *       after the comparison must be reported by the stream, which it is not before its partition has been listed.
  *   <li><b>A write has failed</b>, and may take effect later: as a sibling, or as an add that counts twice. The session
- *       compares those keys again once all their replicas in the spare respond.
+ *       compares those <i>uncertain</i> keys again once all their replicas in the spare respond. A successor does not
+ *       know them. It takes the keys with which it catches up for uncertain, because they include the last batch of its
+ *       predecessor, and all keys if the checkpoint says that a comparison is due.
  *   <li><b>The lock was lost during a write</b>, for example in a long pause of this process. If another mirror has
  *       taken over, the write may have replaced a newer one. The session then resets the checkpoint, which makes the
  *       other mirror copy everything again.
@@ -57,8 +60,6 @@ public final class MirrorSession implements AutoCloseable {
 
     private static final long MAX_COMPARISON_DELAY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    private static final int MAX_UNCERTAIN_KEYS = 100_000;
-
     private final MirrorGuard guard;
     private final Platform platform;
     private final String name;
@@ -79,11 +80,14 @@ public final class MirrorSession implements AutoCloseable {
     private MirrorCheckpoint checkpoint;
     private long suspendedAt;
     private boolean isSuspended;
-    private long failedAt;
+    private long uncertainDueAt;
     private long checkedAt;
 
     /** Whether a write has begun that is not known to have ended under the lock. */
     private boolean isWriteOpen;
+
+    /** Whether the stream may still deliver keys that an earlier session was writing when it ended. */
+    private boolean isTakingOver;
 
     private volatile boolean hasCaughtUp;
 
@@ -116,6 +120,10 @@ public final class MirrorSession implements AutoCloseable {
                 guard.spare(), name, present(guard.spare().buckets().get(name)));
         // An empty bucket may have been cleared, so a saved position does not describe it.
         boolean isEmpty = spare.isEmpty();
+        this.isTakingOver = checkpoints
+                .read()
+                .filter(stored -> stored.spareId().equals(spareId))
+                .isPresent();
         this.checkpoint = checkpoints.claim(
                 sourceId,
                 spareId,
@@ -131,7 +139,7 @@ public final class MirrorSession implements AutoCloseable {
             checkpoint = checkpoint.at("", DueComparison.NONE);
         }
         this.comparison = new SpareComparison(platform, source, spare, new SessionForComparison());
-        this.losses = new LossGuard(guard.source(), name, checkpoint.comparison());
+        this.losses = new LossGuard(guard.source(), name, checkpoint.comparison(), guard.bugs());
         if (checkpoint.needsComparison()) {
             requireNoReportedLoss();
         }
@@ -140,7 +148,12 @@ public final class MirrorSession implements AutoCloseable {
         this.checkedAt = subscribedAt;
         if (checkpoint.needsComparison()) {
             comparison.addMissed(key -> true);
+            if (isTakingOver) {
+                comparison.makeAllUncertain();
+            }
         }
+        // The requests of a killed mirror have had its lease to arrive, but those of this one's last session have not.
+        this.uncertainDueAt = subscribedAt + (progress.failure().isPresent() ? CHECK_INTERVAL_NANOS : 0);
         if (progress.failure().filter(MirrorRejectedException.class::isInstance).isPresent()) {
             progress.onSuccess();
         }
@@ -216,13 +229,21 @@ public final class MirrorSession implements AutoCloseable {
         try {
             noteMissed(batch);
             write(batch.copies());
+            if (isTakingOver) {
+                batch.copies().forEach(comparison::addUncertain);
+            }
             // A partition's lag counts from the subscription until it has been current once.
             boolean isAwaited = !batch.waiters().isEmpty();
             boolean isLoaded = isAwaited || lag < now - subscribedAt;
             if (comparison.hasMissed() && (isAwaited || isLoaded && isComparisonDue(now, lag))) {
                 compareMissed();
             }
-            DueComparison due = comparison.hasMissed() ? losses.dueComparison() : DueComparison.NONE;
+            if (isLoaded) {
+                isTakingOver = false;
+                compareUncertain();
+            }
+            DueComparison due =
+                    comparison.hasMissed() || comparison.hasUncertain() ? losses.dueComparison() : DueComparison.NONE;
             if (batch.token().isPresent() || due != checkpoint.comparison()) {
                 save(checkpoint.at(batch.token().orElse(checkpoint.token()), due));
             }
@@ -249,7 +270,6 @@ public final class MirrorSession implements AutoCloseable {
             checkedAt = now;
             requireUnchangedBuckets();
             lookForLossDuringOutage();
-            compareUncertain(now);
         }
     }
 
@@ -328,7 +348,7 @@ public final class MirrorSession implements AutoCloseable {
                 spare.write(copies, stream.feed()::clusterMillis);
             } catch (WhorlException e) {
                 copies.forEach(comparison::addUncertain);
-                failedAt = platform.nanoTime();
+                postponeUncertain();
                 throw e;
             }
             isWriteOpen = !lock.isHeld();
@@ -377,6 +397,9 @@ public final class MirrorSession implements AutoCloseable {
         if (hasLostWrites) {
             comparison.addMissed(key -> true);
         }
+        if (guard.bugs().has(PlantedBug.MIRROR_SKIPS_COMPARISON)) {
+            return;
+        }
         batch.missed().forEach(comparison::addMissed);
         if (hasLostWrites || !batch.missed().isEmpty()) {
             retryCheck(this::requireNoReportedLoss);
@@ -401,16 +424,19 @@ public final class MirrorSession implements AutoCloseable {
         keeping = Optional.empty();
     }
 
-    /** Case 2. The delay lets requests that were still on their way arrive. */
-    private void compareUncertain(long now) {
-        if (comparison.uncertainKeys() > MAX_UNCERTAIN_KEYS) {
-            checkpoints.reset(checkpoint);
-            throw new SessionEndedException("too many writes have failed to compare them one by one");
+    /** Case 2. */
+    private void compareUncertain() {
+        while (comparison.hasUncertain() && platform.nanoTime() - uncertainDueAt >= 0) {
+            requireActive();
+            if (!comparison.compareSomeUncertain()) {
+                postponeUncertain();
+            }
         }
-        boolean hasMore = true;
-        while (hasMore && now - failedAt > CHECK_INTERVAL_NANOS) {
-            hasMore = comparison.compareSomeUncertain();
-        }
+    }
+
+    /** The delay lets requests that were still on their way arrive. */
+    private void postponeUncertain() {
+        uncertainDueAt = platform.nanoTime() + CHECK_INTERVAL_NANOS;
     }
 
     private final class SessionForComparison implements ComparingSession {

@@ -61,7 +61,11 @@ abstract sealed class MirroredBucket<V> permits MirroredValues, MirroredCounters
 
     abstract KeyCopy copyOf(KeyEvent.Changed<ByteBuffer, V> change);
 
-    abstract Scan<ByteBuffer, Versioned<V>> scan();
+    abstract Scan<ByteBuffer, Versioned<V>> scan(ReadOptions reading);
+
+    private Scan<ByteBuffer, Versioned<V>> scan() {
+        return scan(ReadOptions.quorum(minReadQuorum(options)).strict());
+    }
 
     /** Returns a scanned state in the form in which {@link #read} would. */
     abstract KeyCopy copyOf(ByteBuffer key, Versioned<V> scanned);
@@ -88,8 +92,17 @@ abstract sealed class MirroredBucket<V> permits MirroredValues, MirroredCounters
 
     /** Reads the page after a token, or the first one. */
     final CopyPage page(Optional<String> after) {
+        return page(scan(), after);
+    }
+
+    /** Like {@link #page(Optional)}, but reads from every replica, and fails if one does not respond. */
+    final CopyPage pageFromAll(Optional<String> after) {
+        return page(scan(ReadOptions.quorum(options.replicas()).strict()), after);
+    }
+
+    private CopyPage page(Scan<ByteBuffer, Versioned<V>> scan, Optional<String> after) {
         Page<ByteBuffer, Versioned<V>> page =
-                after.map(scan()::after).orElseGet(this::scan).page();
+                after.map(scan::after).orElse(scan).page();
         return new CopyPage(
                 page.entries().stream()
                         .map(entry -> copyOf(entry.getKey(), entry.getValue()))

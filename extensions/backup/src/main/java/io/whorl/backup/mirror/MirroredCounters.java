@@ -36,8 +36,8 @@ final class MirroredCounters extends MirroredBucket<Long> {
     }
 
     @Override
-    Scan<ByteBuffer, Versioned<Long>> scan() {
-        return counters.scanVersions();
+    Scan<ByteBuffer, Versioned<Long>> scan(ReadOptions reading) {
+        return counters.with(reading).scanVersions();
     }
 
     @Override

@@ -45,8 +45,8 @@ final class MirroredValues extends MirroredBucket<byte[]> {
     }
 
     @Override
-    Scan<ByteBuffer, Versioned<byte[]>> scan() {
-        return bucket.scanVersions();
+    Scan<ByteBuffer, Versioned<byte[]>> scan(ReadOptions reading) {
+        return bucket.with(reading).scanVersions();
     }
 
     @Override

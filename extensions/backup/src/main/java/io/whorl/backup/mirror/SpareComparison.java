@@ -27,6 +27,9 @@ final class SpareComparison {
 
     private static final int MAX_GROUP_KEYS = 64;
 
+    /** Beyond this, all keys count as uncertain. */
+    private static final int MAX_UNCERTAIN_KEYS = 100_000;
+
     /** Bounds the values that are read at once from either side. */
     private static final long MAX_GROUP_BYTES = 4 << 20;
 
@@ -44,6 +47,12 @@ final class SpareComparison {
     private Optional<String> nextPage = Optional.empty();
 
     private long missedAt;
+
+    /** Whether writes may have failed whose keys are not known. */
+    private boolean areAllUncertain;
+
+    /** The page at which the comparison of all keys as uncertain ones continues; empty for the first. */
+    private Optional<String> nextUncertainPage = Optional.empty();
 
     /** What a comparison needs of its session. Each method throws if the session has to end. */
     interface ComparingSession {
@@ -82,10 +91,19 @@ final class SpareComparison {
 
     void addUncertain(KeyCopy failedWrite) {
         uncertain.merge(failedWrite.key(), failedWrite.heapBytes(), Math::max);
+        if (uncertain.size() > MAX_UNCERTAIN_KEYS) {
+            makeAllUncertain();
+        }
     }
 
-    int uncertainKeys() {
-        return uncertain.size();
+    void makeAllUncertain() {
+        uncertain.clear();
+        areAllUncertain = true;
+        nextUncertainPage = Optional.empty();
+    }
+
+    boolean hasUncertain() {
+        return areAllUncertain || !uncertain.isEmpty();
     }
 
     /** Compares the missed keys. Returns false if it has stopped at a key that may not be removed. */
@@ -95,12 +113,8 @@ final class SpareComparison {
             List<KeyCopy> concerned = page.copies().stream()
                     .filter(copy -> missed.stream().anyMatch(concerns -> concerns.test(copy.key())))
                     .toList();
-            for (int from = 0; from < concerned.size(); ) {
-                List<KeyCopy> group = firstGroup(concerned.subList(from, concerned.size()), KeyCopy::heapBytes);
-                if (!repair(group)) {
-                    return false;
-                }
-                from += group.size();
+            if (!repairInGroups(concerned)) {
+                return false;
             }
             nextPage = page.next();
         } while (nextPage.isPresent());
@@ -108,22 +122,52 @@ final class SpareComparison {
         return true;
     }
 
-    /** Compares some keys of failed writes. Returns false if none is left, or one of their replicas does not respond. */
+    /** Compares some uncertain keys. Returns false if one of their replicas does not respond. */
     boolean compareSomeUncertain() {
-        if (uncertain.isEmpty()) {
-            return false;
-        }
+        return areAllUncertain ? compareUncertainPage() : compareUncertainGroup();
+    }
+
+    private boolean compareUncertainGroup() {
         List<ByteBuffer> keys = firstGroup(uncertain.keySet(), uncertain::get);
-        List<KeyCopy> actual;
+        Optional<List<KeyCopy>> actual = tryRead(() -> spare.readFromAll(keys));
+        if (actual.isPresent()) {
+            keys.forEach(uncertain::remove);
+            if (!repair(actual.get())) {
+                addMissed(Set.copyOf(keys)::contains);
+            }
+        }
+        return actual.isPresent();
+    }
+
+    private boolean compareUncertainPage() {
+        Optional<CopyPage> page = tryRead(() -> spare.pageFromAll(nextUncertainPage));
+        if (page.isPresent()) {
+            nextUncertainPage = page.get().next();
+            areAllUncertain = nextUncertainPage.isPresent();
+            if (!repairInGroups(page.get().copies())) {
+                addMissed(key -> true);
+            }
+        }
+        return page.isPresent();
+    }
+
+    private static <T> Optional<T> tryRead(Supplier<T> read) {
         try {
-            actual = spare.readFromAll(keys);
+            return Optional.of(read.get());
         } catch (WhorlException e) {
             LOG.debug("Failed writes cannot be checked yet: {}", e.getMessage());
-            return false;
+            return Optional.empty();
         }
-        keys.forEach(uncertain::remove);
-        if (!repair(actual)) {
-            addMissed(Set.copyOf(keys)::contains);
+    }
+
+    /** Returns false if it has stopped at a key that may not be removed. */
+    private boolean repairInGroups(List<KeyCopy> actual) {
+        for (int from = 0; from < actual.size(); ) {
+            List<KeyCopy> group = firstGroup(actual.subList(from, actual.size()), KeyCopy::heapBytes);
+            if (!repair(group)) {
+                return false;
+            }
+            from += group.size();
         }
         return true;
     }

@@ -1,0 +1,344 @@
+package io.whorl.scenarios;
+
+import static io.whorl.scenarios.MirroredShop.ORDERS;
+import static io.whorl.scenarios.MirroredShop.VISITS;
+
+import io.whorl.NodeOperations;
+import io.whorl.WhorlClient;
+import io.whorl.api.BucketOptions;
+import io.whorl.api.WhorlException;
+import io.whorl.backup.Mirror;
+import io.whorl.backup.RunningMirror;
+import io.whorl.core.config.NodeOptions;
+import io.whorl.core.ring.NodeId;
+import io.whorl.testkit.simulation.Checker;
+import io.whorl.testkit.simulation.FaultClass;
+import io.whorl.testkit.simulation.product.Caller;
+import io.whorl.testkit.simulation.product.Callers;
+import io.whorl.testkit.simulation.product.ClusterBuilder;
+import io.whorl.testkit.simulation.product.Machine;
+import io.whorl.testkit.simulation.product.Scenario;
+import io.whorl.testkit.simulation.product.SimulatedCluster;
+import io.whorl.testkit.simulation.product.World;
+import io.whorl.testkit.simulation.world.SimulatedDisk.SimulatedDiskImage;
+import io.whorl.testkit.simulation.world.SimulatedHost;
+import io.whorl.testkit.simulation.world.SplitMixRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * One or two mirrors copy a shop's buckets to a spare cluster, while both clusters and the mirrors' machines suffer
+ * faults, and at most one {@link Disaster} happens.
+ *
+ * <ol>
+ *   <li>The spare never loses what only it may have; see {@link LastCopyCheck}.
+ *   <li>When the faults have ended, a mirror whose source lacks confirmed orders is blocked.
+ *   <li>The spare ends equal to the source, once an operator has done what the manual says.
+ * </ol>
+ */
+public final class MirrorScenario implements Scenario {
+    private static final List<FaultClass> MOVES = List.of(FaultClass.JOIN, FaultClass.LEAVE, FaultClass.WEIGHTS);
+    private static final Duration MEAN_PAUSE = Duration.ofMillis(400);
+    private static final Duration BACK_OFF = Duration.ofSeconds(2);
+    private static final Duration VERIFY_INTERVAL = Duration.ofSeconds(4);
+
+    /** Within this time a blocked mirror checks the reason again, even if it must first wait for a lease to end. */
+    private static final Duration RECHECK_TIME = Duration.ofSeconds(20);
+
+    private static final Duration CATCH_UP_LIMIT = Duration.ofMinutes(2);
+
+    private enum Disaster {
+        NONE,
+        /** All nodes of the source start empty at their addresses, and the shop fills the new cluster. */
+        SOURCE_REBUILT,
+        /** The source's orders are dropped, and the shop creates the bucket again. */
+        DROPPED_IN_SOURCE,
+        DROPPED_IN_SPARE,
+        /** The only replica of some orders is lost. An operator accepts that after the faults have ended. */
+        REPLICA_LOST,
+        /** Like {@link #REPLICA_LOST}, but the operator accepts it at once, perhaps before a mirror has seen it. */
+        REPLICA_LOST_AND_ACCEPTED,
+        /** All nodes of the source start from older directories. No member reports that. */
+        SOURCE_ROLLED_BACK;
+
+        boolean mayNeedOverwrite() {
+            return this != NONE && this != DROPPED_IN_SPARE && this != REPLICA_LOST;
+        }
+
+        boolean losesReplica() {
+            return this == REPLICA_LOST || this == REPLICA_LOST_AND_ACCEPTED;
+        }
+    }
+
+    private World world;
+    private SplitMixRandom random;
+    private Disaster disaster;
+    private SimulatedCluster source;
+    private SimulatedCluster spare;
+    private WhorlClient spareClient;
+    private MirroredShop shop;
+    private LastCopyCheck lastCopies;
+    private MirrorMachines mirrors;
+    private List<SimulatedDiskImage> olderDisks;
+
+    @Override
+    public void run(World newWorld) throws InterruptedException {
+        start(newWorld);
+        Callers writers = Callers.start(world, source, "shop", 4, Callers.Placement.NODES, this::write);
+        CompletableFuture<Void> disasterOver = world.spawn("disaster", this::causeDisaster);
+        CompletableFuture<Void> verified = world.spawn("verifier", this::verifyDuringFaults);
+        world.injectFaults();
+        mirrors.killAllButOne();
+        world.await("the disaster " + disaster + " is over", () -> disasterOver.isDone() && verified.isDone());
+        writers.stop();
+        source.settle();
+        spare.awaitReady();
+        shop.createMissingBuckets(source.anyNode());
+        boolean isCurrent = awaitCurrentOrBlocked();
+        requireLastCopiesKept(isCurrent);
+        if (disaster.losesReplica()) {
+            acceptLoss();
+            isCurrent = awaitCurrentOrBlocked();
+        }
+        if (!isCurrent) {
+            overwrite();
+        }
+        requireEqualClusters();
+    }
+
+    private void start(World newWorld) throws InterruptedException {
+        world = newWorld;
+        random = world.random("mirror");
+        disaster = random.pick(List.of(Disaster.values()));
+        ClusterBuilder sourceBuilder = cluster("source").without(disaster == Disaster.NONE ? List.of() : MOVES);
+        // A mirror finds an unreported loss by its position. The manual names the two things that make that useless: a
+        // retirement of the lost writes' actors, and a position that was discarded, as by a second mirror.
+        boolean needsPosition = disaster == Disaster.SOURCE_ROLLED_BACK;
+        if (needsPosition) {
+            sourceBuilder.options(config -> config.with(NodeOptions.RETIREMENT_THRESHOLD, Integer.MAX_VALUE));
+        }
+        source = sourceBuilder.start();
+        spare = cluster("spare").without(MOVES).start();
+        spareClient = world.home().connect(spare);
+        BucketOptions.Builder options = MirroredShop.durable().replicas(disaster.losesReplica() ? 1 : 3);
+        shop = new MirroredShop((random.chance(0.3) ? options.keepChanges(Duration.ofHours(1)) : options).build());
+        shop.open(source.anyNode());
+        olderDisks = sourceDisks();
+        shop.placeOrders(source.anyNode(), 5);
+        lastCopies = new LastCopyCheck(world, shop, source.anyNode().bucketIds().get(ORDERS));
+        mirrors = new MirrorMachines(world, source, spare, lastCopies);
+        mirrors.add();
+        if (disaster != Disaster.NONE) {
+            // The spare must have something to lose, and the members must have told each other their key counts.
+            world.await("the first copy is made", () -> mirrors.isCurrentAsOf(0));
+            world.sleep(Duration.ofSeconds(2));
+        }
+        if (random.chance(0.3) && !needsPosition) {
+            mirrors.add();
+        }
+    }
+
+    /** The buckets sync every batch at once, so there is hardly ever one to tear. */
+    private ClusterBuilder cluster(String name) {
+        return world.cluster(name).nodes(3).without(List.of(FaultClass.TORN_BATCH));
+    }
+
+    private void write(Caller caller) throws InterruptedException {
+        caller.repeat(MEAN_PAUSE, () -> {
+            try {
+                shop.change(caller.whorl(), caller.random());
+            } catch (WhorlException e) {
+                caller.platform().sleep(BACK_OFF.toNanos());
+                throw e;
+            }
+        });
+    }
+
+    private void verifyDuringFaults() throws InterruptedException {
+        long end = world.now() + world.duration().toNanos();
+        while (world.now() < end) {
+            world.sleep(VERIFY_INTERVAL);
+            try {
+                lastCopies.verify(spareClient);
+                world.count(true);
+            } catch (WhorlException e) {
+                world.count(false);
+            }
+        }
+    }
+
+    // ---- disasters
+
+    private void causeDisaster() throws InterruptedException {
+        sleepUpTo(world.duration().dividedBy(2));
+        switch (disaster) {
+            case NONE -> {}
+            case SOURCE_REBUILT -> {
+                lastCopies.onSourceLosingData();
+                source.loseAllDisks();
+                source.startAll();
+            }
+            case DROPPED_IN_SOURCE -> {
+                lastCopies.onSourceLosingData();
+                operate(source, this::dropOrders);
+            }
+            case DROPPED_IN_SPARE -> {
+                lastCopies.onGivingUp();
+                operate(spare, this::dropOrders);
+            }
+            case REPLICA_LOST -> loseReplica();
+            case REPLICA_LOST_AND_ACCEPTED -> {
+                SimulatedHost replacement = loseReplica();
+                world.await("the replacement is ready", replacement::isReady);
+                sleepUpTo(Duration.ofSeconds(10));
+                acceptLoss();
+            }
+            case SOURCE_ROLLED_BACK -> rollBackSource();
+        }
+    }
+
+    private void sleepUpTo(Duration limit) throws InterruptedException {
+        world.sleep(Duration.ofNanos(random.between(1, limit.toNanos())));
+    }
+
+    private void dropOrders(WhorlClient client) {
+        if (client.buckets().containsKey(ORDERS)) {
+            anyMember(client).dropBucket(ORDERS);
+        }
+    }
+
+    private SimulatedHost loseReplica() {
+        lastCopies.onSourceLosingData();
+        SimulatedHost lost = random.pick(source.hosts());
+        NodeId member = lost.id();
+        List<SimulatedHost> others =
+                source.hosts().stream().filter(host -> host != lost).toList();
+        if (lost.isRunning()) {
+            lost.crash(true, random);
+        }
+        lost.wipe(source.joiningConfig(lost.index(), others, Optional.of(member)));
+        source.startAll();
+        return lost;
+    }
+
+    private void acceptLoss() throws InterruptedException {
+        lastCopies.onGivingUp();
+        operate(source, client -> anyMember(client).acceptLoss(ORDERS, OptionalInt.empty()));
+    }
+
+    private NodeOperations anyMember(WhorlClient client) {
+        return client.node(random.pick(client.members()).nodeId());
+    }
+
+    private void rollBackSource() throws InterruptedException {
+        List<SimulatedHost> hosts = source.hosts();
+        if (random.chance(0.5)) {
+            olderDisks = sourceDisks();
+            sleepUpTo(world.duration().dividedBy(3));
+        }
+        lastCopies.onSourceLosingData();
+        hosts.stream().filter(SimulatedHost::isRunning).forEach(host -> host.crash(true, random));
+        for (int i = 0; i < hosts.size(); i++) {
+            hosts.get(i).disk().rollBack(olderDisks.get(i));
+        }
+        source.startAll();
+    }
+
+    private List<SimulatedDiskImage> sourceDisks() {
+        return source.hosts().stream().map(host -> host.disk().image()).toList();
+    }
+
+    /** Repeats an operator's command, each time through a new client, until it succeeds. */
+    private void operate(SimulatedCluster cluster, Consumer<WhorlClient> command) throws InterruptedException {
+        Machine terminal = world.newMachine();
+        while (true) {
+            try (WhorlClient client = MirrorMachines.connect(terminal, cluster)) {
+                command.accept(client);
+                return;
+            } catch (WhorlException e) {
+                world.sleep(Duration.ofSeconds(1));
+            }
+        }
+    }
+
+    // ---- after the faults
+
+    /** Returns true once the mirror is current, or false once it is blocked for a reason that it has checked again. */
+    private boolean awaitCurrentOrBlocked() throws InterruptedException {
+        long began = world.now();
+        long lastUnblocked = began;
+        while (!mirrors.isCurrentAsOf(began)) {
+            if (!mirrors.isBlocked()) {
+                lastUnblocked = world.now();
+            } else if (world.now() - lastUnblocked > RECHECK_TIME.toNanos()) {
+                return false;
+            }
+            if (world.now() - began > CATCH_UP_LIMIT.toNanos()) {
+                fail(Checker.UNAVAILABLE, "the mirror is neither current nor blocked");
+            }
+            world.sleep(Duration.ofMillis(500));
+        }
+        return true;
+    }
+
+    private void requireLastCopiesKept(boolean isCurrent) {
+        lastCopies.verify(spareClient);
+        List<String> onlyInSpare = lastCopies.missingIn(MirroredShop.readOrders(source.anyNode()));
+        if (isCurrent && !onlyInSpare.isEmpty() && disaster != Disaster.REPLICA_LOST_AND_ACCEPTED) {
+            fail(Checker.FALSE_OUTCOME, "only the spare has " + onlyInSpare + ", but the mirror is not blocked");
+        }
+    }
+
+    /** Replaces the supervised mirror by one run with {@code overwrite()}. */
+    private void overwrite() {
+        if (!disaster.mayNeedOverwrite()) {
+            fail(Checker.UNAVAILABLE, "the mirror stays blocked");
+        }
+        mirrors.killAll();
+        // A mirror never overwrites from an empty bucket.
+        shop.placeOrders(source.anyNode(), 1);
+        shop.countVisit(source.anyNode());
+        try (WhorlClient sourceClient = world.home().connect(source);
+                RunningMirror once = Mirror.of(sourceClient)
+                        .bucket(ORDERS)
+                        .bucket(VISITS)
+                        .overwrite()
+                        .to(spareClient)) {
+            once.awaitCurrent(CATCH_UP_LIMIT);
+        }
+    }
+
+    /** The mirror checks its failed writes some seconds after the outage, so the spare gets time to become equal. */
+    private void requireEqualClusters() throws InterruptedException {
+        SortedMap<String, Object> expected = MirroredShop.readAll(source.anyNode());
+        long deadline = world.now() + CATCH_UP_LIMIT.toNanos();
+        while (true) {
+            spare.settle();
+            SortedMap<String, Object> actual = MirroredShop.readAll(spareClient);
+            if (actual.equals(expected)) {
+                return;
+            } else if (world.now() > deadline) {
+                fail(Checker.FOLLOWER_DIVERGED, "the spare differs from the source: " + differences(expected, actual));
+            }
+        }
+    }
+
+    private static List<String> differences(SortedMap<String, Object> expected, SortedMap<String, Object> actual) {
+        return Stream.concat(expected.keySet().stream(), actual.keySet().stream())
+                .distinct()
+                .filter(key -> !Objects.equals(expected.get(key), actual.get(key)))
+                .map(key -> key + " is " + actual.get(key) + " instead of " + expected.get(key))
+                .toList();
+    }
+
+    private void fail(Checker checker, String detail) {
+        world.fail(checker, detail + "; disaster " + disaster + ", mirrors " + mirrors);
+    }
+}
