@@ -3,7 +3,6 @@ package io.whorl.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.ClusterMember;
 import io.whorl.NodeOperations;
@@ -22,18 +21,14 @@ import io.whorl.api.KeyReport;
 import io.whorl.api.Lock;
 import io.whorl.api.LockHeldException;
 import io.whorl.api.Locks;
-import io.whorl.api.NodeClosedException;
 import io.whorl.api.NodeStatus;
-import io.whorl.api.Outcome;
 import io.whorl.api.Registers;
 import io.whorl.api.Sets;
-import io.whorl.api.WhorlException;
 import io.whorl.api.WriteOptions;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -89,25 +84,6 @@ class ClientTest {
     }
 
     @Test
-    void reads_continue_while_nodes_restart() {
-        carts().put("alice", "book");
-        cluster.awaitConvergence();
-        Bucket<String, String> carts = carts();
-        CompletableFuture<Void> restarts = CompletableFuture.runAsync(() -> {
-            cluster.crash(1);
-            cluster.restart(1);
-            cluster.restart(2);
-        });
-        int reads = 0;
-        while (!restarts.isDone()) {
-            assertThat(carts.get("alice")).contains("book");
-            reads++;
-        }
-        restarts.join();
-        assertThat(reads).isPositive();
-    }
-
-    @Test
     void registers_and_locks_work_through_a_client() {
         Registers<String, String> seats =
                 cluster.client().registers("seats", Codec.utf8(), Codec.utf8()).with(Duration.ofSeconds(60));
@@ -127,31 +103,6 @@ class ClientTest {
                     .isThrownBy(() ->
                             cluster.node(0).locks("jobs").acquire("nightly", Duration.ofSeconds(20), Duration.ZERO));
         }
-    }
-
-    @Test
-    void a_register_update_is_applied_at_most_once_while_nodes_restart() {
-        Registers<String, String> sums =
-                cluster.client().registers("sums", Codec.utf8(), Codec.utf8()).with(Duration.ofSeconds(60));
-        CompletableFuture<Void> restarts = CompletableFuture.runAsync(() -> {
-            cluster.crash(1);
-            cluster.restart(1);
-            cluster.restart(2);
-        });
-        int applied = 0;
-        int unknown = 0;
-        while (!restarts.isDone()) {
-            try {
-                sums.update("sum", old -> String.valueOf(Integer.parseInt(old.orElse("0")) + 1));
-                applied++;
-            } catch (WhorlException e) {
-                assertThat(e.outcome()).isEqualTo(Outcome.UNKNOWN);
-                unknown++;
-            }
-        }
-        restarts.join();
-        assertThat(applied).isPositive();
-        assertThat(Integer.parseInt(sums.get("sum").orElseThrow().value())).isBetween(applied, applied + unknown);
     }
 
     @Test
@@ -192,20 +143,5 @@ class ClientTest {
         assertThatIllegalArgumentException().isThrownBy(() -> remote.acceptLoss("nothing", OptionalInt.empty()));
         remote.dropBucket("sessions");
         assertThat(cluster.client().buckets()).isEmpty();
-    }
-
-    @Test
-    void the_client_keeps_working_after_it_makes_a_node_leave() {
-        carts().put("alice", "book");
-        String id = cluster.node(2).nodeId();
-        cluster.client().node(id).leave(Duration.ofSeconds(30));
-        assertThat(cluster.client().members()).hasSize(2);
-        assertThat(carts().get("alice")).contains("book");
-        await().atMost(Duration.ofSeconds(20))
-                .untilAsserted(() -> assertThatExceptionOfType(NodeClosedException.class)
-                        .isThrownBy(() -> cluster.client().node(id).status())
-                        .withMessageContaining("not connected with node " + id)
-                        .matches(e -> e.outcome() == Outcome.NOT_APPLIED));
-        cluster.reset();
     }
 }

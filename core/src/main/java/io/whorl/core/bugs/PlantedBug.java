@@ -257,4 +257,16 @@ public enum PlantedBug {
     MIRROR_FOLLOWS_NAMESAKE,
     /** A mirror does not compare the keys whose changes its stream has missed. */
     MIRROR_SKIPS_COMPARISON,
+    /** A client may connect to a node that has no cluster yet, and stays connected when that node bootstraps another. */
+    CLIENT_ADMITTED_BEFORE_BOOTSTRAP,
+    /** A node finds a client's bucket by its number alone, which a cluster that was started from older copies reuses. */
+    BUCKET_FINGERPRINT_IGNORED,
+    /** A node that starts without data replaces the member at its address, although that member has a last replica. */
+    LAST_COPY_REPLACED,
+    /** A strict read fails at once while replicas are catching up after a power loss. */
+    CATCH_UP_NOT_AWAITED,
+    /** A client sends a write to another member after it has lost the connection on which it sent the write. */
+    WRITE_REPEATED_AFTER_DISCONNECT,
+    /** A client reports a write as not applied after it has lost the connection on which it sent the write. */
+    DISCONNECT_MEANS_NOT_APPLIED,
 }

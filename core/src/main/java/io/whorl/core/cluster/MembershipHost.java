@@ -190,6 +190,11 @@ public final class MembershipHost implements MembershipContext {
     }
 
     @Override
+    public PlantedBugs bugs() {
+        return bugs;
+    }
+
+    @Override
     public boolean send(NodeId to, ClusterMessage message) {
         if (context.hasEnded()) {
             return false;

@@ -1,5 +1,7 @@
 package io.whorl.core.membership;
 
+import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.ClusterMessage;
 import io.whorl.core.message.ClusterMessage.DiscoverCluster;
@@ -114,6 +116,10 @@ final class JoinHandler {
 
     /** Rejects or defers a node that may not replace the member at its address, and returns true in that case. */
     private boolean objects(NodeId from, DiscoverCluster request, NodeId member) {
+        PlantedBugs bugs = context.bugs();
+        if (bugs.has(PlantedBug.LAST_COPY_REPLACED)) {
+            return false;
+        }
         Optional<LastCopyCheck.Objection> objection =
                 LastCopyCheck.objection(currentState.known(), member, request.persistent(), context);
         if (objection.isEmpty()) {

@@ -1,5 +1,6 @@
 package io.whorl.core.membership;
 
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.ClusterMessage;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.Member;
@@ -18,6 +19,11 @@ public interface MembershipContext {
 
     /** Returns the lane on which membership runs. */
     Lane lane();
+
+    /** Returns the planted bugs: none in production. */
+    default PlantedBugs bugs() {
+        return PlantedBugs.NONE;
+    }
 
     /** Returns the lane's monotonic time in nanoseconds. */
     default long now() {

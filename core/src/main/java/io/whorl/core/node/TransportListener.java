@@ -111,7 +111,7 @@ final class TransportListener implements Transport.Sink {
 
     @Override
     public Optional<HandshakeRejection> checkClient(Hello client, Optional<List<String>> names) {
-        return ClientAdmission.check(client, hello())
+        return ClientAdmission.check(client, hello(), context.bugs())
                 .or(() -> context.listener()
                         .clientRejection(names)
                         .map(text -> new HandshakeRejection(HandshakeRejectionType.MISCONFIGURED, text)));

@@ -1,5 +1,6 @@
 package io.whorl.internal.client;
 
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.handshake.ClientAdmission;
 import io.whorl.core.message.handshake.HandshakeRejection;
 import io.whorl.core.message.handshake.HandshakeRejection.HandshakeRejectionType;
@@ -24,17 +25,19 @@ final class ClusterBinding {
     private final NodeId client;
     private final long incarnation;
     private final LongSupplier clock;
+    private final PlantedBugs bugs;
     private Optional<ClusterId> cluster = Optional.empty();
     /** The first rejection by another cluster since a member last connected or disconnected. */
     private Optional<Sighting> otherCluster = Optional.empty();
 
     private record Sighting(String reason, long nanoTime) {}
 
-    ClusterBinding(String clusterName, NodeId client, long incarnation, LongSupplier clock) {
+    ClusterBinding(String clusterName, NodeId client, long incarnation, LongSupplier clock, PlantedBugs bugs) {
         this.clusterName = clusterName;
         this.client = client;
         this.incarnation = incarnation;
         this.clock = clock;
+        this.bugs = bugs;
     }
 
     synchronized Hello hello() {
@@ -43,7 +46,7 @@ final class ClusterBinding {
 
     /** Returns the reason to reject a node. If there is none, the client is bound to that node's cluster. */
     synchronized Optional<HandshakeRejection> admit(Hello node) {
-        Optional<HandshakeRejection> rejection = ClientAdmission.check(hello(), node);
+        Optional<HandshakeRejection> rejection = ClientAdmission.check(hello(), node, bugs);
         if (rejection.isEmpty()) {
             cluster = node.cluster();
         }

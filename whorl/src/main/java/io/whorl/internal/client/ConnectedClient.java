@@ -77,12 +77,14 @@ public final class ConnectedClient implements WhorlClient, OnPlatform {
         this.transport = environment.transport(threads.named(NodeThreads.NETWORK));
         this.lanes = environment.lanes(
                 threads.named("timer"), thrown -> LOG.error("a task of this client threw an exception", thrown));
+        PlantedBugs bugs = PlantedBugs.of(config.find(NodeOptions.PLANTED_BUG));
         this.connections = new MemberConnections(
                 config.get(NodeOptions.CLUSTER_NAME),
                 config.get(NodeOptions.CONTACT_POINTS),
                 transport,
                 lanes.cluster(),
-                environment.random());
+                environment.random(),
+                bugs);
         this.callbacks = new CallbackExecutor(
                 platform,
                 config.find(HostOptions.CALLBACK_EXECUTOR),
@@ -92,7 +94,7 @@ public final class ConnectedClient implements WhorlClient, OnPlatform {
                 lanes::afterTask);
         this.requests = new RequestDispatcher(
                 platform,
-                PlantedBugs.of(config.find(NodeOptions.PLANTED_BUG)),
+                bugs,
                 new RemoteGateway(connections, lanes.cluster(), config.get(NodeOptions.SKIPPED_TIME)),
                 lanes,
                 callbacks,

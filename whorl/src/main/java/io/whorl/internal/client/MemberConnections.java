@@ -1,5 +1,6 @@
 package io.whorl.internal.client;
 
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.ClientMessage;
 import io.whorl.core.message.Envelope;
@@ -49,6 +50,7 @@ public final class MemberConnections implements Transport.Sink {
     private final AtomicLong nextDiscovery;
     private final Transport transport;
     private final Lane timer;
+    private final PlantedBugs bugs;
     private final NodeId id;
     private final ClusterBinding binding;
     private final CallFormat format = new CallFormat(this::resolveRetirements);
@@ -66,13 +68,19 @@ public final class MemberConnections implements Transport.Sink {
     private volatile Runnable progressListener = () -> {};
 
     MemberConnections(
-            String clusterName, List<Address> contactPoints, Transport transport, Lane timer, RandomSource random) {
+            String clusterName,
+            List<Address> contactPoints,
+            Transport transport,
+            Lane timer,
+            RandomSource random,
+            PlantedBugs bugs) {
         this.contactPoints = contactPoints;
         this.nextDiscovery = new AtomicLong(timer.nanoTime());
         this.transport = transport;
         this.timer = timer;
+        this.bugs = bugs;
         this.id = new NodeId(random.nextIdentity());
-        this.binding = new ClusterBinding(clusterName, id, random.nextIdentity(), timer::nanoTime);
+        this.binding = new ClusterBinding(clusterName, id, random.nextIdentity(), timer::nanoTime, bugs);
     }
 
     NodeId id() {
@@ -307,6 +315,10 @@ public final class MemberConnections implements Transport.Sink {
 
     Lane timer() {
         return timer;
+    }
+
+    PlantedBugs bugs() {
+        return bugs;
     }
 
     CallFormat format() {

@@ -1,6 +1,8 @@
 package io.whorl.internal.client;
 
 import io.whorl.api.Outcome;
+import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.ClientMessage;
 import io.whorl.core.message.Failure;
@@ -173,13 +175,11 @@ final class OutgoingCall<R> {
     /** Handles the loss of the connection to a member. */
     void onDisconnect(NodeId member) {
         boolean retries;
-        boolean idempotent;
         synchronized (this) {
             if (!member.equals(target)) {
                 return;
             }
             target = null;
-            idempotent = call.isIdempotent();
             retries = prepareRetry();
         }
         if (retries) {
@@ -187,9 +187,17 @@ final class OutgoingCall<R> {
         } else {
             fail(
                     FailureType.NODE_CLOSED,
-                    idempotent ? Outcome.NOT_APPLIED : Outcome.UNKNOWN,
+                    outcomeAfterDisconnect(),
                     "the connection with node " + member + " was lost before it responded");
         }
+    }
+
+    private Outcome outcomeAfterDisconnect() {
+        PlantedBugs bugs = connections.bugs();
+        if (bugs.has(PlantedBug.DISCONNECT_MEANS_NOT_APPLIED)) {
+            return Outcome.NOT_APPLIED;
+        }
+        return currentCall().isIdempotent() ? Outcome.NOT_APPLIED : Outcome.UNKNOWN;
     }
 
     /**
@@ -215,9 +223,13 @@ final class OutgoingCall<R> {
      * false if no retry is safe.
      */
     private boolean prepareRetry() {
+        PlantedBugs bugs = connections.bugs();
+        if (bugs.has(PlantedBug.WRITE_REPEATED_AFTER_DISCONNECT)) {
+            return !pinned;
+        }
         Optional<ClientCall<R>> retry = pinned ? Optional.empty() : call.retryCall();
         retry.ifPresent(repeated -> {
-            mayBeApplied |= !call.isIdempotent();
+            mayBeApplied |= !call.isReadOnly();
             call = repeated;
             body = connections.format().encode(repeated);
         });
@@ -271,14 +283,17 @@ final class OutgoingCall<R> {
 
     /** Turns "not applied" into an unknown outcome if an earlier member may have executed the call. */
     private synchronized Failure adjustOutcome(Failure failure) {
-        return mayBeApplied && failure.outcome() == Outcome.NOT_APPLIED
-                ? new Failure(
-                        FailureType.TIMED_OUT,
-                        Outcome.UNKNOWN,
-                        0,
-                        1,
-                        "the connection with the first node was lost, and the retry failed: " + failure.detail())
-                : failure;
+        // The retry of an idempotent call finds no mismatch if the earlier attempt was applied.
+        boolean excludesBoth = call.isIdempotent() && failure.kind() == FailureType.BUCKET_MISMATCH;
+        if (!mayBeApplied || failure.outcome() != Outcome.NOT_APPLIED || excludesBoth) {
+            return failure;
+        }
+        return new Failure(
+                call.isIdempotent() ? FailureType.NODE_CLOSED : FailureType.TIMED_OUT,
+                Outcome.UNKNOWN,
+                0,
+                1,
+                "the connection with the first node was lost, and the retry failed: " + failure.detail());
     }
 
     private boolean tryNextMember(NodeId from, Failure failure) {

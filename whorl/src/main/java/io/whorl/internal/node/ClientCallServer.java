@@ -4,6 +4,8 @@ import io.whorl.Whorl;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Outcome;
 import io.whorl.api.WhorlException;
+import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.ClientMessage;
 import io.whorl.core.message.Envelope;
@@ -139,9 +141,7 @@ final class ClientCallServer {
         } else if (call.bucket() != 0 && bucket.isEmpty()) {
             incoming.onFailure(
                     notApplied(FailureType.BUCKET_MISMATCH, "the bucket was dropped; open it again by its name"));
-        } else if (incoming.fingerprint != 0
-                && bucket.isPresent()
-                && bucket.get().fingerprint() != incoming.fingerprint) {
+        } else if (bucket.isPresent() && isOtherBucket(bucket.get(), incoming.fingerprint)) {
             incoming.onFailure(notApplied(FailureType.BUCKET_MISMATCH, ROLLED_BACK));
         } else if (incoming.authorize(bucket.map(BucketDefinition::name))) {
             if (call.newestTimestamp() != 0) {
@@ -181,6 +181,15 @@ final class ClientCallServer {
         } catch (IllegalArgumentException | NullPointerException e) {
             callback.onFailure(FailureTranslator.of(e));
         }
+    }
+
+    /** @param fingerprint that of the bucket which the client means; 0 if the client is too old to send one */
+    private boolean isOtherBucket(BucketDefinition bucket, long fingerprint) {
+        PlantedBugs bugs = requests.bugs();
+        if (bugs.has(PlantedBug.BUCKET_FINGERPRINT_IGNORED)) {
+            return false;
+        }
+        return fingerprint != 0 && bucket.fingerprint() != fingerprint;
     }
 
     private <R> void run(NodeCall<R> call, IncomingCall<R> incoming) {

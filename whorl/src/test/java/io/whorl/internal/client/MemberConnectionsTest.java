@@ -3,9 +3,9 @@ package io.whorl.internal.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.Outcome;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.message.Callback;
-import io.whorl.core.message.Envelope;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.FollowMessage.FollowQuery;
@@ -15,17 +15,13 @@ import io.whorl.core.message.handshake.Hello;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.ClusterId;
 import io.whorl.core.ring.NodeId;
-import io.whorl.core.spi.Lane;
-import io.whorl.core.spi.Transport;
 import io.whorl.internal.call.DataCall.FollowCall;
 import io.whorl.internal.call.DataCall.StateCall;
 import io.whorl.internal.host.SystemRandom;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.PriorityQueue;
 import org.junit.jupiter.api.Test;
 
 /** Tests how long calls wait for a connection, and to which cluster a client connects. */
@@ -35,9 +31,9 @@ class MemberConnectionsTest {
     private static final Duration LONG_TIMEOUT = Duration.ofMinutes(1);
 
     private final ManualLane lane = new ManualLane();
-    private final DialingTransport transport = new DialingTransport();
+    private final RecordingTransport transport = new RecordingTransport();
     private final MemberConnections connections =
-            new MemberConnections("test", List.of(), transport, lane, SystemRandom.withSystemSeed());
+            new MemberConnections("test", List.of(), transport, lane, SystemRandom.withSystemSeed(), PlantedBugs.NONE);
     private final List<Failure> failures = new ArrayList<>();
 
     private void call(Duration timeout) {
@@ -188,93 +184,5 @@ class MemberConnectionsTest {
         lane.advance(Duration.ofSeconds(10));
 
         assertThat(failures).isEmpty();
-    }
-
-    /** Records the recipients of calls. The test decides whether a connection is being established. */
-    private static final class DialingTransport implements Transport {
-        private final List<NodeId> sent = new ArrayList<>();
-        private boolean connecting;
-
-        @Override
-        public boolean isConnecting(NodeId node) {
-            return connecting;
-        }
-
-        @Override
-        public SendResult send(NodeId to, Envelope envelope) {
-            sent.add(to);
-            return SendResult.SENT;
-        }
-
-        @Override
-        public void send(Address to, Envelope envelope) {}
-
-        @Override
-        public void start(Sink sink) {}
-
-        @Override
-        public Address address() {
-            throw new UnsupportedOperationException("a client does not listen");
-        }
-
-        @Override
-        public void addPeer(NodeId node, Address address) {}
-
-        @Override
-        public void removePeer(NodeId node) {}
-
-        @Override
-        public void close() {}
-    }
-
-    /** A lane whose time passes only when the test advances it. */
-    private static final class ManualLane implements Lane {
-        private record DueTask(long due, Runnable task) {}
-
-        private final PriorityQueue<DueTask> timers = new PriorityQueue<>(Comparator.comparingLong(DueTask::due));
-        private long now;
-
-        void advance(Duration time) {
-            long until = now + time.toNanos();
-            while (!timers.isEmpty() && timers.peek().due() <= until) {
-                DueTask next = timers.poll();
-                now = next.due();
-                next.task().run();
-            }
-            now = until;
-        }
-
-        @Override
-        public Timer schedule(long delayNanos, Runnable task) {
-            DueTask timer = new DueTask(now + delayNanos, task);
-            timers.add(timer);
-            return () -> timers.remove(timer);
-        }
-
-        @Override
-        public boolean offer(Runnable task) {
-            execute(task);
-            return true;
-        }
-
-        @Override
-        public void execute(Runnable task) {
-            schedule(0, task);
-        }
-
-        @Override
-        public boolean isCurrent() {
-            return true;
-        }
-
-        @Override
-        public long nanoTime() {
-            return now;
-        }
-
-        @Override
-        public long wallMillis() {
-            return Duration.ofNanos(now).toMillis();
-        }
     }
 }

@@ -1,5 +1,7 @@
 package io.whorl.core.coordinate.read;
 
+import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.ring.NodeId;
@@ -20,6 +22,10 @@ final class CatchUpForecast {
      * @param delayNanos the delay before the next attempt
      */
     static boolean isWorthWaiting(ShardContext shard, RequestParameters params, NodeId behind, long delayNanos) {
+        PlantedBugs bugs = shard.bugs();
+        if (bugs.has(PlantedBug.CATCH_UP_NOT_AWAITED)) {
+            return false;
+        }
         ReplicaSlots slots = params.slots(shard);
         long expectedPeers = slots.readers().stream()
                 .filter(node -> !node.equals(behind) && shard.peers().isExpected(node))

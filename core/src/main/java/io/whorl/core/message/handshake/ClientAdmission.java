@@ -1,5 +1,7 @@
 package io.whorl.core.message.handshake;
 
+import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.handshake.HandshakeRejection.HandshakeRejectionType;
 import java.util.Optional;
 
@@ -14,7 +16,7 @@ public final class ClientAdmission {
     private ClientAdmission() {}
 
     /** Returns the reason why the client must not use the node, or empty if it may. */
-    public static Optional<HandshakeRejection> check(Hello client, Hello node) {
+    public static Optional<HandshakeRejection> check(Hello client, Hello node, PlantedBugs bugs) {
         String peer = "node " + node.node() + " at " + node.address();
         if (client.cluster().isPresent()
                 && node.cluster().isPresent()
@@ -34,6 +36,9 @@ public final class ClientAdmission {
                     "a client belongs to the cluster named '" + client.clusterName() + "', but " + peer
                             + " belongs to '" + node.clusterName()
                             + "': give both the same clusterName, or correct the contact points");
+        }
+        if (bugs.has(PlantedBug.CLIENT_ADMITTED_BEFORE_BOOTSTRAP)) {
+            return Optional.empty();
         }
         if (node.cluster().isEmpty()) {
             return reject(

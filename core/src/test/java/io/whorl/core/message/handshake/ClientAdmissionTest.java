@@ -2,6 +2,7 @@ package io.whorl.core.message.handshake;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.handshake.HandshakeRejection.HandshakeRejectionType;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.ClusterId;
@@ -24,22 +25,26 @@ class ClientAdmissionTest {
     }
 
     private static void assertRejected(Hello client, Hello node, HandshakeRejectionType kind, String... reason) {
-        HandshakeRejection rejection = ClientAdmission.check(client, node).orElseThrow();
+        HandshakeRejection rejection =
+                ClientAdmission.check(client, node, PlantedBugs.NONE).orElseThrow();
         assertThat(rejection.kind()).isEqualTo(kind);
         assertThat(rejection.reason()).contains(reason);
     }
 
     @Test
     void admits_a_client_of_the_same_cluster_or_of_none() {
-        assertThat(ClientAdmission.check(client(OLD), node("shop", OLD))).isEmpty();
-        assertThat(ClientAdmission.check(client(NONE), node("shop", OLD))).isEmpty();
+        assertThat(ClientAdmission.check(client(OLD), node("shop", OLD), PlantedBugs.NONE))
+                .isEmpty();
+        assertThat(ClientAdmission.check(client(NONE), node("shop", OLD), PlantedBugs.NONE))
+                .isEmpty();
     }
 
     @Test
     void admits_a_client_however_often_its_cluster_has_been_recovered() {
         Hello recoveredTwice = new Hello("shop", OLD, new NodeId(1), 10, 1, ADDRESS, 88, Optional.of(77L));
 
-        assertThat(ClientAdmission.check(client(OLD), recoveredTwice)).isEmpty();
+        assertThat(ClientAdmission.check(client(OLD), recoveredTwice, PlantedBugs.NONE))
+                .isEmpty();
     }
 
     @Test

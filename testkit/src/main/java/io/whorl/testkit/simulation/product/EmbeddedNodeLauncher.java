@@ -65,9 +65,10 @@ final class EmbeddedNodeLauncher implements NodeLauncher {
                 .with(HostOptions.LANES, ports.lanes().size())
                 .with(HostOptions.LISTEN, options.get(NodeOptions.ADVERTISE)));
         SimulatedPlatform started = world.platformOf(process);
-        node = EmbeddedNode.open(config, new SimulatedNodeEnvironment(config, started, ports, listener));
+        node = EmbeddedNode.create(config, new SimulatedNodeEnvironment(config, started, ports, listener));
         platform = started;
         onCreated.accept(node.protocol());
+        node.protocol().start();
         startListeners.forEach(Runnable::run);
     }
 

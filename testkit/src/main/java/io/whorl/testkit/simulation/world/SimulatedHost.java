@@ -59,6 +59,7 @@ public final class SimulatedHost {
     private boolean dead;
     private boolean inService;
     private boolean mayLeave;
+    private boolean mayBeRejected;
     private boolean unused = true;
     /** The earlier image that temporarily replaces the disk, or null if the disk itself is in use. */
     private SimulatedDiskImage rollbackImage;
@@ -206,6 +207,11 @@ public final class SimulatedHost {
         return mayLeave;
     }
 
+    /** Sets whether the cluster may reject this host's node. The host is then down, which is not a violation. */
+    public void permitRejection(boolean permitted) {
+        mayBeRejected = permitted;
+    }
+
     /** Takes the host out of service after its node's membership has ended. */
     public void takeOutOfService() {
         inService = false;
@@ -346,7 +352,7 @@ public final class SimulatedHost {
 
     /** Receives the node's lifecycle events. Events from a process that has ended do not change the host's state. */
     private final class HostNodeListener implements NodeListener {
-        private final Set<String> quarantinedReplicas = new TreeSet<>();
+        private final EventProbes eventProbes = new EventProbes(kernel.probes());
         private final SimulatedProcess ownProcess;
 
         HostNodeListener(SimulatedProcess ownProcess) {
@@ -360,7 +366,7 @@ public final class SimulatedHost {
 
         @Override
         public void onStartFailed(String reason) {
-            onStopped("failed to start: " + reason);
+            onStopped("failed to start: " + reason, mayBeRejected);
         }
 
         @Override
@@ -384,7 +390,7 @@ public final class SimulatedHost {
                 return;
             }
             if (!mayLeave) {
-                onStopped("unexpectedly lost its membership: " + reason);
+                onStopped("unexpectedly lost its membership: " + reason, mayBeRejected);
                 return;
             }
             stopping = true;
@@ -397,39 +403,30 @@ public final class SimulatedHost {
 
         @Override
         public void onEvent(NodeEvent event) {
-            ProbeCounters probes = kernel.probes();
-            probes.hitIf(Probe.MEMBER_SUSPECTED, event instanceof NodeEvent.MemberSuspected);
-            probes.hitIf(Probe.MEMBER_DIED, event instanceof NodeEvent.MemberDied);
-            probes.hitIf(Probe.MEMBER_RETURNED, event instanceof NodeEvent.MemberReturned);
+            eventProbes.onEvent(event);
             if (event instanceof NodeEvent.MemberDied || event instanceof NodeEvent.MemberReturned) {
                 onReachabilityChanged();
             }
             if (event instanceof NodeEvent.DataLost dataLost) {
                 bucketsWithDataLoss.add(dataLost.loss().bucket());
             }
-            if (event instanceof NodeEvent.ReplicaInDoubt quarantined) {
-                probes.hit(Probe.REPLICA_QUARANTINED);
-                quarantinedReplicas.add(quarantined.bucket() + "/" + quarantined.partition());
-            } else if (event instanceof NodeEvent.ReplicaCaughtUp caughtUp) {
-                probes.hitIf(
-                        Probe.QUARANTINE_REPAIRED,
-                        quarantinedReplicas.remove(caughtUp.bucket() + "/" + caughtUp.partition()));
-            }
         }
 
         @Override
         public void onFatalError(String reason, Throwable cause) {
             StackTraceElement[] trace = cause.getStackTrace();
-            onStopped("stopped itself: " + reason + " (" + cause.getClass().getSimpleName()
-                    + (trace.length == 0 ? "" : " at " + trace[0]) + ")");
+            onStopped(
+                    "stopped itself: " + reason + " (" + cause.getClass().getSimpleName()
+                            + (trace.length == 0 ? "" : " at " + trace[0]) + ")",
+                    false);
         }
 
-        private void onStopped(String description) {
+        private void onStopped(String description, boolean isPermitted) {
             if (ownProcess == process && ownProcess.isAlive()) {
                 stopping = true;
                 boolean isRejected = isRolledBack() && description.contains("it was set back");
                 boolean isExpected = ownProcess.hadDiskError() || isRejected;
-                if (!isExpected) {
+                if (!isExpected && !isPermitted) {
                     violations.add(Checker.NODE_STOPPED, SimulatedHost.this + " " + description);
                 }
                 // The node gets a moment to send its pending messages before its process ends.
@@ -513,9 +510,7 @@ public final class SimulatedHost {
     }
 
     private void endProcess() {
-        if (node != null) {
-            node.state().ifPresent(state -> observer.epochPublished(this, state.epoch()));
-        }
+        node.state().ifPresent(state -> observer.epochPublished(this, state.epoch()));
         process.end();
         node = null;
         transport = null;

@@ -1,0 +1,178 @@
+package io.whorl.internal.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.api.BucketOptions;
+import io.whorl.api.Outcome;
+import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.coordinate.CoordinatorOptions;
+import io.whorl.core.coordinate.ReadResult;
+import io.whorl.core.message.Callback;
+import io.whorl.core.message.ClientMessage.CallResponse;
+import io.whorl.core.message.Envelope;
+import io.whorl.core.message.Failure;
+import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.version.DotSet;
+import io.whorl.internal.call.ClientCall;
+import io.whorl.internal.call.DataCall.CreateBucketCall;
+import io.whorl.internal.call.DataCall.ReadCall;
+import io.whorl.internal.call.NodeCall.ChangeBucketCall;
+import io.whorl.internal.host.SystemRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests the failover of a client's calls on virtual time. The test plays both members. */
+class OutgoingCallTest {
+    private static final NodeId FIRST = new NodeId(1);
+    private static final NodeId SECOND = new NodeId(2);
+    private static final long INCARNATION = 1;
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final ReadCall READ = new ReadCall(1, new byte[] {1}, CoordinatorOptions.of(0, TIMEOUT.toNanos()));
+    private static final ChangeBucketCall CHANGE = new ChangeBucketCall("carts", BucketOptions.defaults());
+    private static final CreateBucketCall CREATE = new CreateBucketCall("carts", BucketOptions.defaults());
+
+    private final ManualLane lane = new ManualLane();
+    private final RecordingTransport transport = new RecordingTransport();
+    private final MemberConnections connections =
+            new MemberConnections("test", List.of(), transport, lane, SystemRandom.withSystemSeed(), PlantedBugs.NONE);
+    private final List<Object> results = new ArrayList<>();
+    private final List<Failure> failures = new ArrayList<>();
+
+    @BeforeEach
+    void connect() {
+        connections.onConnected(FIRST, INCARNATION);
+        connections.onConnected(SECOND, INCARNATION);
+    }
+
+    /** Starts a call that prefers the first member, and returns its request number. */
+    private <R> long start(ClientCall<R> call) {
+        connections.call(call, List.of(FIRST, SECOND), TIMEOUT.toNanos(), new Callback<>() {
+            @Override
+            public void onSuccess(R result) {
+                results.add(result);
+            }
+
+            @Override
+            public void onFailure(Failure failure) {
+                failures.add(failure);
+            }
+        });
+        return transport.calls.get(transport.calls.size() - 1).request();
+    }
+
+    private List<NodeId> recipients(long request) {
+        List<NodeId> recipients = new ArrayList<>();
+        for (int i = 0; i < transport.calls.size(); i++) {
+            if (transport.calls.get(i).request() == request) {
+                recipients.add(transport.sent.get(i));
+            }
+        }
+        return recipients;
+    }
+
+    private void respond(NodeId member, long request, byte[] body) {
+        connections.onReceived(member, INCARNATION, new Envelope(0, 0, new CallResponse(request, body)));
+    }
+
+    private void serveRead(NodeId member, long request) {
+        respond(member, request, connections.format().encodeResult(READ, new ReadResult(List.of(), DotSet.empty())));
+    }
+
+    private void reject(NodeId member, long request, FailureType kind) {
+        Failure rejection = new Failure(kind, Outcome.NOT_APPLIED, 0, 0, "rejected by " + member);
+        respond(member, request, connections.format().encodeFailure(rejection));
+    }
+
+    private void assertFailed(FailureType kind, Outcome outcome, String detail) {
+        assertThat(failures).singleElement().satisfies(failure -> {
+            assertThat(failure.kind()).isEqualTo(kind);
+            assertThat(failure.outcome()).isEqualTo(outcome);
+            assertThat(failure.detail()).contains(detail);
+        });
+    }
+
+    @Test
+    void a_change_whose_connection_is_lost_has_an_unknown_outcome() {
+        long request = start(CHANGE);
+
+        connections.onDisconnected(FIRST, INCARNATION);
+
+        assertFailed(FailureType.NODE_CLOSED, Outcome.UNKNOWN, "was lost before it responded");
+        assertThat(recipients(request)).containsExactly(FIRST);
+    }
+
+    @Test
+    void a_read_whose_connection_is_lost_is_retried_on_another_member() {
+        long request = start(READ);
+
+        connections.onDisconnected(FIRST, INCARNATION);
+        serveRead(SECOND, request);
+
+        assertThat(recipients(request)).containsExactly(FIRST, SECOND);
+        assertThat(results).hasSize(1);
+    }
+
+    @Test
+    void a_change_that_closing_members_reject_tries_each_once_and_is_not_applied() {
+        long request = start(CHANGE);
+
+        reject(FIRST, request, FailureType.NODE_CLOSED);
+        reject(SECOND, request, FailureType.NODE_CLOSED);
+
+        assertThat(recipients(request)).containsExactly(FIRST, SECOND);
+        assertFailed(FailureType.NODE_CLOSED, Outcome.NOT_APPLIED, "rejected by " + SECOND);
+    }
+
+    @Test
+    void a_creation_whose_retry_finds_no_quorum_may_have_been_applied() {
+        long request = start(CREATE);
+
+        connections.onDisconnected(FIRST, INCARNATION);
+        reject(SECOND, request, FailureType.QUORUM_UNAVAILABLE);
+
+        assertFailed(FailureType.NODE_CLOSED, Outcome.UNKNOWN, "the retry failed: rejected by " + SECOND);
+    }
+
+    @Test
+    void a_creation_whose_retry_finds_other_options_is_not_applied() {
+        long request = start(CREATE);
+
+        connections.onDisconnected(FIRST, INCARNATION);
+        reject(SECOND, request, FailureType.BUCKET_MISMATCH);
+
+        assertFailed(FailureType.BUCKET_MISMATCH, Outcome.NOT_APPLIED, "rejected by " + SECOND);
+    }
+
+    @Test
+    void an_unresponsive_member_is_avoided_until_it_responds_again() {
+        long read = start(READ);
+        long change = start(CHANGE);
+
+        lane.advance(Duration.ofMillis(750));
+        serveRead(SECOND, read);
+
+        assertThat(recipients(read)).containsExactly(FIRST, SECOND);
+        assertThat(recipients(change)).containsExactly(FIRST);
+        assertThat(recipients(start(CHANGE))).containsExactly(SECOND);
+
+        serveRead(FIRST, read);
+
+        assertThat(results).hasSize(1);
+        assertThat(recipients(start(CHANGE))).containsExactly(FIRST);
+    }
+
+    @Test
+    void a_call_that_no_member_answers_times_out_at_its_deadline() {
+        start(CHANGE);
+
+        lane.advance(TIMEOUT.minusNanos(1));
+        assertThat(failures).isEmpty();
+        lane.advance(Duration.ofNanos(1));
+
+        assertFailed(FailureType.TIMED_OUT, Outcome.UNKNOWN, "no member responded in time");
+    }
+}
