@@ -27,6 +27,7 @@
     <seeds>200</seeds>
     <seed/>
     <first/>
+    <scenario/>
     <minutes/>
     <faults/>
     <bug/>
@@ -262,7 +263,7 @@
               <inheritIo>true</inheritIo>
               <classpathScope>test</classpathScope>
               <!-- Logging is off, because the injected faults would fill the output with warnings. -->
-              <commandlineArgs>${whorl.jvm} ${whorl.jit.frugal} -Dorg.slf4j.simpleLogger.defaultLogLevel=off -Dfailed=${simulate.failed} -Dseed=${seed} -Dfirst=${first} -Dminutes=${minutes} -Dfaults=${faults} -Dbug=${bug} -classpath %classpath io.whorl.testkit.simulation.SimulationMain ${seeds}</commandlineArgs>
+              <commandlineArgs>${whorl.jvm} ${whorl.jit.frugal} -Dorg.slf4j.simpleLogger.defaultLogLevel=off -Dfailed=${simulate.failed} -Dseed=${seed} -Dfirst=${first} -Dscenario=${scenario} -Dminutes=${minutes} -Dfaults=${faults} -Dbug=${bug} -classpath %classpath io.whorl.testkit.simulation.SimulationMain ${seeds}</commandlineArgs>
             </configuration>
           </execution>
         </executions>
