@@ -1,5 +1,6 @@
 package io.whorl.convergence;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.AsyncBucket;
@@ -10,19 +11,15 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests that deleted keys leave nothing in RocksDB once every replica has seen the deletes. The system property
  * {@code whorl.test.mebibytes} sets how much data is written first; the default is 20 MiB.
  */
-@Timeout(value = 30, unit = TimeUnit.MINUTES)
 @Tag("slow")
 class DeletedBytesTest {
     private static final int PARTITIONS = 16;
@@ -81,16 +78,14 @@ class DeletedBytesTest {
             deletes.submit(() -> bucket.delete(key));
         }
         deletes.awaitAll();
-        Awaitility.await("all replicas have seen all deletes")
-                .atMost(5, TimeUnit.MINUTES)
-                .until(() -> {
-                    boolean empty = true;
-                    for (int node = 0; node < cluster.size(); node++) {
-                        empty &= cluster.replicas(node).stream()
-                                .allMatch(replica -> replica.records().isEmpty()
-                                        && replica.logged().isEmpty());
-                    }
-                    return empty;
-                });
+        await("all replicas have seen all deletes").until(() -> {
+            boolean empty = true;
+            for (int node = 0; node < cluster.size(); node++) {
+                empty &= cluster.replicas(node).stream()
+                        .allMatch(replica ->
+                                replica.records().isEmpty() && replica.logged().isEmpty());
+            }
+            return empty;
+        });
     }
 }

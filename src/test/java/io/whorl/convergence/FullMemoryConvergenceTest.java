@@ -1,7 +1,7 @@
 package io.whorl.convergence;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
@@ -53,10 +53,8 @@ class FullMemoryConvergenceTest {
                     .isPositive();
 
             cluster.heal();
-            await().atMost(Duration.ofMinutes(2))
-                    .untilAsserted(() -> assertThat(onLastNode.scan().stream())
-                            .containsExactlyInAnyOrderElementsOf(
-                                    entries(1, ROUNDS).entrySet()));
+            await().untilAsserted(() -> assertThat(onLastNode.scan().stream())
+                    .containsExactlyInAnyOrderElementsOf(entries(1, ROUNDS).entrySet()));
         }
     }
 

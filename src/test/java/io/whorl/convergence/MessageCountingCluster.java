@@ -1,5 +1,7 @@
 package io.whorl.convergence;
 
+import static io.whorl.support.Waits.await;
+
 import io.whorl.ClusterMember;
 import io.whorl.Whorl;
 import io.whorl.core.config.Config;
@@ -30,12 +32,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 
 /**
  * An in-process cluster that counts the messages between its nodes. Any node can be stopped, and the last node can be
@@ -46,7 +46,6 @@ final class MessageCountingCluster implements AutoCloseable {
     private static final long MILLISECOND = 1_000_000L;
     private static final long MEMORY_BYTES = 16 << 20;
     private static final int QUIET_POLLS = 8;
-    private static final int TIMEOUT_MINUTES = 5;
 
     private final InProcessNetwork network = new InProcessNetwork();
     private final ReplicaTrafficCounter traffic = new ReplicaTrafficCounter();
@@ -137,19 +136,15 @@ final class MessageCountingCluster implements AutoCloseable {
 
     /** Waits until each of the first {@code first} nodes reaches {@code count} members, including itself. */
     void awaitReachable(int first, int count) {
-        Awaitility.await()
-                .atMost(TIMEOUT_MINUTES, TimeUnit.MINUTES)
-                .until(() -> Stream.of(nodes)
-                        .limit(first)
-                        .allMatch(node -> node.members().stream()
-                                        .filter(ClusterMember::reachable)
-                                        .count()
-                                == count));
+        await().until(() -> Stream.of(nodes)
+                .limit(first)
+                .allMatch(node ->
+                        node.members().stream().filter(ClusterMember::reachable).count() == count));
     }
 
     /** Waits until replica traffic has stopped and all replicas of each partition have the same contents. */
     void awaitConverged() {
-        Awaitility.await().atMost(TIMEOUT_MINUTES, TimeUnit.MINUTES).until(() -> {
+        await().until(() -> {
             awaitQuiet();
             Map<ReplicaId, Long> digests = new TreeMap<>();
             boolean same = true;
@@ -166,7 +161,7 @@ final class MessageCountingCluster implements AutoCloseable {
 
     private void awaitQuiet() {
         long[] seen = {-1, 0};
-        Awaitility.await().atMost(TIMEOUT_MINUTES, TimeUnit.MINUTES).until(() -> {
+        await().until(() -> {
             long now = traffic.total().messages();
             seen[1] = now == seen[0] ? seen[1] + 1 : 0;
             seen[0] = now;

@@ -7,18 +7,15 @@ import io.whorl.api.Codec;
 import io.whorl.convergence.ReplicaTrafficCounter.TrafficCount;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Tests that the traffic with which a replica catches up is proportional to the number of writes that it missed. The
  * system properties {@code whorl.test.keys} and {@code whorl.test.missed} set the numbers of keys and missed writes.
  * The measurements are in docs/performance.md.
  */
-@Timeout(value = 30, unit = TimeUnit.MINUTES)
 @Tag("slow")
 class MissedWritesTest {
     private static final int KEYS = Integer.getInteger("whorl.test.keys", 100_000);

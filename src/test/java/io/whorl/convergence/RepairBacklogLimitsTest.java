@@ -1,5 +1,6 @@
 package io.whorl.convergence;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.AsyncBucket;
@@ -11,19 +12,15 @@ import io.whorl.core.meter.Counter;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests that the hints and dot logs kept for a node that is down stay within their limits, also across restarts on
  * RocksDB, and that the node still receives every write when it returns.
  */
-@Timeout(value = 20, unit = TimeUnit.MINUTES)
 @Tag("slow")
 class RepairBacklogLimitsTest {
     private static final int NODES = 4;
@@ -70,8 +67,7 @@ class RepairBacklogLimitsTest {
             cluster.start(DOWN_NODE);
             cluster.awaitReachable(NODES, NODES);
             cluster.awaitConverged();
-            Awaitility.await("all hints are handed over")
-                    .atMost(2, TimeUnit.MINUTES)
+            await("all hints are handed over")
                     .until(() -> IntStream.range(0, NODES)
                             .allMatch(node -> cluster.protocol(node)
                                             .monitor()
@@ -106,8 +102,7 @@ class RepairBacklogLimitsTest {
     }
 
     private static void awaitShortLogs(MessageCountingCluster cluster) {
-        Awaitility.await("dot logs within their limit")
-                .atMost(2, TimeUnit.MINUTES)
+        await("dot logs within their limit")
                 .until(() -> IntStream.range(0, DOWN_NODE)
                         .allMatch(node -> cluster.replicas(node).stream()
                                 .allMatch(replica -> replica.logged().size() <= MAX_DOT_LOG_ENTRIES)));

@@ -1,7 +1,7 @@
 package io.whorl.docs;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.Whorl;
 import io.whorl.api.Bucket;
@@ -30,7 +30,6 @@ import org.junit.jupiter.api.Test;
 
 /** The examples in docs/using/changes.md. */
 class ChangeExamplesTest {
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final TestCluster cluster = TestCluster.builder(3).partitions(16).start();
     private final Map<String, String> searchIndex = new ConcurrentHashMap<>();
@@ -99,9 +98,9 @@ class ChangeExamplesTest {
 
         Subscription subscription = products.changes().fromBeginning().subscribe(event -> index(products, event));
 
-        await().atMost(TIMEOUT).until(() -> searchIndex.equals(Map.of("book", "A book")));
+        await().until(() -> searchIndex.equals(Map.of("book", "A book")));
         products.delete("book");
-        await().atMost(TIMEOUT).until(searchIndex::isEmpty);
+        await().until(searchIndex::isEmpty);
         subscription.close();
     }
 
@@ -141,14 +140,13 @@ class ChangeExamplesTest {
             consumeIfFree(cluster.node(1), products(cluster.node(1)), part);
         }
         Bucket<String, String> tokens = node.bucket("tokens", Codec.utf8(), Codec.utf8());
-        await().atMost(TIMEOUT)
-                .until(() -> searchIndex.size() == 2 && tokens.scan().stream().count() == 4);
+        await().until(() -> searchIndex.size() == 2 && tokens.scan().stream().count() == 4);
 
         cluster.stop(1);
         products.delete("pen");
         products.put("lamp", "A lamp");
 
-        await().atMost(TIMEOUT).until(() -> {
+        await().until(() -> {
             for (int part = 0; part < 4; part++) {
                 consumeIfFree(node, products, part);
             }

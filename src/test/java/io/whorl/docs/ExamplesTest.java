@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.Whorl;
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
+import io.whorl.support.Waits;
 import io.whorl.testkit.TestCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
@@ -143,7 +143,7 @@ class ExamplesTest {
         OperatingExamples.awaitNext(node);
         assertThat(printed(() -> OperatingExamples.plan(node))).isNotBlank();
         assertThat(printed(() -> OperatingExamples.shrink(node))).isNotBlank();
-        assertThat(node.stopped().toCompletableFuture()).succeedsWithin(Duration.ofSeconds(30));
+        assertThat(node.stopped().toCompletableFuture()).succeedsWithin(Waits.LIMIT);
     }
 
     @Test

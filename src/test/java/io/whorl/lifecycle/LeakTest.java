@@ -1,7 +1,7 @@
 package io.whorl.lifecycle;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
@@ -60,26 +60,22 @@ class LeakTest {
             addresses.addAll(startUseAndClose(builder));
         }
         // The JVM's own threads and Netty's global thread start and stop on their own.
-        await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThat(ResourceFootprint.threadNames())
-                        .allSatisfy((name, count) -> assertThat(count)
-                                .as("threads named %s", name)
-                                .isLessThanOrEqualTo(before.threads().getOrDefault(name, 0L))));
-        await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThat(ResourceFootprint.openFiles())
-                        .allSatisfy((file, count) -> assertThat(count)
-                                .as("descriptors of %s", file)
-                                .isLessThanOrEqualTo(before.files().getOrDefault(file, 0L))));
+        await().untilAsserted(() -> assertThat(ResourceFootprint.threadNames())
+                .allSatisfy((name, count) -> assertThat(count)
+                        .as("threads named %s", name)
+                        .isLessThanOrEqualTo(before.threads().getOrDefault(name, 0L))));
+        await().untilAsserted(() -> assertThat(ResourceFootprint.openFiles())
+                .allSatisfy((file, count) -> assertThat(count)
+                        .as("descriptors of %s", file)
+                        .isLessThanOrEqualTo(before.files().getOrDefault(file, 0L))));
         // On a busy machine, the JVM frees collected direct buffers with a delay.
-        await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThat(ResourceFootprint.measure().directBytes())
-                        .isLessThanOrEqualTo(before.directBytes() + MIB));
+        await().untilAsserted(() ->
+                assertThat(ResourceFootprint.measure().directBytes()).isLessThanOrEqualTo(before.directBytes() + MIB));
         ResourceFootprint after = ResourceFootprint.measure();
         // Other processes create and delete temporary files too, but only a leaked file stays.
         Set<String> created = new TreeSet<>(after.temporaryFiles());
         created.removeAll(before.temporaryFiles());
-        await().atMost(Duration.ofMinutes(5))
-                .untilAsserted(() -> assertThat(created).noneMatch(file -> Files.exists(Path.of(file))));
+        await().untilAsserted(() -> assertThat(created).noneMatch(file -> Files.exists(Path.of(file))));
         assertThat(after.nettyDirectBytes()).isLessThanOrEqualTo(halfWay.nettyDirectBytes() + 8 * MIB);
         assertThat(after.residentBytes() - halfWay.residentBytes())
                 .as(
@@ -89,7 +85,6 @@ class LeakTest {
         for (String address : addresses) {
             // Another process may have been given the port in the meantime, but only a leaked port stays bound.
             await().pollDelay(Duration.ZERO)
-                    .atMost(Duration.ofMinutes(5))
                     .ignoreException(BindException.class)
                     .untilAsserted(() -> assertFree(address));
         }

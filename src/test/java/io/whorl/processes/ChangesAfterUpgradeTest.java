@@ -1,5 +1,6 @@
 package io.whorl.processes;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -14,6 +15,7 @@ import io.whorl.api.KeyEvent;
 import io.whorl.api.Subscription;
 import io.whorl.api.View;
 import io.whorl.api.WhorlException;
+import io.whorl.support.Waits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -23,11 +25,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
-import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -35,7 +35,6 @@ import org.junit.jupiter.api.io.TempDir;
  * upgraded into this JVM, so that the calls are made both on a node and through a client.
  */
 @Tag("slow")
-@Timeout(600)
 class ChangesAfterUpgradeTest {
     private static final int KEYS = 50;
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -82,7 +81,7 @@ class ChangesAfterUpgradeTest {
                 .clusterName("processes")
                 .contactPoints(cluster.contactPoints().split(","))
                 .requestTimeout(Duration.ofSeconds(30))
-                .startTimeout(TIMEOUT);
+                .startTimeout(Waits.LIMIT);
     }
 
     private Whorl startFirstNode(ProcessCluster cluster) {
@@ -151,7 +150,7 @@ class ChangesAfterUpgradeTest {
             onceAvailable(() -> flags.put("released1", prefix));
             expected.put("released1", prefix);
 
-            view.awaitCurrent(TIMEOUT);
+            view.awaitCurrent(Waits.LIMIT);
             assertThat(new HashMap<>(view.asMap())).isEqualTo(expected);
             eventually().untilAsserted(() -> assertThat(changed).contains("released1", prefix + 1));
             eventually().untilAsserted(() -> assertThat(cached.get("released1")).contains(prefix));
@@ -166,11 +165,9 @@ class ChangesAfterUpgradeTest {
     }
 
     private static ConditionFactory eventually() {
-        return Awaitility.await()
-                .pollInSameThread()
+        return await().pollInSameThread()
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(100))
-                .atMost(TIMEOUT)
                 .ignoreExceptionsInstanceOf(WhorlException.class);
     }
 }

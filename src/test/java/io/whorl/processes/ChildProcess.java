@@ -1,5 +1,7 @@
 package io.whorl.processes;
 
+import static io.whorl.support.Waits.await;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -14,10 +16,8 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
-import org.awaitility.Awaitility;
 
 /**
  * The test's handle on a child process that speaks a line protocol such as {@link Conversation}. It tracks pending
@@ -108,10 +108,9 @@ final class ChildProcess {
     }
 
     /** Waits for an output line with the given prefix, and removes and returns it. */
-    String expect(String prefix, int seconds) {
+    String expect(String prefix) {
         Predicate<String> matches = line -> line.startsWith(prefix);
-        Awaitility.await("a line '" + prefix + "…'")
-                .atMost(seconds, TimeUnit.SECONDS)
+        await("a line '" + prefix + "…'")
                 .until(() -> exited || outputLines.stream().anyMatch(matches));
         String line = outputLines.stream()
                 .filter(matches)

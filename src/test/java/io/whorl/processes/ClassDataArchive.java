@@ -19,7 +19,6 @@ import java.util.spi.ToolProvider;
  * @param options the JVM options that use the archive; empty if this JVM did not create one
  */
 record ClassDataArchive(String classPath, List<String> options) {
-    private static final int START_TIMEOUT_SECONDS = 120;
 
     /** Created when the first process starts. */
     static final ClassDataArchive INSTANCE = create();
@@ -70,11 +69,11 @@ record ClassDataArchive(String classPath, List<String> options) {
                 address,
                 archive.resolveSibling("rehearsal").toString(),
                 address);
-        process.expect("ready", START_TIMEOUT_SECONDS);
+        process.expect("ready");
         process.request("put", "key", "value", "-").join();
         process.request("fetch", "key").join();
         process.send("digest");
-        process.expect("digest", START_TIMEOUT_SECONDS);
+        process.expect("digest");
         process.shutDown();
     }
 }

@@ -1,5 +1,6 @@
 package io.whorl.processes;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.transport.tls.TestAuthority;
@@ -7,12 +8,9 @@ import io.whorl.transport.tls.TestAuthority.CertificateRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests three processes that migrate from plaintext to TLS, and then to certificates of another CA, under load. */
@@ -25,7 +23,6 @@ class EncryptedProcessesTest {
     Path directory;
 
     @Test
-    @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void no_request_fails() throws Exception {
         TestAuthority old = new TestAuthority(directory, "old");
         TestAuthority next = new TestAuthority(directory, "next");
@@ -50,15 +47,14 @@ class EncryptedProcessesTest {
                     next.write("new.pem", renewed.key() + renewed.certificate() + both),
                     pem,
                     StandardCopyOption.ATOMIC_MOVE);
-            Awaitility.await("all nodes have loaded the new certificate")
-                    .atMost(2, TimeUnit.MINUTES)
+            await("all nodes have loaded the new certificate")
                     .until(() -> IntStream.range(0, NODES).allMatch(node -> cluster.certificateDays(node) > 30));
             // Node 0 trusts only the new CA, so the other nodes must present their new certificates without a restart.
             cluster.setTls(0, next.write("only.pem", renewed), false);
             load.restart(0);
 
             assertThat(load.stopAndGetFailures()).isEmpty();
-            cluster.awaitEqualReplicas(NODES, 120);
+            cluster.awaitEqualReplicas(NODES);
             assertThat(cluster.logLines()).noneMatch(line -> line.contains(" ERROR "));
         }
     }

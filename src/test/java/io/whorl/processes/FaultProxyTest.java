@@ -1,5 +1,6 @@
 package io.whorl.processes;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,7 +19,6 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -72,7 +72,7 @@ class FaultProxyTest {
             assertThat(receivedRequest.join()).isEqualTo(request);
             assertThat(receivedResponse.join()).isEqualTo(response);
         }
-        Awaitility.await().until(() -> proxy.connections() == 0);
+        await().until(() -> proxy.connections() == 0);
     }
 
     @Test
@@ -154,7 +154,7 @@ class FaultProxyTest {
             assertThatThrownBy(() -> ends.dialer().getInputStream().read()).isInstanceOf(IOException.class);
             assertThatThrownBy(() -> ends.accepted().getInputStream().read()).isInstanceOf(IOException.class);
         }
-        Awaitility.await().until(() -> proxy.connections() == 0);
+        await().until(() -> proxy.connections() == 0);
     }
 
     @Test

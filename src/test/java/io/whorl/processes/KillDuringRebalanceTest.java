@@ -1,8 +1,10 @@
 package io.whorl.processes;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.history.HistoryCheck;
+import io.whorl.support.Waits;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -12,10 +14,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToIntFunction;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,14 +37,11 @@ class KillDuringRebalanceTest {
     private static final int KEYS = Integer.getInteger("whorl.test.keys", 3_000);
     private static final int MAX_IN_FLIGHT = 200;
     private static final int PROGRESS_OPERATIONS = 40;
-    private static final int TIMEOUT_SECONDS = 1_800;
-    private static final int CONVERGENCE_TIMEOUT_SECONDS = 600;
 
     @TempDir
     Path directory;
 
     @Test
-    @Timeout(value = 60, unit = TimeUnit.MINUTES)
     void no_write_is_lost_when_a_target_a_source_or_a_voter_is_killed_during_moves() throws Exception {
         SplittableRandom random = new SplittableRandom(1);
         try (ProcessCluster cluster = new ProcessCluster(NODES, BOOTSTRAP_NODES, directory)) {
@@ -78,7 +75,7 @@ class KillDuringRebalanceTest {
                             .orElse(1));
 
             load.stop();
-            cluster.awaitEqualReplicas(REPLICAS, CONVERGENCE_TIMEOUT_SECONDS);
+            cluster.awaitEqualReplicas(REPLICAS);
             assertThat(HistoryCheck.violations(load.history(), LoadDriver.read(load.keys(), cluster)))
                     .isEmpty();
             runForAllKeys("fetch", cluster);
@@ -97,8 +94,7 @@ class KillDuringRebalanceTest {
             throws Exception {
         cluster.start(joiner);
         cluster.awaitServing(joiner);
-        Awaitility.await("slots that move to node " + joiner)
-                .atMost(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+        await("slots that move to node " + joiner)
                 .until(
                         () -> cluster.rebalanceView(0),
                         rebalance -> rebalance.members() > joiner
@@ -114,8 +110,7 @@ class KillDuringRebalanceTest {
         cluster.start(victim);
         cluster.awaitServing(victim);
         load.awaitProgress(PROGRESS_OPERATIONS);
-        Awaitility.await("the end of rebalancing after the join of node " + joiner)
-                .atMost(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+        await("the end of rebalancing after the join of node " + joiner)
                 .until(() -> cluster.rebalanceView(0), now -> now.members() == joiner + 1 && now.stable());
     }
 
@@ -137,7 +132,7 @@ class KillDuringRebalanceTest {
             }
             Asked first = inFlight.remove();
             List<String> words = List.of(first.answer()
-                    .get(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                    .get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)
                     .orElse("UNKNOWN killed")
                     .split(" "));
             if (!words.get(0).equals("ok")) {

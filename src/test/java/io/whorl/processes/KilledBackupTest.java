@@ -23,17 +23,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Kills backup and restore processes with SIGKILL. The next process must resume the work, and an incomplete backup must
  * be rejected.
  */
-@Timeout(600)
 @Tag("slow")
 class KilledBackupTest {
-    private static final int TIMEOUT_SECONDS = 120;
     private static final int PARTITIONS = 8;
     /** Each of the two buckets has one part per partition. */
     private static final int PARTS = 2 * PARTITIONS;
@@ -62,7 +59,7 @@ class KilledBackupTest {
     /** Lets the process complete some parts, and kills it while it continues. */
     private static void killAfter(int parts, ChildProcess process) throws InterruptedException {
         for (int i = 0; i < parts; i++) {
-            process.expect("part", TIMEOUT_SECONDS);
+            process.expect("part");
             process.send("continue");
         }
         process.kill();
@@ -70,10 +67,10 @@ class KilledBackupTest {
 
     private static String runToCompletion(ChildProcess process, int parts) throws Exception {
         for (int i = 0; i < parts; i++) {
-            process.expect("part", TIMEOUT_SECONDS);
+            process.expect("part");
             process.send("continue");
         }
-        String summary = process.expect("whole", TIMEOUT_SECONDS);
+        String summary = process.expect("whole");
         process.shutDown();
         return summary;
     }

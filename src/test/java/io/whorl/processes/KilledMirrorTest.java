@@ -1,5 +1,6 @@
 package io.whorl.processes;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.Whorl;
@@ -12,19 +13,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Kills a mirror's process with SIGKILL while it writes. The next process must make the spare equal to the source. */
-@Timeout(600)
 @Tag("slow")
 class KilledMirrorTest {
-    private static final int TIMEOUT_SECONDS = 180;
     private static final int KEYS = 1_000;
     private static final int COUNTERS = 20;
 
@@ -56,7 +52,7 @@ class KilledMirrorTest {
 
     private static void awaitCurrent(ChildProcess mirror) {
         mirror.send("await");
-        mirror.expect("current", TIMEOUT_SECONDS);
+        mirror.expect("current");
     }
 
     private void change(Whorl source, int times) {
@@ -88,7 +84,7 @@ class KilledMirrorTest {
             ChildProcess first = start(source, spare);
             try {
                 awaitCurrent(first);
-                Awaitility.await().atMost(TIMEOUT_SECONDS, TimeUnit.SECONDS).until(() -> hasSavedToken(spare));
+                await().until(() -> hasSavedToken(spare));
                 change(source, 200);
             } finally {
                 first.kill();

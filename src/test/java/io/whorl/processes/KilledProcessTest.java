@@ -9,10 +9,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,14 +34,12 @@ class KilledProcessTest {
     private static final int KILL_ALL_CYCLE = 6;
 
     private static final int CYCLES_PER_REPORT = 20;
-    private static final int CONVERGENCE_TIMEOUT_SECONDS = 180;
     private static final int PROGRESS_OPERATIONS = 40;
 
     @TempDir
     Path directory;
 
     @Test
-    @Timeout(value = 60, unit = TimeUnit.MINUTES)
     void no_acknowledged_write_is_lost_when_processes_are_killed_paused_and_partitioned() throws Exception {
         SplittableRandom random = new SplittableRandom(SEED);
         long start = System.nanoTime();
@@ -66,7 +62,7 @@ class KilledProcessTest {
             }
             load.awaitProgress(PROGRESS_OPERATIONS);
             load.stop();
-            cluster.awaitEqualReplicas(REPLICAS, CONVERGENCE_TIMEOUT_SECONDS);
+            cluster.awaitEqualReplicas(REPLICAS);
             List<HistoryEntry> history = load.history();
             assertThat(HistoryCheck.violations(history, LoadDriver.read(load.keys(), cluster)))
                     .as("with -Dwhorl.test.seed=%d", SEED)

@@ -1,7 +1,10 @@
 package io.whorl.processes;
 
+import static io.whorl.support.Waits.await;
+
 import io.whorl.history.HistoryEntry;
 import io.whorl.history.HistoryEntry.Outcome;
+import io.whorl.support.Waits;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -20,11 +23,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
-import org.awaitility.Awaitility;
 
 /** Runs clients on test threads against a cluster of processes, and collects their history. */
 final class LoadDriver {
-    private static final int TIMEOUT_SECONDS = 120;
     private static final int MAX_CONCURRENT_READS = 200;
     private static final long THROTTLE_PAUSE_NANOS = 100_000_000;
 
@@ -83,9 +84,7 @@ final class LoadDriver {
     void awaitProgress(int operations) {
         throttled = false;
         long target = acknowledged.get() + operations;
-        Awaitility.await("acknowledged operations")
-                .atMost(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .until(() -> acknowledged.get() >= target || failure.get() != null);
+        await("acknowledged operations").until(() -> acknowledged.get() >= target || failure.get() != null);
         if (failure.get() != null) {
             throw new AssertionError("a client failed", failure.get());
         }
@@ -116,7 +115,7 @@ final class LoadDriver {
     static Map<String, Set<String>> read(Set<String> keys, RequestTargets cluster) throws Exception {
         Map<String, Set<String>> values = new TreeMap<>();
         Map<String, CompletableFuture<Optional<String>>> pendingReads = new TreeMap<>();
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
+        long deadline = System.nanoTime() + Waits.LIMIT.toNanos();
         Deque<String> remaining = new ArrayDeque<>(keys);
         for (int next = 0; !remaining.isEmpty(); next++) {
             ChildProcess node = cluster.serving(next % cluster.size()).orElseThrow();
@@ -142,7 +141,7 @@ final class LoadDriver {
         Set<String> retries = new TreeSet<>();
         for (Map.Entry<String, CompletableFuture<Optional<String>>> read : pendingReads.entrySet()) {
             String[] words = read.getValue()
-                    .get(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                    .get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)
                     .orElseThrow(() -> new AssertionError("the process exited during the read of " + read.getKey()))
                     .split(" ");
             if (words[0].equals("ok")) {

@@ -7,19 +7,17 @@ import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.backup.Mirror;
 import io.whorl.backup.RunningMirror;
+import io.whorl.support.Waits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a mirror in a process whose heap is smaller than the values of the two buckets that it compares. */
-@Timeout(600)
 @Tag("slow")
 class MirrorHeapTest {
-    private static final int TIMEOUT_SECONDS = 180;
     private static final int IMAGES = 64;
 
     private static Whorl node(Path directory) {
@@ -41,7 +39,7 @@ class MirrorHeapTest {
                 Whorl spare = node(directory.resolve("spare"))) {
             images(source).put("deleted", new byte[1]);
             try (RunningMirror first = Mirror.of(source).to(spare)) {
-                first.awaitCurrent(Duration.ofSeconds(TIMEOUT_SECONDS));
+                first.awaitCurrent(Waits.LIMIT);
             }
             images(source).delete("deleted");
             for (int i = 0; i < IMAGES; i++) {
@@ -58,7 +56,7 @@ class MirrorHeapTest {
                     spare.address());
             try {
                 mirror.send("await");
-                mirror.expect("current", TIMEOUT_SECONDS);
+                mirror.expect("current");
             } finally {
                 mirror.kill();
             }

@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class PausedLockOwnerTest {
     private static final int NODES = 3;
-    private static final int RESPONSE_TIMEOUT_SECONDS = 180;
 
     @TempDir
     Path directory;
@@ -38,7 +35,6 @@ class PausedLockOwnerTest {
     }
 
     @Test
-    @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void a_fenced_resource_rejects_an_owner_that_was_paused_or_killed() throws Exception {
         FencedResource resource = new FencedResource();
         try (ProcessCluster cluster = new ProcessCluster(NODES, directory)) {
@@ -59,7 +55,7 @@ class PausedLockOwnerTest {
             cluster.resume(0);
             assertThat(requestToken(cluster, 0, "use", "writes ")).isEqualTo(first);
             assertThat(resource.accepts(first)).isFalse();
-            cluster.serving(0).orElseThrow().expect("lost " + first, RESPONSE_TIMEOUT_SECONDS);
+            cluster.serving(0).orElseThrow().expect("lost " + first);
 
             cluster.kill(1);
             long third = requestToken(cluster, 2, "acquire", "holds ");
@@ -72,7 +68,6 @@ class PausedLockOwnerTest {
     private static long requestToken(ProcessCluster cluster, int node, String command, String responsePrefix) {
         ChildProcess process = cluster.serving(node).orElseThrow();
         process.send(command);
-        return Long.parseLong(
-                process.expect(responsePrefix, RESPONSE_TIMEOUT_SECONDS).substring(responsePrefix.length()));
+        return Long.parseLong(process.expect(responsePrefix).substring(responsePrefix.length()));
     }
 }

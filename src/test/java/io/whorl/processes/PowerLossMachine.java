@@ -13,7 +13,6 @@ import java.util.stream.Stream;
 /** A simulated machine that runs a whole cluster in one process and can lose power. */
 final class PowerLossMachine implements RequestTargets, AutoCloseable {
     private static final int NODES = 3;
-    private static final int START_TIMEOUT_SECONDS = 120;
     private static final long SMALL_BUFFER = 64 << 10;
     private static final long LARGE_BUFFER = 8 << 20;
 
@@ -36,7 +35,7 @@ final class PowerLossMachine implements RequestTargets, AutoCloseable {
     /** Starts the process from the current disk, and waits until all nodes are ready. */
     void start() throws IOException {
         launch();
-        process.expect("ready", START_TIMEOUT_SECONDS);
+        process.expect("ready");
     }
 
     /** Starts the process without waiting. */
@@ -64,7 +63,7 @@ final class PowerLossMachine implements RequestTargets, AutoCloseable {
             marks[i] = Files.readAllBytes(disk.resolve("node-" + i).resolve("DURABLE"));
         }
         process.send("lie");
-        process.expect("did lie", START_TIMEOUT_SECONDS);
+        process.expect("did lie");
     }
 
     /** Simulates a power loss: kills the process and replaces the disk with a {@link DiskImage}. */

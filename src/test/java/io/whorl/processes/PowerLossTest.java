@@ -13,11 +13,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledOnOs(
         value = {OS.LINUX, OS.MAC},
         disabledReason = "the file contents after a kill are known only on these systems")
-@Timeout(value = 60, unit = TimeUnit.MINUTES)
 @Tag("slow")
 class PowerLossTest {
     private static final int LOSSES = Integer.getInteger("whorl.test.powerLosses", 10);
@@ -89,7 +86,7 @@ class PowerLossTest {
             machine.losePower(DiskImage.SurvivingData.SYNCED_WITH_NEW_MARK);
             stopAndRecord(load);
             machine.launch();
-            assertThat(machine.process().expect("could not start", 120)).contains("lost batches that had been synced");
+            assertThat(machine.process().expect("could not start")).contains("lost batches that had been synced");
         }
     }
 

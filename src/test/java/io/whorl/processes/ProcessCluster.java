@@ -1,5 +1,7 @@
 package io.whorl.processes;
 
+import static io.whorl.support.Waits.await;
+
 import io.whorl.support.ReservedPorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,19 +14,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 
 /**
  * A cluster with one process per node and a {@link FaultProxy} between the nodes. Only one thread may inject faults;
  * any thread may send requests.
  */
 final class ProcessCluster implements RequestTargets, AutoCloseable {
-    private static final int START_TIMEOUT_SECONDS = 120;
 
     private final Path directory;
     private final int bootstrapNodes;
@@ -106,8 +105,7 @@ final class ProcessCluster implements RequestTargets, AutoCloseable {
     /** Returns the number of days until a node's certificate expires. */
     long certificateDays(int node) {
         processes[node].send("certificate");
-        return Long.parseLong(
-                processes[node].expect("days ", START_TIMEOUT_SECONDS).split(" ")[1]);
+        return Long.parseLong(processes[node].expect("days ").split(" ")[1]);
     }
 
     /** Returns the log lines of all processes. */
@@ -122,19 +120,15 @@ final class ProcessCluster implements RequestTargets, AutoCloseable {
     /** Waits until a node reports that it is safe to stop the next node. */
     void awaitNextMayStop(int node) {
         processes[node].send("settle");
-        processes[node].expect("did settle", START_TIMEOUT_SECONDS);
+        processes[node].expect("did settle");
     }
 
     /** Waits until a node can reach every member. */
     void awaitConnected(int node) {
-        Awaitility.await("node " + node + " reaches every member")
-                .atMost(START_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .until(() -> {
-                    processes[node].send("connections");
-                    return processes[node]
-                            .expect("connected ", START_TIMEOUT_SECONDS)
-                            .endsWith("true");
-                });
+        await("node " + node + " reaches every member").until(() -> {
+            processes[node].send("connections");
+            return processes[node].expect("connected ").endsWith("true");
+        });
     }
 
     /** Starts a node's process, without waiting until the node is ready. */
@@ -172,20 +166,18 @@ final class ProcessCluster implements RequestTargets, AutoCloseable {
         for (int node : nodes) {
             start(node);
         }
-        Awaitility.await("all processes are ready")
-                .atMost(2 * START_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .until(() -> {
-                    boolean allReady = true;
-                    for (int node : nodes) {
-                        if (!processes[node].hasPrinted("ready")) {
-                            allReady = false;
-                            if (processes[node].hasExited()) {
-                                start(node);
-                            }
-                        }
+        await("all processes are ready").until(() -> {
+            boolean allReady = true;
+            for (int node : nodes) {
+                if (!processes[node].hasPrinted("ready")) {
+                    allReady = false;
+                    if (processes[node].hasExited()) {
+                        start(node);
                     }
-                    return allReady;
-                });
+                }
+            }
+            return allReady;
+        });
         for (int node : nodes) {
             awaitServing(node);
         }
@@ -193,7 +185,7 @@ final class ProcessCluster implements RequestTargets, AutoCloseable {
 
     /** Waits until a node is ready, and checks that its node ID has not changed. */
     void awaitServing(int node) {
-        String id = processes[node].expect("ready", START_TIMEOUT_SECONDS);
+        String id = processes[node].expect("ready");
         if (ids[node] != null && !ids[node].equals(id)) {
             throw new AssertionError("node " + node + " restarted as '" + id + "', but was '" + ids[node] + "'");
         }
@@ -228,7 +220,7 @@ final class ProcessCluster implements RequestTargets, AutoCloseable {
     /** Returns a node's view of the rebalancing. */
     RebalanceView rebalanceView(int node) {
         processes[node].send("moving");
-        String[] words = processes[node].expect("moving", START_TIMEOUT_SECONDS).split(" ");
+        String[] words = processes[node].expect("moving").split(" ");
         return new RebalanceView(
                 Integer.parseInt(words[1]), Boolean.parseBoolean(words[2]), indexes(words[3]), indexes(words[4]));
     }
@@ -252,10 +244,8 @@ final class ProcessCluster implements RequestTargets, AutoCloseable {
     record RebalanceView(int members, boolean stable, List<Integer> voters, List<Integer> sources) {}
 
     /** Waits until every partition has the given number of replicas, all with the same contents. */
-    void awaitEqualReplicas(int replicas, int seconds) {
-        Awaitility.await("all replicas of each partition are equal")
-                .atMost(seconds, TimeUnit.SECONDS)
-                .until(() -> findDifference(replicas), Optional::isEmpty);
+    void awaitEqualReplicas(int replicas) {
+        await("all replicas of each partition are equal").until(() -> findDifference(replicas), Optional::isEmpty);
     }
 
     private Optional<String> findDifference(int replicas) {
@@ -266,7 +256,7 @@ final class ProcessCluster implements RequestTargets, AutoCloseable {
         }
         Optional<String> difference = Optional.empty();
         for (int node = 0; node < processes.length; node++) {
-            String line = processes[node].expect("digest", START_TIMEOUT_SECONDS);
+            String line = processes[node].expect("digest");
             for (String replica : line.split(" ")) {
                 String[] parts = replica.split("=");
                 if (parts.length == 2) {

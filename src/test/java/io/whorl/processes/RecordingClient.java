@@ -8,6 +8,7 @@ import io.whorl.history.HistoryEntry.Read;
 import io.whorl.history.HistoryEntry.ReplacedValues;
 import io.whorl.history.HistoryEntry.SeenValues;
 import io.whorl.history.HistoryEntry.Write;
+import io.whorl.support.Waits;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,8 +34,6 @@ import java.util.function.Consumer;
 final class RecordingClient {
     private static final int SHARED_KEYS = 150;
     private static final int ANY_KEYS = 30;
-    /** Much longer than any request takes, even on a node that was paused for a while. */
-    private static final int RESPONSE_TIMEOUT_SECONDS = 180;
 
     private static final long POLL_INTERVAL_NANOS = 1_000_000;
 
@@ -148,7 +147,7 @@ final class RecordingClient {
     private static String[] request(ChildProcess node, String command, String... words)
             throws InterruptedException, ExecutionException, TimeoutException {
         CompletableFuture<Optional<String>> response = node.request(command, words);
-        return response.get(RESPONSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+        return response.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)
                 .orElse("UNKNOWN killed")
                 .split(" ");
     }

@@ -1,5 +1,6 @@
 package io.whorl.processes;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -19,6 +20,7 @@ import io.whorl.backup.Restore;
 import io.whorl.backup.RunningMirror;
 import io.whorl.console.Console;
 import io.whorl.support.ReservedPorts;
+import io.whorl.support.Waits;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -34,22 +36,16 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Destroys and restores a cluster as the manual's drill does, while everything that used the cluster keeps running. */
 @Tag("slow")
-@Timeout(600)
 class RecoveryDrillTest {
     private static final Codec<String> TEXT = Codec.utf8();
     private static final int KEYS = 20;
-    private static final int TIMEOUT_SECONDS = 120;
-    private static final Duration TIMEOUT = Duration.ofSeconds(TIMEOUT_SECONDS);
     private static final String OTHER_CLUSTER = "belongs to another cluster";
 
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
@@ -78,17 +74,17 @@ class RecoveryDrillTest {
         Bucket<String, String> sessions = bucket(client, "sessions");
         Queue<KeyEvent<String, String>> events = new ConcurrentLinkedQueue<>();
         closeLater(sessions.changes().subscribe(events::add));
-        Lock lock = client.locks("jobs").acquire("report", Duration.ofSeconds(5), TIMEOUT);
+        Lock lock = client.locks("jobs").acquire("report", Duration.ofSeconds(5), Waits.LIMIT);
         ChildProcess releasedClient = startReleasedClient();
         Console console = closeLater(Console.start(connect(), "127.0.0.1", 0));
         Whorl spare = closeLater(Whorl.builder()
                 .clusterName("spare")
                 .partitions(8)
-                .requestTimeout(TIMEOUT)
+                .requestTimeout(Waits.LIMIT)
                 .start());
         RunningMirror mirror =
                 closeLater(Mirror.of(connect()).bucket("accounts").to(spare));
-        mirror.awaitCurrent(TIMEOUT);
+        mirror.awaitCurrent(Waits.LIMIT);
         await().until(() -> put(releasedClient).equals("put succeeded"));
 
         lost.forEach(Whorl::close);
@@ -151,7 +147,7 @@ class RecoveryDrillTest {
                 .clusterName("shop")
                 .contactPoints(addresses())
                 .requestTimeout(Duration.ofSeconds(30))
-                .startTimeout(TIMEOUT);
+                .startTimeout(Waits.LIMIT);
     }
 
     private Whorl startNode(int index, String generation) {
@@ -185,7 +181,7 @@ class RecoveryDrillTest {
 
     private static String put(ChildProcess releasedClient) {
         releasedClient.send("put");
-        return releasedClient.expect("put", TIMEOUT_SECONDS);
+        return releasedClient.expect("put");
     }
 
     private static Bucket<String, String> bucket(BucketOperations cluster, String name) {
@@ -226,9 +222,5 @@ class RecoveryDrillTest {
                 Files.copy(file, to.resolve(from.relativize(file)));
             }
         }
-    }
-
-    private static ConditionFactory await() {
-        return Awaitility.await().atMost(TIMEOUT);
     }
 }

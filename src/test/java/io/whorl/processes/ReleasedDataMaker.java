@@ -17,7 +17,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * {@code mvn verify -pl src/test -am -Dtest=ReleasedDataMaker -Dsurefire.failIfNoSpecifiedTests=false}.
  */
 class ReleasedDataMaker {
-    private static final int WRITE_TIMEOUT_SECONDS = 600;
 
     @TempDir
     Path directory;
@@ -32,7 +31,7 @@ class ReleasedDataMaker {
         ChildProcess writer = ChildProcess.start(
                 List.of(), version.classPathWithTests(), version.dataWriter().getName(), directory.toString());
         try {
-            writer.expect("written", WRITE_TIMEOUT_SECONDS);
+            writer.expect("written");
         } finally {
             writer.kill();
         }

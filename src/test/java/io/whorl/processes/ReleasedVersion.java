@@ -2,6 +2,7 @@ package io.whorl.processes;
 
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import io.whorl.support.Waits;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -58,7 +59,6 @@ enum ReleasedVersion {
             "whorl/src/main/java",
             "src/test/java/io/whorl/processes/NodeProcess.java",
             "src/test/java/io/whorl/processes/Conversation.java");
-    private static final int GIT_TIMEOUT_SECONDS = 60;
 
     private final String commit;
     private final String label;
@@ -186,7 +186,7 @@ enum ReleasedVersion {
             try (InputStream output = git.getInputStream()) {
                 reason = new String(output.readAllBytes(), StandardCharsets.UTF_8).strip();
             }
-            if (git.waitFor(GIT_TIMEOUT_SECONDS, TimeUnit.SECONDS) && git.exitValue() == 0) {
+            if (git.waitFor(Waits.LIMIT_SECONDS, TimeUnit.SECONDS) && git.exitValue() == 0) {
                 return;
             }
         } catch (IOException e) {

@@ -1,5 +1,8 @@
 package io.whorl.processes;
 
+import static io.whorl.support.Waits.await;
+
+import io.whorl.support.Waits;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -8,7 +11,6 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.awaitility.Awaitility;
 
 /** Performs a rolling restart of processes while callers on the other processes write and read. */
 final class RollingRestartDriver implements AutoCloseable {
@@ -21,8 +23,6 @@ final class RollingRestartDriver implements AutoCloseable {
      * a quarter of this timeout can fail it.
      */
     private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(4);
-
-    private static final int RESPONSE_TIMEOUT_SECONDS = 300;
 
     private final ProcessCluster cluster;
     private final List<List<ProcessCaller>> callersByNode = new ArrayList<>();
@@ -73,7 +73,7 @@ final class RollingRestartDriver implements AutoCloseable {
         private String request(String command, String... words) {
             try {
                 return process.request(command, words)
-                        .get(RESPONSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                        .get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)
                         .orElse("the process has exited");
             } catch (Exception e) {
                 return e.toString();
@@ -103,9 +103,7 @@ final class RollingRestartDriver implements AutoCloseable {
 
     private void awaitProgress() {
         long target = succeeded() + PROGRESS_REQUESTS;
-        Awaitility.await("requests that succeed")
-                .atMost(RESPONSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .until(() -> !failures.isEmpty() || succeeded() >= target);
+        await("requests that succeed").until(() -> !failures.isEmpty() || succeeded() >= target);
     }
 
     private long succeeded() {

@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a rolling restart of three processes under load. */
@@ -19,7 +17,6 @@ class RollingRestartTest {
     Path directory;
 
     @Test
-    @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void no_request_fails_and_no_warning_or_error_is_logged() throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(NODES, directory);
                 RollingRestartDriver load = new RollingRestartDriver(cluster)) {

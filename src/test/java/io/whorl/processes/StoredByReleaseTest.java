@@ -8,6 +8,7 @@ import static io.whorl.processes.ThirdReleaseDataWriter.METER_ID;
 import static io.whorl.processes.ThirdReleaseDataWriter.READING;
 import static io.whorl.processes.ThirdReleaseDataWriter.meter;
 import static io.whorl.processes.ThirdReleaseDataWriter.reading;
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.Whorl;
@@ -26,6 +27,7 @@ import io.whorl.backup.Import;
 import io.whorl.backup.Mirror;
 import io.whorl.backup.Restore;
 import io.whorl.backup.RunningMirror;
+import io.whorl.support.Waits;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Reader;
@@ -41,13 +43,10 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -58,7 +57,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class StoredByReleaseTest {
     private static final int NODES = 3;
-    private static final int HEALTH_TIMEOUT_SECONDS = 120;
 
     @TempDir
     Path directory;
@@ -66,7 +64,6 @@ class StoredByReleaseTest {
     private final List<Whorl> nodes = new ArrayList<>();
 
     @Test
-    @Timeout(value = 5, unit = TimeUnit.MINUTES)
     void reads_the_values_siblings_deletes_hints_and_contexts_of_a_released_version() throws Exception {
         unpack(ReleasedVersion.FIRST.archive());
         try {
@@ -93,7 +90,6 @@ class StoredByReleaseTest {
     }
 
     @Test
-    @Timeout(value = 5, unit = TimeUnit.MINUTES)
     void reads_the_expiries_counters_sets_registers_locks_and_scan_tokens_of_a_released_version() throws Exception {
         unpack(ReleasedVersion.SECOND.archive());
         Properties saved = savedProperties();
@@ -124,7 +120,6 @@ class StoredByReleaseTest {
     }
 
     @Test
-    @Timeout(value = 5, unit = TimeUnit.MINUTES)
     void restores_the_backups_and_exports_of_a_released_version() throws Exception {
         unpack(ReleasedVersion.SECOND.archive());
         try (Whorl node = Whorl.builder().requestTimeout(Duration.ofSeconds(30)).start()) {
@@ -141,7 +136,6 @@ class StoredByReleaseTest {
     }
 
     @Test
-    @Timeout(value = 5, unit = TimeUnit.MINUTES)
     void reads_the_json_tokens_mirror_positions_and_register_backups_of_a_released_version() throws Exception {
         unpack(ReleasedVersion.THIRD.archive());
         Properties saved = savedProperties();
@@ -183,9 +177,7 @@ class StoredByReleaseTest {
             }
         });
         try (subscription) {
-            Awaitility.await("the changes after the token")
-                    .atMost(HEALTH_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                    .until(() -> changed.size() == KEYS);
+            await("the changes after the token").until(() -> changed.size() == KEYS);
         }
     }
 
@@ -194,7 +186,7 @@ class StoredByReleaseTest {
         bucket(source, "feed").delete("k0");
         try (Whorl spare = ThirdReleaseDataWriter.startSpare(directory);
                 RunningMirror mirror = Mirror.of(source).bucket("feed").to(spare)) {
-            mirror.awaitCurrent(Duration.ofSeconds(HEALTH_TIMEOUT_SECONDS));
+            mirror.awaitCurrent(Waits.LIMIT);
             assertThat(bucket(spare, "feed").get("k0")).isEmpty();
             assertThat(bucket(spare, "feed").get("k1")).contains("after the token");
         }
@@ -239,8 +231,7 @@ class StoredByReleaseTest {
                     .startAsync());
         }
         nodes.forEach(node -> node.ready().toCompletableFuture().join());
-        Awaitility.await("all nodes have found each other and handed over their hints")
-                .atMost(HEALTH_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+        await("all nodes have found each other and handed over their hints")
                 .until(() -> nodes.stream().allMatch(node -> node.status().isHealthy()));
     }
 

@@ -9,10 +9,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -23,13 +21,11 @@ class TwoVersionsTest {
     private static final int NODES = 3;
     private static final int CLIENTS = 6;
     private static final int PROGRESS_OPERATIONS = 150;
-    private static final int TIMEOUT_SECONDS = 120;
 
     @TempDir
     Path directory;
 
     @Test
-    @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void no_acknowledged_write_is_lost_in_an_upgrade_and_rollback_under_load() throws Exception {
         String released = ReleasedVersion.FIRST.classPath();
         String current = ClassDataArchive.INSTANCE.classPath();
@@ -54,7 +50,6 @@ class TwoVersionsTest {
      */
     @ParameterizedTest
     @EnumSource(names = {"SECOND", "THIRD"})
-    @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void clients_of_both_versions_use_counters_touch_registers_and_locks_during_an_upgrade(ReleasedVersion version)
             throws Exception {
         String released = version.classPath();
@@ -97,8 +92,7 @@ class TwoVersionsTest {
 
     private static void awaitRound(List<ChildProcess> clients) {
         clients.forEach(client -> client.send("round"));
-        clients.forEach(
-                client -> assertThat(client.expect("round", TIMEOUT_SECONDS)).isEqualTo("round []"));
+        clients.forEach(client -> assertThat(client.expect("round")).isEqualTo("round []"));
     }
 
     /**
@@ -108,7 +102,7 @@ class TwoVersionsTest {
         long[] tallies = new long[4];
         for (ChildProcess client : clients) {
             client.send("stop");
-            String[] words = client.expect("stopped", TIMEOUT_SECONDS).split(" ");
+            String[] words = client.expect("stopped").split(" ");
             for (int i = 0; i < tallies.length; i++) {
                 tallies[i] += Long.parseLong(words[i + 1]);
             }
@@ -119,7 +113,7 @@ class TwoVersionsTest {
     private static void check(List<ChildProcess> clients, long[] tallies) {
         for (ChildProcess client : clients) {
             client.send("check");
-            String[] words = client.expect("checked", TIMEOUT_SECONDS).split(" ", 4);
+            String[] words = client.expect("checked").split(" ", 4);
             assertThat(Long.parseLong(words[1])).as("the counter").isBetween(tallies[0], tallies[0] + tallies[1]);
             assertThat(Long.parseLong(words[2])).as("the register").isBetween(tallies[2], tallies[2] + tallies[3]);
             assertThat(words[3]).as("violations").isEqualTo("[]");
@@ -128,7 +122,7 @@ class TwoVersionsTest {
 
     private static void stopAndCheck(LoadDriver load, ProcessCluster cluster) throws Exception {
         load.stop();
-        cluster.awaitEqualReplicas(NODES, TIMEOUT_SECONDS);
+        cluster.awaitEqualReplicas(NODES);
         List<HistoryEntry> history = load.history();
         assertThat(HistoryCheck.violations(history, LoadDriver.read(load.keys(), cluster)))
                 .isEmpty();

@@ -1,5 +1,6 @@
 package io.whorl.processes;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.Whorl;
@@ -9,6 +10,7 @@ import io.whorl.api.Codec;
 import io.whorl.api.Difference;
 import io.whorl.api.View;
 import io.whorl.api.WhorlException;
+import io.whorl.support.Waits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -18,23 +20,19 @@ import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Keeps a client's view open while node processes are killed and restarted. Every node is the view's source for some
  * partitions, and every node is stopped once.
  */
-@Timeout(600)
 @Tag("slow")
 class ViewThroughRestartsTest {
     private static final int NODES = 3;
     private static final int KEYS = 200;
     private static final int WRITES_PER_STEP = 80;
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final SplittableRandom random = new SplittableRandom(11);
     private final Map<String, Long> expected = new HashMap<>();
@@ -69,9 +67,7 @@ class ViewThroughRestartsTest {
                     }
                     writeAndCheck(bucket, view);
 
-                    Awaitility.await()
-                            .atMost(TIMEOUT)
-                            .untilAsserted(() -> assertThat(reported).isEqualTo(expected));
+                    await().untilAsserted(() -> assertThat(reported).isEqualTo(expected));
                     assertThat(inconsistent).isEmpty();
                 }
             }
@@ -83,7 +79,7 @@ class ViewThroughRestartsTest {
                 .clusterName("processes")
                 .contactPoints(cluster.contactPoints().split(","))
                 .requestTimeout(Duration.ofSeconds(30))
-                .startTimeout(TIMEOUT)
+                .startTimeout(Waits.LIMIT)
                 .connect();
     }
 
@@ -114,17 +110,15 @@ class ViewThroughRestartsTest {
 
     /** A write fails if its connection is lost, which the client may not have noticed right after a kill. */
     private static void untilAcknowledged(Runnable write) {
-        Awaitility.await()
-                .pollInSameThread()
+        await().pollInSameThread()
                 .pollDelay(Duration.ZERO)
-                .atMost(TIMEOUT)
                 .ignoreExceptionsInstanceOf(WhorlException.class)
                 .untilAsserted(write::run);
     }
 
     private void writeAndCheck(Bucket<String, Long> bucket, View<String, Long> view) {
         write(bucket);
-        view.awaitCurrent(TIMEOUT);
+        view.awaitCurrent(Waits.LIMIT);
         assertThat(new HashMap<>(view.asMap())).isEqualTo(expected);
     }
 }

@@ -1,7 +1,7 @@
 package io.whorl.product;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.Whorl;
 import io.whorl.WhorlClient;
@@ -25,7 +25,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests buckets with {@code maxBytes} as an application uses them. */
 class BoundedBucketTest {
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     /** With a key of 8 bytes and the overhead of 32, an entry with this value counts as 1,000 bytes. */
     private static final byte[] VALUE = new byte[960];
@@ -52,14 +51,13 @@ class BoundedBucketTest {
     }
 
     private static List<Long> awaitAtMost(int entries, Bucket<Long, byte[]> bucket) {
-        return await().atMost(TIMEOUT).until(() -> keys(bucket), keys -> keys.size() <= entries);
+        return await().until(() -> keys(bucket), keys -> keys.size() <= entries);
     }
 
     /** A scan that overlaps an eviction can find few enough keys, and still some of the oldest. */
     private static void awaitNewest(int atLeast, int atMost, long lowestKey, Bucket<Long, byte[]> bucket) {
-        await().atMost(TIMEOUT)
-                .untilAsserted(() ->
-                        assertThat(keys(bucket)).hasSizeBetween(atLeast, atMost).allMatch(key -> key >= lowestKey));
+        await().untilAsserted(() ->
+                assertThat(keys(bucket)).hasSizeBetween(atLeast, atMost).allMatch(key -> key >= lowestKey));
     }
 
     private static long evictions(Whorl node) {
@@ -75,7 +73,7 @@ class BoundedBucketTest {
             pages.put(0L, VALUE);
             fill(pages, 5, 7);
             assertThat(awaitAtMost(5, pages)).containsExactly(0L, 3L, 4L, 5L, 6L);
-            await().atMost(TIMEOUT).until(() -> evictions(node) == 2);
+            await().until(() -> evictions(node) == 2);
 
             pages.delete(3L);
             pages.put(7L, VALUE);
@@ -98,7 +96,7 @@ class BoundedBucketTest {
             cluster.advance(Duration.ofSeconds(2));
             fill(pages, 40, 60);
 
-            await().atMost(TIMEOUT).until(() -> evictions(cluster.node(0)) >= 20);
+            await().until(() -> evictions(cluster.node(0)) >= 20);
             assertThat(keys(pages)).hasSize(30);
         }
     }

@@ -1,10 +1,10 @@
 package io.whorl.product;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.BucketOperations;
 import io.whorl.Whorl;
@@ -19,6 +19,7 @@ import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.Versioned;
 import io.whorl.api.WhorlException;
 import io.whorl.api.WriteOptions;
+import io.whorl.support.Waits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -73,7 +74,7 @@ class ContractTest extends BucketContract {
             assertThat(now).isEqualTo("book,pen");
 
             CompletableFuture<Optional<String>> later = carts.async().get("bob");
-            assertThat(later.get(10, TimeUnit.SECONDS)).isEmpty();
+            assertThat(later.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)).isEmpty();
         }
     }
 
@@ -165,16 +166,15 @@ class ContractTest extends BucketContract {
         CompletableFuture<String> update = async
                 ? counting.async().update("counter", increment)
                 : CompletableFuture.supplyAsync(() -> counting.update("counter", increment), threads);
-        assertThat(update.get(60, TimeUnit.SECONDS)).isEqualTo("1");
+        assertThat(update.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)).isEqualTo("1");
         assertThat(calls.get()).isGreaterThan(1);
-        healing.get().get(60, TimeUnit.SECONDS);
+        healing.get().get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS);
         cluster.awaitConvergence();
         assertThat(carts(1).fetch("counter").values()).containsExactly("1");
     }
 
     private void healAfterARejectedRequest() {
-        await().atMost(Duration.ofMinutes(1))
-                .pollInterval(Duration.ofMillis(5))
+        await().pollInterval(Duration.ofMillis(5))
                 .until(() -> cluster.node(0).metrics().counters().get("failed_quorum_unavailable") > 0);
         cluster.heal();
     }
@@ -190,7 +190,7 @@ class ContractTest extends BucketContract {
         List<Integer> acknowledged = new ArrayList<>();
         for (int i = 0; i < puts.size(); i++) {
             try {
-                puts.get(i).get(30, TimeUnit.SECONDS);
+                puts.get(i).get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS);
                 acknowledged.add(i);
             } catch (ExecutionException e) {
                 assertThat(e.getCause()).isInstanceOf(WhorlException.class);

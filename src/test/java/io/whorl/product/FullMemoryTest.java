@@ -1,8 +1,8 @@
 package io.whorl.product;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.Whorl;
 import io.whorl.api.Bucket;
@@ -59,8 +59,7 @@ class FullMemoryTest {
             for (long key = 0; key < keys / 2; key++) {
                 bucket.delete(key);
             }
-            await().atMost(Duration.ofMinutes(1))
-                    .ignoreException(StorageFullException.class)
+            await().ignoreException(StorageFullException.class)
                     .until(() -> bucket.put(keys, new byte[valueSize]) != null);
             assertThat(bucket.get(keys)).isPresent();
         }
@@ -90,8 +89,7 @@ class FullMemoryTest {
                     })
                     .isInstanceOf(StorageFullException.class);
 
-            await().atMost(Duration.ofMinutes(1))
-                    .until(() -> storedLocks.get("held").orElseThrow().version() > lockVersion);
+            await().until(() -> storedLocks.get("held").orElseThrow().version() > lockVersion);
             assertThat(lock.lost().toCompletableFuture()).isNotDone();
             assertThat(seats.get("1B")).isEmpty();
             assertThat(seats.remove("1A", version).applied()).isTrue();

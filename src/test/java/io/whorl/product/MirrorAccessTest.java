@@ -1,8 +1,8 @@
 package io.whorl.product;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.Tls;
 import io.whorl.Whorl;
@@ -12,6 +12,7 @@ import io.whorl.backup.Mirror;
 import io.whorl.backup.MirrorStatus;
 import io.whorl.backup.MirrorStatus.MirrorState;
 import io.whorl.backup.RunningMirror;
+import io.whorl.support.Waits;
 import io.whorl.transport.tls.TestAuthority;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -54,12 +55,12 @@ class MirrorAccessTest {
                 Whorl spare = Whorl.builder().partitions(4).requestTimeout(LONG).start()) {
             source.bucket("carts", Codec.utf8(), Codec.utf8()).put("alice", "book");
             try (RunningMirror mirror = Mirror.of(client).bucket("carts").to(spare)) {
-                mirror.awaitCurrent(LONG);
+                mirror.awaitCurrent(Waits.LIMIT);
 
                 authority.write("access", "mirror  read  orders\n");
 
-                MirrorStatus blocked = await().atMost(LONG)
-                        .until(() -> mirror.status().get("carts"), status -> status.state() == MirrorState.BLOCKED);
+                MirrorStatus blocked = await().until(
+                                () -> mirror.status().get("carts"), status -> status.state() == MirrorState.BLOCKED);
                 assertThat(blocked.problem().orElseThrow())
                         .startsWith("in the source, mirror lacks the right read for bucket 'carts'");
             }
@@ -74,7 +75,7 @@ class MirrorAccessTest {
                 Whorl spare = Whorl.builder().partitions(4).requestTimeout(LONG).start()) {
             source.bucket("carts", Codec.utf8(), Codec.utf8()).put("alice", "book");
             try (RunningMirror first = Mirror.of(client).bucket("carts").to(spare)) {
-                first.awaitCurrent(LONG);
+                first.awaitCurrent(Waits.LIMIT);
             }
             source.bucket("carts", Codec.utf8(), Codec.utf8()).delete("alice");
             // The token is the last field. Without it, only a comparison finds the delete.
@@ -82,13 +83,13 @@ class MirrorAccessTest {
                     .update("carts", checkpoint -> checkpoint.orElseThrow().replaceFirst("[^ ]*$", ""));
 
             try (RunningMirror mirror = Mirror.of(client).bucket("carts").to(spare)) {
-                assertThatThrownBy(() -> mirror.awaitCurrent(LONG)).hasMessageContaining("the right watch");
+                assertThatThrownBy(() -> mirror.awaitCurrent(Waits.LIMIT)).hasMessageContaining("the right watch");
                 assertThat(spare.bucket("carts", Codec.utf8(), Codec.utf8()).get("alice"))
                         .contains("book");
 
                 authority.write("access", "mirror  read,watch  carts\n");
 
-                await().atMost(LONG).until(() -> mirror.status().get("carts").state() == MirrorState.FOLLOWING);
+                await().until(() -> mirror.status().get("carts").state() == MirrorState.FOLLOWING);
                 assertThat(spare.bucket("carts", Codec.utf8(), Codec.utf8()).get("alice"))
                         .isEmpty();
             }

@@ -3,6 +3,7 @@ package io.whorl.product;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.whorl.support.Waits;
 import java.io.File;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -19,7 +20,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,7 +28,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Tests an application that is a Java module, and one on a minimal Java runtime, as described in docs/operating/configuration.md.
  */
-@Timeout(value = 3, unit = TimeUnit.MINUTES)
 @Tag("slow")
 class ModulesTest {
     private static final Pattern INTERNAL_IMPORT =
@@ -179,7 +178,7 @@ class ModulesTest {
                 .redirectOutput(output.toFile())
                 .start();
         try {
-            assertThat(process.waitFor(2, TimeUnit.MINUTES))
+            assertThat(process.waitFor(Waits.LIMIT_SECONDS, TimeUnit.SECONDS))
                     .as("the process exited")
                     .isTrue();
         } finally {

@@ -1,12 +1,13 @@
 package io.whorl;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.api.AsyncBucket;
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.api.WhorlException;
+import io.whorl.support.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +28,6 @@ class BlockingCallbacksTest {
     private static Bucket<String, String> orders(Whorl node) {
         // In a cold JVM, creating the bucket can take longer than a short request timeout.
         Bucket<String, String> orders = await().pollDelay(Duration.ZERO)
-                .atMost(TIMEOUT)
                 .ignoreExceptionsInstanceOf(WhorlException.class)
                 .until(() -> node.bucket("orders", Codec.utf8(), Codec.utf8()), Objects::nonNull)
                 .timeout(TIMEOUT);
@@ -86,7 +86,8 @@ class BlockingCallbacksTest {
             assertThat(name.join()).isEqualTo("Miller");
         } finally {
             singleThread.shutdown();
-            assertThat(singleThread.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
+            assertThat(singleThread.awaitTermination(Waits.LIMIT_SECONDS, TimeUnit.SECONDS))
+                    .isTrue();
         }
     }
 

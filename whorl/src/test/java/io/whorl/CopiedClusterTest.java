@@ -1,13 +1,14 @@
 package io.whorl;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.api.StartFailedException;
 import io.whorl.support.ReservedPorts;
+import io.whorl.support.Waits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests starting nodes on copies of a cluster's data directories. */
 @Tag("slow")
 class CopiedClusterTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
     private Path directory;
@@ -58,8 +58,7 @@ class CopiedClusterTest {
             List<Whorl> copies = start("rehearsal", "copy", others, 3, true);
             assertThat(bucket(copies.get(1)).get("alice")).contains(start == 0 ? "book" : "pen");
             bucket(copies.get(2)).put("alice", "pen");
-            await().atMost(TIMEOUT)
-                    .untilAsserted(
+            await().untilAsserted(
                             () -> assertThat(addressesKnownTo(copies.get(0))).containsExactlyInAnyOrder(others));
             copies.forEach(Whorl::close);
         }
@@ -71,8 +70,7 @@ class CopiedClusterTest {
         String[] others = reserveAddresses();
         Whorl copy = start("rehearsal", "copy", others, 1, true).get(0);
         copy.recoverFrom(Set.of(copy.nodeId()));
-        await().atMost(TIMEOUT)
-                .ignoreExceptions()
+        await().ignoreExceptions()
                 .untilAsserted(() -> assertThat(bucket(copy).get("alice")).contains("book"));
         bucket(copy).put("alice", "pen");
         assertThat(addressesKnownTo(copy)).doesNotContain(addresses);
@@ -145,7 +143,7 @@ class CopiedClusterTest {
             nodes.add((copied ? builder.copyOf("shop") : builder).startAsync());
         }
         opened.addAll(nodes);
-        nodes.forEach(node -> assertThat(node.ready().toCompletableFuture()).succeedsWithin(TIMEOUT));
+        nodes.forEach(node -> assertThat(node.ready().toCompletableFuture()).succeedsWithin(Waits.LIMIT));
         return nodes;
     }
 

@@ -7,6 +7,7 @@ import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.api.StartFailedException;
 import io.whorl.api.StorageFailureException;
+import io.whorl.support.Waits;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -42,7 +43,7 @@ class DataDirectoryOwnershipTest {
             Bucket<String, String> bucket = bucket(node);
             bucket.put("alice", "book");
             Files.move(directory, temporary.resolve("elsewhere"));
-            StopReason reason = node.stopped().toCompletableFuture().get(60, TimeUnit.SECONDS);
+            StopReason reason = node.stopped().toCompletableFuture().get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS);
             assertThat(reason.kind()).isEqualTo(StopReason.Kind.FAILED);
             assertThat(reason.message()).contains(directory.toString()).contains("removed or moved");
             assertThatThrownBy(() -> bucket.put("alice", "pen"))

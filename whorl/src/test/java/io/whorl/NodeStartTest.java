@@ -1,9 +1,9 @@
 package io.whorl;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
@@ -12,6 +12,7 @@ import io.whorl.api.ReadOptions;
 import io.whorl.api.StartFailedException;
 import io.whorl.api.WriteOptions;
 import io.whorl.support.ReservedPorts;
+import io.whorl.support.Waits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -76,8 +77,8 @@ class NodeStartTest {
         Whorl third = opened(
                 listening().contactPoints(first.address()).foundingNodes(3).start());
         assertThat(third.members()).hasSize(3).allMatch(ClusterMember::reachable);
-        second.ready().toCompletableFuture().get(30, TimeUnit.SECONDS);
-        first.ready().toCompletableFuture().get(30, TimeUnit.SECONDS);
+        second.ready().toCompletableFuture().get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS);
+        first.ready().toCompletableFuture().get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS);
         first.bucket("carts", Codec.utf8(), Codec.utf8()).put("alice", "book");
         assertThat(third.bucket("carts", Codec.utf8(), Codec.utf8()).get("alice"))
                 .contains("book");
@@ -202,8 +203,8 @@ class NodeStartTest {
         Whorl first = opened(listening().foundingNodes(3).startAsync());
         CompletableFuture<Whorl> ready = first.ready().toCompletableFuture();
         first.close();
-        assertThat(ready).failsWithin(Duration.ofSeconds(30)).withThrowableOfType(ExecutionException.class);
-        assertThat(first.stopped().toCompletableFuture()).succeedsWithin(Duration.ofSeconds(30));
+        assertThat(ready).failsWithin(Waits.LIMIT).withThrowableOfType(ExecutionException.class);
+        assertThat(first.stopped().toCompletableFuture()).succeedsWithin(Waits.LIMIT);
     }
 
     @Test

@@ -1,12 +1,13 @@
 package io.whorl;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.api.CompositeKey;
 import io.whorl.api.WriteOptions;
+import io.whorl.support.Waits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,8 @@ class ScanOverExpiredKeysTest {
     }
 
     private static <K> void assertFirstPageHasTheLiveKey(Codec<K> codec, IntFunction<K> keys) {
-        try (Whorl node = Whorl.builder().partitions(8).start()) {
+        try (Whorl node =
+                Whorl.builder().partitions(8).requestTimeout(Waits.LIMIT).start()) {
             Bucket<K, String> jobs = node.bucket("jobs", codec, Codec.utf8());
             Bucket<K, String> brief = jobs.with(WriteOptions.defaults().expireAfter(Duration.ofMillis(1)));
             brief.putAll(IntStream.range(0, EXPIRED).boxed().collect(Collectors.toMap(keys::apply, i -> "old")));

@@ -18,6 +18,7 @@ import io.whorl.api.Outcome;
 import io.whorl.api.UnresolvedSiblingsException;
 import io.whorl.api.ValueTooLargeException;
 import io.whorl.api.Versioned;
+import io.whorl.support.Waits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -232,7 +233,7 @@ class SingleNodeTest {
                     return "pen";
                 })
                 .get();
-        assertThat(waited.get(10, TimeUnit.SECONDS)).contains("book");
+        assertThat(waited.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)).contains("book");
         assertThat(threads).allSatisfy(name -> assertThat(name).startsWith("whorl-shop-local-callback-"));
     }
 
@@ -252,7 +253,7 @@ class SingleNodeTest {
             direct.bucket("carts", Codec.utf8(), Codec.utf8())
                     .async()
                     .put("alice", "book")
-                    .get(10, TimeUnit.SECONDS);
+                    .get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS);
             started.set(null);
         }
         assertThat(thrown.get()).isInstanceOf(IllegalStateException.class);

@@ -1,9 +1,11 @@
 package io.whorl.storage;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whorl.core.spi.StorageException;
+import io.whorl.support.Waits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -12,7 +14,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 class CloseGuardTest {
@@ -35,7 +36,7 @@ class CloseGuardTest {
         ExecutorService threads = Executors.newSingleThreadExecutor();
         try {
             Future<?> close = threads.submit(guard::close);
-            Awaitility.await().until(() -> {
+            await().until(() -> {
                 int stripe = guard.tryEnter();
                 if (stripe >= 0) {
                     guard.exit(stripe);
@@ -45,7 +46,7 @@ class CloseGuardTest {
             assertThat(close.isDone()).isFalse();
 
             guard.exit(activeStripe);
-            close.get(60, TimeUnit.SECONDS);
+            close.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS);
         } finally {
             threads.shutdownNow();
         }
@@ -67,7 +68,7 @@ class CloseGuardTest {
                 guard.close();
                 freed.set(true);
                 for (Future<Boolean> user : users) {
-                    assertThat(user.get(60, TimeUnit.SECONDS))
+                    assertThat(user.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS))
                             .as("used after it was freed")
                             .isFalse();
                 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.core.spi.StorageEngine.SyncCallback;
 import io.whorl.core.spi.StorageException;
+import io.whorl.support.Waits;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -12,7 +13,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** A sync completion that records its successes and failures. */
 public final class CountingCompletion implements SyncCallback {
-    private static final long DEADLINE_SECONDS = 60;
 
     private final AtomicInteger successes = new AtomicInteger();
     private final List<StorageException> failures = new CopyOnWriteArrayList<>();
@@ -44,7 +44,7 @@ public final class CountingCompletion implements SyncCallback {
 
     /** Waits for the first outcome, and fails the test after one minute. */
     public void awaitOutcome() throws InterruptedException {
-        assertThat(done.await(DEADLINE_SECONDS, TimeUnit.SECONDS))
+        assertThat(done.await(Waits.LIMIT_SECONDS, TimeUnit.SECONDS))
                 .as("the sync completed")
                 .isTrue();
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.whorl.core.spi.StorageException;
+import io.whorl.support.Waits;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -179,7 +180,7 @@ class NativeLibraryTest {
             } finally {
                 process.destroyForcibly();
             }
-            assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(process.waitFor(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
         }
 
         base = tmp;

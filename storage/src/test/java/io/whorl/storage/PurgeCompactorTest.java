@@ -1,5 +1,6 @@
 package io.whorl.storage;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.core.spi.Space;
@@ -21,7 +22,6 @@ import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -106,8 +106,7 @@ class PurgeCompactorTest {
                 }
             }
             try (PurgeCompactor purge = purge(rocks)) {
-                Awaitility.await(purge.toString())
-                        .atMost(Duration.ofSeconds(60))
+                await(purge.toString())
                         .untilAsserted(() -> assertThat(secrets()).containsExactlyInAnyOrderElementsOf(last.values()));
             }
         }
@@ -182,9 +181,7 @@ class PurgeCompactorTest {
 
     private void purgeUntilGone(RocksHandles rocks) {
         try (PurgeCompactor purge = purge(rocks)) {
-            Awaitility.await(purge.toString())
-                    .atMost(Duration.ofSeconds(60))
-                    .untilAsserted(() -> assertThat(secrets()).isEmpty());
+            await(purge.toString()).untilAsserted(() -> assertThat(secrets()).isEmpty());
         }
     }
 

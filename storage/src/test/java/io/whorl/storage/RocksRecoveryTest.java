@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageEngine.Cursor;
+import io.whorl.support.Waits;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -22,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("every-jdk")
 class RocksRecoveryTest {
-    private static final long DEADLINE_SECONDS = 60;
 
     @TempDir
     Path temporary;
@@ -64,7 +64,7 @@ class RocksRecoveryTest {
                     }
                 }
             }
-            assertThat(process.waitFor(DEADLINE_SECONDS, TimeUnit.SECONDS)).isTrue();
+            assertThat(process.waitFor(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
 
             try (StorageEngine engine = StorageProcess.open(directory)) {
                 int last = last(engine);
@@ -152,7 +152,7 @@ class RocksRecoveryTest {
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                     .start();
-            return process.waitFor(DEADLINE_SECONDS, TimeUnit.SECONDS) && process.exitValue() == 0;
+            return process.waitFor(Waits.LIMIT_SECONDS, TimeUnit.SECONDS) && process.exitValue() == 0;
         } catch (java.io.IOException e) {
             return false;
         }

@@ -1,5 +1,6 @@
 package io.whorl.storage;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
@@ -9,13 +10,11 @@ import io.whorl.core.spi.StorageEngine.Cursor;
 import io.whorl.core.spi.WriteBatch;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,7 +44,7 @@ class RocksResourcesTest {
         assertThat(libraries()).isEqualTo(libraries);
         assumeThat(onLinux).as("the system lists a process's file descriptors").isTrue();
         // The JVM's own descriptors and threads fluctuate, so wait for the counts to settle.
-        Awaitility.await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             assertThat(count("fd")).isLessThanOrEqualTo(handlesBefore + 2);
             assertThat(count("task")).isLessThanOrEqualTo(tasksBefore + 2);
         });

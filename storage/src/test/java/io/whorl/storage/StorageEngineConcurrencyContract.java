@@ -8,6 +8,7 @@ import io.whorl.core.spi.StorageEngine.Cursor;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.core.spi.WriteBatch;
+import io.whorl.support.Waits;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +30,6 @@ public abstract class StorageEngineConcurrencyContract {
     private static final byte[] START = {};
     private static final int KEYS = 12;
     private static final int BATCHES = 3_000;
-    private static final long DEADLINE_SECONDS = 120;
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private StorageEngine engine;
@@ -45,7 +45,8 @@ public abstract class StorageEngineConcurrencyContract {
     @AfterEach
     void close_the_engine() throws Exception {
         threads.shutdownNow();
-        assertThat(threads.awaitTermination(DEADLINE_SECONDS, TimeUnit.SECONDS)).isTrue();
+        assertThat(threads.awaitTermination(Waits.LIMIT_SECONDS, TimeUnit.SECONDS))
+                .isTrue();
         engine.close();
     }
 
@@ -81,7 +82,7 @@ public abstract class StorageEngineConcurrencyContract {
             done.set(true);
         }
 
-        scans.get(DEADLINE_SECONDS, TimeUnit.SECONDS);
+        scans.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS);
     }
 
     private static WriteBatch putOrDeleteAll(int number, List<byte[]> keys) {
@@ -112,7 +113,7 @@ public abstract class StorageEngineConcurrencyContract {
             byte[] key = number(round);
             engine.apply(new WriteBatch().put(Space.META, key, key.clone()));
             Future<byte[]> other = threads.submit(() -> engine.get(Space.META, key));
-            assertThat(other.get(DEADLINE_SECONDS, TimeUnit.SECONDS)).isEqualTo(key);
+            assertThat(other.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)).isEqualTo(key);
         }
     }
 
@@ -201,13 +202,13 @@ public abstract class StorageEngineConcurrencyContract {
                 }
             }));
         }
-        assertThat(running.await(DEADLINE_SECONDS, TimeUnit.SECONDS)).isTrue();
+        assertThat(running.await(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
         Future<?> otherCloser = threads.submit(engine::close);
         engine.close();
-        otherCloser.get(DEADLINE_SECONDS, TimeUnit.SECONDS);
+        otherCloser.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS);
 
         for (Future<Long> load : loads) {
-            assertThat(load.get(DEADLINE_SECONDS, TimeUnit.SECONDS)).isGreaterThanOrEqualTo(20);
+            assertThat(load.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)).isGreaterThanOrEqualTo(20);
         }
         long outcomes = completions.stream()
                 .mapToLong(completion ->

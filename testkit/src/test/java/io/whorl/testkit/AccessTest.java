@@ -1,10 +1,10 @@
 package io.whorl.testkit;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.Tls;
 import io.whorl.Whorl;
@@ -188,10 +188,9 @@ class AccessTest {
                     .tls(Tls.pem(file))
                     .startTimeout(Duration.ofMillis(300));
             // On a loaded machine an attempt may time out before the handshake has ended.
-            await().atMost(Duration.ofMinutes(1))
-                    .untilAsserted(() -> assertThatExceptionOfType(StartFailedException.class)
-                            .isThrownBy(builder::connect)
-                            .withMessageContainingAll("TLS with " + node.address(), "certificate"));
+            await().untilAsserted(() -> assertThatExceptionOfType(StartFailedException.class)
+                    .isThrownBy(builder::connect)
+                    .withMessageContainingAll("TLS with " + node.address(), "certificate"));
         }
     }
 
@@ -211,7 +210,6 @@ class AccessTest {
             assertThat(revokedCarts.get("alice")).contains("book");
             authority.write("changing", "report  read,write  carts\n");
             await("the client that was removed from the file is disconnected")
-                    .atMost(Duration.ofMinutes(1))
                     .untilAsserted(() -> assertThatThrownBy(() ->
                                     revokedCarts.timeout(Duration.ofSeconds(1)).get("alice"))
                             .isInstanceOf(QuorumUnavailableException.class)
@@ -236,9 +234,8 @@ class AccessTest {
             Bucket<String, String> reportCarts = report.bucket("carts", Codec.utf8(), Codec.utf8());
             try (View<String, String> view = reportCarts.view()) {
                 authority.write("withdrawn", "report  watch\n");
-                await().atMost(Duration.ofMinutes(1))
-                        .untilAsserted(() -> assertThatThrownBy(() -> reportCarts.get("alice"))
-                                .isInstanceOf(AccessDeniedException.class));
+                await().untilAsserted(() ->
+                        assertThatThrownBy(() -> reportCarts.get("alice")).isInstanceOf(AccessDeniedException.class));
 
                 carts.put("bob", "lamp");
 

@@ -11,6 +11,7 @@ import io.whorl.api.Codec;
 import io.whorl.api.Lock;
 import io.whorl.api.LockHeldException;
 import io.whorl.api.WriteOptions;
+import io.whorl.support.Waits;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.BeforeAll;
@@ -114,7 +115,7 @@ class AdvanceTest {
         assertThat(lock.isHeld()).isTrue();
         cluster.advance(LEASE);
         assertThat(lock.isHeld()).isFalse();
-        assertThat(lock.lost()).succeedsWithin(Duration.ofSeconds(30));
+        assertThat(lock.lost()).succeedsWithin(Waits.LIMIT);
         cluster.node(1).locks("locks").acquire("job", LEASE, Duration.ZERO).close();
     }
 

@@ -10,6 +10,7 @@ import io.whorl.api.Codec;
 import io.whorl.api.Conflicts;
 import io.whorl.api.ReadOptions;
 import io.whorl.api.WriteOptions;
+import io.whorl.support.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,7 +61,7 @@ class AlternatingNodeWritesTest {
             nodes.add(builder.startAsync());
             nodes.add(builder.startAsync());
             for (Whorl node : nodes) {
-                node.ready().toCompletableFuture().get(30, TimeUnit.SECONDS);
+                node.ready().toCompletableFuture().get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS);
             }
             assertLaterWritesReplace(nodes::get, 3, conflicts);
         } finally {

@@ -7,6 +7,7 @@ import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
 import io.whorl.api.Conflicts;
 import io.whorl.api.WriteOptions;
+import io.whorl.support.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +44,7 @@ class ClusterUpdatesTest {
                 callers.add(threads.submit(() -> add(visits, async)));
             }
             for (Future<?> caller : callers) {
-                caller.get(2, TimeUnit.MINUTES);
+                caller.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS);
             }
         } finally {
             threads.shutdownNow();

@@ -18,7 +18,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests that three nodes started at the same instant, in any order, form one cluster. */
 @Tag("slow")
@@ -28,7 +27,6 @@ class ConcurrentBootstrapTest {
     private static final int NODES = 3;
 
     @Test
-    @Timeout(300)
     void three_nodes_bootstrap_one_cluster_in_any_order() throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(NODES);
         try {

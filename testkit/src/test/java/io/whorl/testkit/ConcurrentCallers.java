@@ -1,6 +1,7 @@
 package io.whorl.testkit;
 
 import io.whorl.BucketOperations;
+import io.whorl.support.Waits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -14,7 +15,6 @@ import java.util.function.IntFunction;
 
 /** Makes calls on many threads at the same moment. */
 final class ConcurrentCallers {
-    private static final int TIMEOUT_SECONDS = 60;
 
     private ConcurrentCallers() {}
 
@@ -42,13 +42,13 @@ final class ConcurrentCallers {
         ExecutorService pool = Executors.newFixedThreadPool(threads);
         try {
             List<R> results = new ArrayList<>();
-            for (Future<R> future : pool.invokeAll(tasks, TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+            for (Future<R> future : pool.invokeAll(tasks, Waits.LIMIT_SECONDS, TimeUnit.SECONDS)) {
                 results.add(future.get());
             }
             return results;
         } finally {
             pool.shutdownNow();
-            pool.awaitTermination(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            pool.awaitTermination(Waits.LIMIT_SECONDS, TimeUnit.SECONDS);
         }
     }
 }

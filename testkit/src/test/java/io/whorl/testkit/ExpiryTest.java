@@ -1,8 +1,8 @@
 package io.whorl.testkit;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
@@ -45,8 +45,7 @@ class ExpiryTest {
         if (expiry.isPresent()) {
             assertThat(expiry.get()).isBefore(Instant.now().plus(LONG_TTL));
         }
-        await().atMost(Duration.ofSeconds(20))
-                .until(() -> sessionsOnOtherNode.get("a").isEmpty());
+        await().until(() -> sessionsOnOtherNode.get("a").isEmpty());
         CLUSTER.advance(MAX_CLOCK_SKEW);
         assertThat(sessions.get("a")).isEmpty();
         assertThat(sessions.fetch("a").isAbsent()).isTrue();
@@ -60,7 +59,7 @@ class ExpiryTest {
         assertThat(sessions.get("b")).contains("v");
         assertThat(sessions.fetch("b").expiry()).isPresent();
         assertThat(sessionsOnOtherNode.async().touch("b", SHORT_TTL).join()).isTrue();
-        await().atMost(Duration.ofSeconds(20)).until(() -> sessions.get("b").isEmpty());
+        await().until(() -> sessions.get("b").isEmpty());
         CLUSTER.advance(MAX_CLOCK_SKEW);
         assertThat(sessions.touch("b", LONG_TTL)).isFalse();
         assertThat(sessions.async().touch("b", LONG_TTL).join()).isFalse();

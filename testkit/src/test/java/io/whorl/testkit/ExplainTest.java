@@ -1,7 +1,7 @@
 package io.whorl.testkit;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
@@ -11,7 +11,6 @@ import io.whorl.api.Holder;
 import io.whorl.api.KeyCopy;
 import io.whorl.api.KeyReport;
 import io.whorl.api.KeyVersion;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -100,10 +99,9 @@ class ExplainTest {
                 .hasSize(2)
                 .allMatch(copy -> copy.contents().equals("no value"));
         // The two replicas acknowledge the delete, so the fallback node may store its hint later.
-        await().atMost(Duration.ofMinutes(1))
-                .untilAsserted(() -> assertThat(copiesWithRole(carts.explain(key), CopyRole.FALLBACK))
-                        .singleElement()
-                        .satisfies(copy -> assertThat(copy.contents()).isEqualTo("keeps a hint: a delete")));
+        await().untilAsserted(() -> assertThat(copiesWithRole(carts.explain(key), CopyRole.FALLBACK))
+                .singleElement()
+                .satisfies(copy -> assertThat(copy.contents()).isEqualTo("keeps a hint: a delete")));
     }
 
     @Test

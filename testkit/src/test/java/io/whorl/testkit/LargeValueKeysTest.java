@@ -7,6 +7,7 @@ import io.whorl.api.CausalContext;
 import io.whorl.api.Codec;
 import io.whorl.api.CompositeKey;
 import io.whorl.api.Scan;
+import io.whorl.support.Waits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +61,7 @@ class LargeValueKeysTest {
         expected.add(50L);
         expected.remove(0L);
         cluster.heal();
-        cluster.awaitConvergence(TIMEOUT);
+        cluster.awaitConvergence(Waits.LIMIT);
 
         assertKeys();
     }
@@ -93,7 +94,7 @@ class LargeValueKeysTest {
     }
 
     private void assertKeys() {
-        cluster.awaitConvergence(TIMEOUT);
+        cluster.awaitConvergence(Waits.LIMIT);
         IntStream.range(0, cluster.size()).mapToObj(this::bucket).forEach(bucket -> {
             Scan<CompositeKey<String, Long>, String> scan = bucket.scan().pageSize(5);
             assertThat(scan.keys()).containsExactlyElementsOf(keys(expected));

@@ -1,8 +1,8 @@
 package io.whorl.testkit;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.Whorl;
 import io.whorl.api.Bucket;
@@ -27,7 +27,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Tag("slow")
 class LostDataTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final int KEYS = 600;
 
     @RegisterExtension
@@ -62,8 +61,7 @@ class LostDataTest {
         fill("empty", 1, 0);
         String lost = cluster.node(2).nodeId();
         // Members report their key counts. Until then, the other nodes cannot know that a bucket is empty.
-        await().atMost(TIMEOUT)
-                .until(() -> cluster.node(0).planRemove(lost).losses().size() == 1);
+        await().until(() -> cluster.node(0).planRemove(lost).losses().size() == 1);
         cluster.stop(2);
         List<List<NodeEvent>> events = List.of(events(0), events(1));
 
@@ -78,11 +76,10 @@ class LostDataTest {
         assertThat(plan.toString()).contains("bucket 'single'");
 
         cluster.remove(2);
-        await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(events)
-                        .allSatisfy(nodeEvents -> assertThat(reportedLosses(nodeEvents))
-                                .singleElement()
-                                .satisfies(loss -> assertThat(loss.holders()).containsExactly(lost))));
+        await().untilAsserted(() -> assertThat(events)
+                .allSatisfy(nodeEvents -> assertThat(reportedLosses(nodeEvents))
+                        .singleElement()
+                        .satisfies(loss -> assertThat(loss.holders()).containsExactly(lost))));
         cluster.awaitBalance();
         Whorl first = cluster.node(0);
         Whorl other = cluster.node(1);
@@ -93,8 +90,8 @@ class LostDataTest {
         int partitions = plan.losses().get(0).partitions();
         assertThat(first.acceptLoss("single", OptionalInt.empty())).isEqualTo(partitions);
         assertThat(first.status().lost()).isEmpty();
-        await().atMost(TIMEOUT).until(() -> other.status().lost().isEmpty());
-        await().atMost(TIMEOUT).until(() -> cluster.node(0).status().isHealthy());
+        await().until(() -> other.status().lost().isEmpty());
+        await().until(() -> cluster.node(0).status().isHealthy());
     }
 
     @Test
@@ -103,7 +100,7 @@ class LostDataTest {
         List<NodeEvent> events = events(0);
         cluster.lose(1);
         cluster.restart(1);
-        await().atMost(TIMEOUT).until(() -> !reportedLosses(events).isEmpty());
+        await().until(() -> !reportedLosses(events).isEmpty());
         assertThat(cluster.node(1).status().lost()).isNotEmpty();
     }
 
@@ -113,7 +110,7 @@ class LostDataTest {
         List<NodeEvent> events = events(0);
         cluster.stop(2);
         int successor = cluster.replace(2);
-        await().atMost(TIMEOUT).until(() -> !reportedLosses(events).isEmpty());
+        await().until(() -> !reportedLosses(events).isEmpty());
         assertThat(cluster.node(successor).status().lost())
                 .singleElement()
                 .satisfies(loss -> assertThat(loss.bucket()).isEqualTo("single"));

@@ -1,7 +1,7 @@
 package io.whorl.testkit;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.Whorl;
 import io.whorl.api.Codec;
@@ -47,9 +47,8 @@ class LostRegistersTest {
             assertThat(survivors.stream().mapToInt(node -> node.acceptLoss("owners", OptionalInt.empty())))
                     .anyMatch(accepted -> accepted > 0);
 
-            await().atMost(TIMEOUT)
-                    .untilAsserted(() ->
-                            assertThat(countIntact(cluster.node(1), TIMEOUT)).isEqualTo(KEYS));
+            await().untilAsserted(() ->
+                    assertThat(countIntact(cluster.node(1), TIMEOUT)).isEqualTo(KEYS));
             assertThat(owners.putIfAbsent(0L, "another owner").applied()).isFalse();
         }
     }

@@ -1,9 +1,9 @@
 package io.whorl.testkit;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.StopReason;
 import io.whorl.Whorl;
@@ -28,10 +28,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests nodes that join, leave, are lost and are replaced while the cluster is under load. */
-@Timeout(120)
 @Tag("slow")
 class MembershipUnderLoadTest {
 
@@ -108,11 +106,10 @@ class MembershipUnderLoadTest {
                 assertThat(cluster.node(0).members()).hasSize(3);
                 workload.assertNothingFailed();
                 workload.verify(nodes(cluster, 0, 1, 2));
-                await().atMost(Duration.ofSeconds(60))
-                        .untilAsserted(() -> assertThat(events)
-                                .contains(
-                                        new NodeEvent.MemberLeaving(leaving.nodeId()),
-                                        new NodeEvent.MemberLeft(leaving.nodeId())));
+                await().untilAsserted(() -> assertThat(events)
+                        .contains(
+                                new NodeEvent.MemberLeaving(leaving.nodeId()),
+                                new NodeEvent.MemberLeft(leaving.nodeId())));
             }
             assertThatExceptionOfType(StartFailedException.class).isThrownBy(() -> cluster.restart(3));
         }
@@ -162,8 +159,7 @@ class MembershipUnderLoadTest {
                 TestCluster.builder(4).removeAfter(Duration.ofMillis(500)).start()) {
             try (VerifyingWorkload workload = VerifyingWorkload.startOn(nodes(cluster, 0, 1))) {
                 cluster.crash(3);
-                await().atMost(Duration.ofSeconds(60))
-                        .until(() -> cluster.node(0).members().size() == 3);
+                await().until(() -> cluster.node(0).members().size() == 3);
                 cluster.awaitBalance();
                 workload.verify(nodes(cluster, 0, 1, 2));
             }
@@ -195,9 +191,7 @@ class MembershipUnderLoadTest {
             try (VerifyingWorkload workload = VerifyingWorkload.startOn(nodes(cluster, 0, 1))) {
                 String lost = cluster.node(3).nodeId();
                 cluster.lose(3);
-                await().atMost(Duration.ofSeconds(60))
-                        .ignoreExceptions()
-                        .untilAsserted(() -> cluster.node(1).replace(lost));
+                await().ignoreExceptions().untilAsserted(() -> cluster.node(1).replace(lost));
                 cluster.awaitBalance();
                 assertThat(cluster.node(0).members()).hasSize(3);
                 workload.verify(nodes(cluster, 0, 1, 2));

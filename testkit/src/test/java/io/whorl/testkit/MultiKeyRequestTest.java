@@ -11,6 +11,7 @@ import io.whorl.api.PartialFailureException;
 import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.ReadOptions;
 import io.whorl.api.WriteOptions;
+import io.whorl.support.Waits;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -24,7 +25,8 @@ class MultiKeyRequestTest {
     private static final int KEYS = 20_000;
 
     @RegisterExtension
-    static final TestCluster cluster = TestCluster.of(5);
+    static final TestCluster cluster =
+            TestCluster.builder(5).requestTimeout(Waits.LIMIT).extension();
 
     private static Map<String, Long> entries(int count) {
         Map<String, Long> entries = new TreeMap<>();

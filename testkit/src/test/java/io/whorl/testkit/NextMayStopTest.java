@@ -8,6 +8,7 @@ import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.api.NodeClosedException;
 import io.whorl.api.RequestTimedOutException;
+import io.whorl.support.Waits;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -19,7 +20,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Tests {@code nextMayStop}, which a rolling restart waits for between two nodes. */
 @Tag("slow")
 class NextMayStopTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration SHORT_TIMEOUT = Duration.ofMillis(300);
 
     @RegisterExtension
@@ -38,7 +38,7 @@ class NextMayStopTest {
             cluster.lose(i);
             cluster.restart(i);
             Whorl restarted = cluster.node(i);
-            assertThat(restarted.nextMayStop().toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+            assertThat(restarted.nextMayStop().toCompletableFuture().get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS))
                     .isSameAs(restarted);
             assertThat(restarted.nextMayStop().toCompletableFuture()).isDone();
         }
@@ -58,7 +58,7 @@ class NextMayStopTest {
 
     @Test
     void no_node_may_stop_while_a_member_is_down() {
-        cluster.node(0).awaitNextMayStop(TIMEOUT);
+        cluster.node(0).awaitNextMayStop(Waits.LIMIT);
         String down = cluster.node(2).nodeId();
         cluster.stop(2);
         assertThatExceptionOfType(RequestTimedOutException.class)
@@ -66,7 +66,7 @@ class NextMayStopTest {
                 .withMessageContaining(down)
                 .withMessageContaining("does not respond");
         cluster.restart(2);
-        cluster.node(0).awaitNextMayStop(TIMEOUT);
+        cluster.node(0).awaitNextMayStop(Waits.LIMIT);
     }
 
     @Test
@@ -75,7 +75,7 @@ class NextMayStopTest {
         CompletableFuture<Whorl> waiting = cluster.node(0).nextMayStop().toCompletableFuture();
         cluster.stop(0);
         assertThatExceptionOfType(ExecutionException.class)
-                .isThrownBy(() -> waiting.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                .isThrownBy(() -> waiting.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS))
                 .withCauseInstanceOf(NodeClosedException.class);
     }
 }

@@ -1,9 +1,9 @@
 package io.whorl.testkit;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
@@ -14,17 +14,14 @@ import io.whorl.api.DataLoss;
 import io.whorl.api.KeyReport;
 import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.WhorlException;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests a cluster that permanently loses a majority of its voters and recovers from the surviving nodes. */
-@Timeout(120)
 class RecoverFromTest {
     private static final int PARTITIONS = 32;
 
@@ -80,7 +77,7 @@ class RecoverFromTest {
             cluster.awaitConvergence();
 
             assertThatExceptionOfType(Throwable.class).isThrownBy(() -> cluster.restart(2));
-            await().atMost(Duration.ofSeconds(20)).until(() -> !cluster.isRunning(2));
+            await().until(() -> !cluster.isRunning(2));
             int joined = cluster.join();
             cluster.awaitBalance();
             assertThat(cluster.node(joined).members()).hasSize(3);
@@ -100,7 +97,7 @@ class RecoverFromTest {
             cluster.awaitBalance();
             assertThat(cluster.node(0).members()).hasSize(1);
             assertThatExceptionOfType(Throwable.class).isThrownBy(() -> cluster.restart(1));
-            await().atMost(Duration.ofSeconds(20)).until(() -> !cluster.isRunning(1));
+            await().until(() -> !cluster.isRunning(1));
         }
     }
 

@@ -11,6 +11,7 @@ import io.whorl.api.Page;
 import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.Scan;
 import io.whorl.api.WriteOptions;
+import io.whorl.support.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -29,7 +30,8 @@ import org.junit.jupiter.api.Test;
 /** Tests scans through the public API. */
 class ScanTest {
     private static final int KEYS = 3_000;
-    private static final TestCluster CLUSTER = TestCluster.start(4);
+    private static final TestCluster CLUSTER =
+            TestCluster.builder(4).requestTimeout(Waits.LIMIT).start();
     private static final Map<String, String> ENTRIES = new TreeMap<>();
 
     private final Bucket<String, String> bucket = CLUSTER.node(3).bucket("many", Codec.utf8(), Codec.utf8());

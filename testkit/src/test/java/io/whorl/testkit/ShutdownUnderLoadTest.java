@@ -1,7 +1,7 @@
 package io.whorl.testkit;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.Whorl;
 import io.whorl.api.AsyncBucket;
@@ -9,7 +9,6 @@ import io.whorl.api.Codec;
 import io.whorl.api.NodeEvent;
 import io.whorl.api.Outcome;
 import io.whorl.api.WhorlException;
-import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
@@ -17,14 +16,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests that the graceful shutdown of a node under load fails no request that was already accepted. */
-@Timeout(120)
 @Tag("slow")
 class ShutdownUnderLoadTest {
     private static final int MAX_IN_FLIGHT = 200;
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     /** Writes through one node, with many requests in flight, until it is closed or a write fails. */
     private static final class PipelinedWriter implements AutoCloseable {
@@ -59,11 +55,11 @@ class ShutdownUnderLoadTest {
 
         void awaitProgress() {
             long target = written.get() + 1_000;
-            await().atMost(TIMEOUT).until(() -> stopped || written.get() >= target);
+            await().until(() -> stopped || written.get() >= target);
         }
 
         void awaitFailure() {
-            await().atMost(TIMEOUT).until(() -> !failures.isEmpty());
+            await().until(() -> !failures.isEmpty());
         }
 
         /** Stops writing, waits for the requests in flight, and returns the failures. */
@@ -75,7 +71,7 @@ class ShutdownUnderLoadTest {
         @Override
         public void close() {
             stopped = true;
-            await().atMost(TIMEOUT).until(() -> !thread.isAlive());
+            await().until(() -> !thread.isAlive());
         }
     }
 

@@ -1,7 +1,7 @@
 package io.whorl.testkit;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.Whorl;
 import io.whorl.api.Bucket;
@@ -11,7 +11,7 @@ import io.whorl.api.MemberStatus;
 import io.whorl.api.NodeEvent;
 import io.whorl.api.NodeStatus;
 import io.whorl.api.Subscription;
-import java.time.Duration;
+import io.whorl.support.Waits;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -22,7 +22,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests the status that a node reports while members die, return and catch up. */
 class StatusTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @RegisterExtension
     static final TestCluster cluster = TestCluster.of(3);
@@ -45,7 +44,7 @@ class StatusTest {
         carts.put("alice", "book");
         cluster.awaitConvergence();
 
-        await().atMost(TIMEOUT).until(() -> node.status().isHealthy());
+        await().until(() -> node.status().isHealthy());
         NodeStatus status = node.status();
         assertThat(status.nodeId()).isEqualTo(node.nodeId());
         assertThat(status.address()).isEqualTo(node.address());
@@ -66,7 +65,7 @@ class StatusTest {
 
     @Test
     void the_status_is_available_asynchronously() throws Exception {
-        NodeStatus status = node.statusAsync().get(30, TimeUnit.SECONDS);
+        NodeStatus status = node.statusAsync().get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS);
         assertThat(status.nodeId()).isEqualTo(node.nodeId());
         assertThat(status.silentLanes()).isEmpty();
     }
@@ -81,8 +80,8 @@ class StatusTest {
         cluster.awaitConvergence();
 
         cluster.crash(2);
-        await().atMost(TIMEOUT).until(() -> member(lost).liveness() == Liveness.DEAD);
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(events).contains(new NodeEvent.MemberDied(lost)));
+        await().until(() -> member(lost).liveness() == Liveness.DEAD);
+        await().untilAsserted(() -> assertThat(events).contains(new NodeEvent.MemberDied(lost)));
         for (int i = 0; i < 50; i++) {
             carts.put("key " + i, "pen");
         }
@@ -95,10 +94,10 @@ class StatusTest {
 
         cluster.restart(2);
         cluster.awaitConvergence();
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(events).contains(new NodeEvent.MemberReturned(lost)));
-        await().atMost(TIMEOUT).until(() -> member(lost).ahead().events() == 0);
+        await().untilAsserted(() -> assertThat(events).contains(new NodeEvent.MemberReturned(lost)));
+        await().until(() -> member(lost).ahead().events() == 0);
         assertThat(member(lost).sinceExchange()).isPresent();
-        await().atMost(TIMEOUT).until(() -> node.status().isHealthy());
+        await().until(() -> node.status().isHealthy());
         subscription.close();
     }
 
@@ -111,8 +110,9 @@ class StatusTest {
 
         assertThat(last.status().stopped()).contains("closed");
         assertThat(last.status().isHealthy()).isFalse();
-        assertThat(last.statusAsync().get(30, TimeUnit.SECONDS).stopped()).contains("closed");
-        await().atMost(TIMEOUT).until(() -> events.contains(new NodeEvent.NodeStopped("closed")));
+        assertThat(last.statusAsync().get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS).stopped())
+                .contains("closed");
+        await().until(() -> events.contains(new NodeEvent.NodeStopped("closed")));
         assertThat(events.get(events.size() - 1)).isEqualTo(new NodeEvent.NodeStopped("closed"));
     }
 }

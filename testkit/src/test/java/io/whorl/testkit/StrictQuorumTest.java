@@ -1,9 +1,9 @@
 package io.whorl.testkit;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.catchThrowable;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.Whorl;
 import io.whorl.api.Bucket;
@@ -15,7 +15,6 @@ import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.Quorums;
 import io.whorl.api.ReadOptions;
 import io.whorl.api.WriteOptions;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
@@ -31,7 +30,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Tag("slow")
 class StrictQuorumTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @RegisterExtension
     static final TestCluster cluster = TestCluster.of(5);
@@ -89,10 +87,8 @@ class StrictQuorumTest {
         assertThat(node.metrics().value("requests.get.quorum_unavailable")).hasValue(1);
 
         restartAll();
-        await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(
-                                strict.with(ReadOptions.quorum(3).strict()).get(key))
-                        .contains("newer"));
+        await().untilAsserted(() ->
+                assertThat(strict.with(ReadOptions.quorum(3).strict()).get(key)).contains("newer"));
     }
 
     @Test
@@ -121,8 +117,7 @@ class StrictQuorumTest {
         carts.put(key, "new");
 
         assertThat(lost).hasSize(2);
-        await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(sum("counter.hints_kept")).isPositive());
+        await().untilAsserted(() -> assertThat(sum("counter.hints_kept")).isPositive());
         assertThat(sum("gauge.hints_held")).isPositive();
         assertThat(sum("gauge.hint_bytes_held")).isPositive();
         assertThat(running()
@@ -136,14 +131,10 @@ class StrictQuorumTest {
                         .sum())
                 .isPositive();
 
-        await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(sum("gauge.members_dead")).isEqualTo(6));
+        await().untilAsserted(() -> assertThat(sum("gauge.members_dead")).isEqualTo(6));
         restartAll();
-        await().atMost(TIMEOUT)
-                .untilAsserted(
-                        () -> assertThat(sum("counter.hints_handed_over")).isPositive());
-        await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(sum("gauge.hints_held")).isZero());
+        await().untilAsserted(() -> assertThat(sum("counter.hints_handed_over")).isPositive());
+        await().untilAsserted(() -> assertThat(sum("gauge.hints_held")).isZero());
         cluster.awaitConvergence();
         assertThat(sum("counter.hints_taken_over")).isPositive();
         assertThat(sum("counter.storage_batches")).isPositive();
@@ -154,10 +145,8 @@ class StrictQuorumTest {
         assertThat(sum("counter.repair_summaries")).isPositive();
         assertThat(sum("counter.forwards")).isPositive();
         assertThat(sum("gauge.replicas")).isEqualTo(3 * 32);
-        await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(sum("gauge.events_behind")).isZero());
-        await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(sum("gauge.dots_logged")).isZero());
+        await().untilAsserted(() -> assertThat(sum("gauge.events_behind")).isZero());
+        await().untilAsserted(() -> assertThat(sum("gauge.dots_logged")).isZero());
     }
 
     private Stream<Whorl> running() {

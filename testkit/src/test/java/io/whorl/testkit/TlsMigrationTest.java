@@ -1,5 +1,6 @@
 package io.whorl.testkit;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.Tls;
@@ -8,6 +9,7 @@ import io.whorl.WhorlBuilder;
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.support.ReservedPorts;
+import io.whorl.support.Waits;
 import io.whorl.transport.tls.TestAuthority;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,14 +19,11 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a running cluster can enable TLS in two rolling restarts, under load. */
-@Timeout(300)
 @Tag("slow")
 @Tag("every-jdk")
 class TlsMigrationTest {
@@ -73,7 +72,7 @@ class TlsMigrationTest {
 
         void awaitProgress() {
             long target = completed.get() + PROGRESS_REQUESTS;
-            Awaitility.await().atMost(TIMEOUT).until(() -> completed.get() >= target || !failures.isEmpty());
+            await().until(() -> completed.get() >= target || !failures.isEmpty());
         }
     }
 
@@ -100,13 +99,13 @@ class TlsMigrationTest {
             for (int i = 0; i < NODES; i++) {
                 nodes.add(start(i, Optional.empty()));
             }
-            nodes.get(0).awaitNextMayStop(TIMEOUT);
+            nodes.get(0).awaitNextMayStop(Waits.LIMIT);
             for (Tls next : List.of(tls.acceptingPlain(), tls)) {
                 for (int i = 0; i < NODES; i++) {
                     CallerThread caller = new CallerThread(nodes.get((i + 1) % NODES));
                     caller.start();
                     caller.awaitProgress();
-                    nodes.get(i).awaitNextMayStop(TIMEOUT);
+                    nodes.get(i).awaitNextMayStop(Waits.LIMIT);
                     nodes.get(i).close();
                     caller.awaitProgress();
                     nodes.set(i, start(i, Optional.of(next)));

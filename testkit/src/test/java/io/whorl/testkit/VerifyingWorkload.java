@@ -1,5 +1,6 @@
 package io.whorl.testkit;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.Whorl;
@@ -9,6 +10,7 @@ import io.whorl.api.Codec;
 import io.whorl.api.Outcome;
 import io.whorl.api.Quorums;
 import io.whorl.api.WhorlException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -52,11 +54,10 @@ final class VerifyingWorkload implements AutoCloseable {
     /** Waits until more requests have succeeded. */
     void awaitProgress() {
         long target = succeeded.get() + 20L * THREADS;
-        long deadline = System.nanoTime() + 20_000_000_000L;
-        while (succeeded.get() < target && deadline - System.nanoTime() > 0) {
-            LockSupport.parkNanos(1_000_000L);
-        }
-        assertThat(succeeded.get()).as("requests done; failed: %s", failures).isGreaterThanOrEqualTo(target);
+        await().pollInterval(Duration.ofMillis(1))
+                .untilAsserted(() -> assertThat(succeeded.get())
+                        .as("requests done; failed: %s", failures)
+                        .isGreaterThanOrEqualTo(target));
     }
 
     /** Asserts that no request failed, as expected if the test injected no fault. */

@@ -7,6 +7,7 @@ import io.whorl.Whorl;
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.api.View;
+import io.whorl.support.Waits;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -58,7 +59,7 @@ class ViewMapContractTest {
                 }
                 bucket.clear();
                 bucket.putAll(wanted);
-                view.awaitCurrent(TIMEOUT);
+                view.awaitCurrent(Waits.LIMIT);
                 return live;
             }
         };

@@ -1,7 +1,7 @@
 package io.whorl.transport;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.core.message.ClientMessage;
 import io.whorl.core.message.Envelope;
@@ -26,7 +26,6 @@ import java.util.function.Consumer;
  * A fake node that records its transport's events in order, and responds to each client call with the reversed body.
  */
 public class RecordingNode implements Transport.Sink, AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final Transport transport;
     private final String clusterName;
@@ -78,8 +77,7 @@ public class RecordingNode implements Transport.Sink, AutoCloseable {
 
     /** Sends a message, and waits for the connection first if necessary. */
     public void sendWhenUp(RecordingNode to, Message message) {
-        await().atMost(TIMEOUT)
-                .pollDelay(Duration.ZERO)
+        await().pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(1))
                 .until(() -> send(to, message) == SendResult.SENT);
     }
@@ -98,35 +96,27 @@ public class RecordingNode implements Transport.Sink, AutoCloseable {
     }
 
     public void awaitLinks(String... expected) {
-        await().atMost(TIMEOUT)
-                .pollDelay(Duration.ZERO)
+        await().pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(2))
                 .untilAsserted(() -> assertThat(links()).containsExactly(expected));
     }
 
     public void awaitUp(RecordingNode other) {
-        await().atMost(TIMEOUT)
-                .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(2))
-                .until(() -> {
-                    List<String> events = links();
-                    return events.lastIndexOf(other.asUp()) > events.lastIndexOf(other.asDown());
-                });
+        await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(2)).until(() -> {
+            List<String> events = links();
+            return events.lastIndexOf(other.asUp()) > events.lastIndexOf(other.asDown());
+        });
     }
 
     public void awaitDown(RecordingNode other) {
-        await().atMost(TIMEOUT)
-                .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(2))
-                .until(() -> {
-                    List<String> events = links();
-                    return events.lastIndexOf(other.asDown()) > events.lastIndexOf(other.asUp());
-                });
+        await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(2)).until(() -> {
+            List<String> events = links();
+            return events.lastIndexOf(other.asDown()) > events.lastIndexOf(other.asUp());
+        });
     }
 
     public void awaitMessages(int count) {
-        await().atMost(TIMEOUT)
-                .pollDelay(Duration.ZERO)
+        await().pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(2))
                 .until(() -> messages().size() >= count);
     }

@@ -1,8 +1,8 @@
 package io.whorl.transport;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.core.message.ClusterMessage.EpochBeacon;
 import io.whorl.core.message.ClusterMessage.JoinRejected;
@@ -34,12 +34,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** The contract tests for every {@link Transport}. A subclass creates the transports. */
-@Timeout(60)
 public abstract class TransportContract {
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final List<AutoCloseable> opened = new ArrayList<>();
 
@@ -145,7 +142,7 @@ public abstract class TransportContract {
         for (int kind = 0; kind < generator.kinds(); kind++) {
             Envelope envelope = generator.envelope(kind);
             sent.add(MessageCodec.encode(envelope));
-            await().atMost(TIMEOUT).until(() -> b.transport().send(a.id(), envelope) == SendResult.SENT);
+            await().until(() -> b.transport().send(a.id(), envelope) == SendResult.SENT);
         }
         a.awaitMessages(sent.size());
         assertThat(arrived).usingElementComparator(Arrays::compare).isEqualTo(sent);
@@ -179,8 +176,7 @@ public abstract class TransportContract {
             } else {
                 a.addPeer(stranger);
             }
-            await().atMost(TIMEOUT)
-                    .until(() -> rejections(a.transport()) >= 2 && rejections(stranger.transport()) >= 2);
+            await().until(() -> rejections(a.transport()) >= 2 && rejections(stranger.transport()) >= 2);
             assertThat(a.links()).isEmpty();
             assertThat(stranger.links()).isEmpty();
             assertThat(a.send(stranger, new EpochBeacon())).isEqualTo(SendResult.UNREACHABLE);
@@ -195,7 +191,7 @@ public abstract class TransportContract {
         RecordingNode b = node(2, 22);
         RecordingNode absent = new RecordingNode(b.transport(), "cluster", 3, 33);
         a.addPeer(absent);
-        await().atMost(TIMEOUT).until(() -> rejections(a.transport()) >= 2 && rejections(b.transport()) >= 2);
+        await().until(() -> rejections(a.transport()) >= 2 && rejections(b.transport()) >= 2);
         assertThat(a.links()).isEmpty();
         assertThat(b.links()).isEmpty();
     }
@@ -206,14 +202,14 @@ public abstract class TransportContract {
         RecordingNode b = node(2, 22);
         RecordingNode former = new RecordingNode(b.transport(), "cluster", 3, 33);
         a.addPeer(former).addPeer(b);
-        await().atMost(TIMEOUT).until(() -> rejections(a.transport()) >= 2);
+        await().until(() -> rejections(a.transport()) >= 2);
         a.transport().removePeer(former.id());
         a.transport().removePeer(b.id());
         a.sendWhenUp(b, text(1));
         b.awaitMessages(1);
         AtomicLong last = new AtomicLong();
         // A dialer that was still active would make about ten attempts in this time.
-        await().during(Duration.ofSeconds(1)).atMost(TIMEOUT).until(() -> {
+        await().during(Duration.ofSeconds(1)).until(() -> {
             long rejections = rejections(a.transport());
             return last.getAndSet(rejections) == rejections;
         });
@@ -258,7 +254,7 @@ public abstract class TransportContract {
         a.awaitUp(b);
         // A clone of a live node must not be connected at the same time as the original.
         RecordingNode copy = node(2, 23).addPeer(a);
-        await().atMost(TIMEOUT).until(() -> a.links().size() >= 3);
+        await().until(() -> a.links().size() >= 3);
         assertThat(a.links().subList(0, 3)).containsExactly(b.asUp(), b.asDown(), copy.asUp());
     }
 

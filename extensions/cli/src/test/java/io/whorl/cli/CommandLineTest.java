@@ -1,5 +1,6 @@
 package io.whorl.cli;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.Codec;
@@ -12,6 +13,7 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -194,14 +196,9 @@ class CommandLineTest {
         return retryUntil(result -> result.code() == 0, arguments);
     }
 
-    /** Repeats a command for up to a minute until its result is the expected one, and returns the last result. */
+    /** Repeats a command until its result is the expected one, and returns that result. */
     private CommandResult retryUntil(Predicate<CommandResult> expected, String... arguments) {
-        long deadline = System.nanoTime() + 60_000_000_000L;
-        CommandResult result = whorl(arguments);
-        while (!expected.test(result) && System.nanoTime() < deadline) {
-            result = whorl(arguments);
-        }
-        return result;
+        return await().pollInSameThread().pollDelay(Duration.ZERO).until(() -> whorl(arguments), expected);
     }
 
     @Test

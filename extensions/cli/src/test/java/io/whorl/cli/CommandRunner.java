@@ -1,12 +1,16 @@
 package io.whorl.cli;
 
+import static io.whorl.support.Waits.await;
+
 import io.whorl.cli.command.Terminal;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.Writer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Runs commands in the test's process.
@@ -39,6 +43,11 @@ record CommandRunner(Terminal terminal, List<String> options) {
                 .setErr(new PrintWriter(err))
                 .execute(all.toArray(String[]::new));
         return new Printed(code, out.toString(), err.toString());
+    }
+
+    /** Repeats a command until its result is the expected one, and returns that result. */
+    Printed runUntil(Predicate<Printed> expected, String... arguments) {
+        return await().pollInSameThread().pollDelay(Duration.ZERO).until(() -> run(arguments), expected);
     }
 
     /** Runs a command that must succeed, and returns its output. */

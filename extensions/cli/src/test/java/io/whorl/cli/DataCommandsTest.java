@@ -7,6 +7,7 @@ import io.whorl.api.CausalContext;
 import io.whorl.api.Codec;
 import io.whorl.api.Lock;
 import io.whorl.cli.CommandRunner.Printed;
+import io.whorl.support.Waits;
 import io.whorl.testkit.TestCluster;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -162,7 +163,7 @@ class DataCommandsTest {
         assertThat(lock.isHeld()).isTrue();
         whorl.out("delete", "jobs", "nightly");
 
-        lock.lost().toCompletableFuture().get(1, TimeUnit.MINUTES);
+        lock.lost().toCompletableFuture().get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS);
         assertFails(whorl.run("get", "jobs", "nightly"), 3, "no such key");
     }
 

@@ -3,6 +3,7 @@ package io.whorl.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.support.ReservedPorts;
+import io.whorl.support.Waits;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -69,7 +70,7 @@ class FileNamesTest {
         builder.environment().put("HOME", directory.toString());
         Process process = builder.start();
         try {
-            assertThat(process.waitFor(3, TimeUnit.MINUTES)).isTrue();
+            assertThat(process.waitFor(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
             assertThat(process.exitValue()).as(Files.readString(output)).isEqualTo(expectedCode);
             return Files.readString(output);
         } finally {

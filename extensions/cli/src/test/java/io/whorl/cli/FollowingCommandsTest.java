@@ -6,6 +6,7 @@ import io.whorl.Whorl;
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.cli.CommandRunner.Printed;
+import io.whorl.support.Waits;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.Writer;
@@ -19,12 +20,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands {@code watch} and {@code mirror}. Each test has its own buckets. */
 @Tag("slow")
-@Timeout(300)
 class FollowingCommandsTest {
     private static Whorl source;
     private static Whorl spare;
@@ -68,17 +67,17 @@ class FollowingCommandsTest {
         CompletableFuture<Printed> watch = CompletableFuture.supplyAsync(
                 () -> whorl.runInto(out, "watch", "carts", "--prefix", "guest-", "--from-beginning"));
 
-        assertThat(flushed.poll(2, TimeUnit.MINUTES)).isEqualTo("put\tguest-1\ttea");
+        assertThat(flushed.poll(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)).isEqualTo("put\tguest-1\ttea");
         carts.put("alice", "book");
         carts.delete("guest-1");
-        String next = flushed.poll(2, TimeUnit.MINUTES);
+        String next = flushed.poll(Waits.LIMIT_SECONDS, TimeUnit.SECONDS);
         // A stream may deliver a state twice.
         while ("put\tguest-1\ttea".equals(next)) {
-            next = flushed.poll(2, TimeUnit.MINUTES);
+            next = flushed.poll(Waits.LIMIT_SECONDS, TimeUnit.SECONDS);
         }
         assertThat(next).isEqualTo("delete\tguest-1");
         source.dropBucket("carts");
-        assertFails(watch.get(2, TimeUnit.MINUTES), 4, "bucket 'carts' was dropped");
+        assertFails(watch.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS), 4, "bucket 'carts' was dropped");
     }
 
     @Test

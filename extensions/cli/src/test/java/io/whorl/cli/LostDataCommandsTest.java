@@ -6,7 +6,6 @@ import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.cli.CommandRunner.Printed;
 import io.whorl.testkit.TestCluster;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -27,11 +26,8 @@ class LostDataCommandsTest {
             cluster.stop(2);
 
             // The removal is rejected until the members have noticed that the node is gone.
-            long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
-            Printed removed;
-            do {
-                removed = whorl.run("remove", lost, "--yes");
-            } while (removed.err().contains("so it is not lost") && deadline - System.nanoTime() > 0);
+            Printed removed =
+                    whorl.runUntil(printed -> !printed.err().contains("so it is not lost"), "remove", lost, "--yes");
 
             assertThat(removed.err())
                     .contains("whorl: warning: bucket 'one': ", "lost with node " + lost, "'whorl accept-loss'");

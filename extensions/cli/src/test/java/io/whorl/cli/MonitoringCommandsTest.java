@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.Codec;
 import io.whorl.cli.CommandRunner.Printed;
+import io.whorl.support.Waits;
 import io.whorl.testkit.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,7 +63,7 @@ class MonitoringCommandsTest {
         CompletableFuture<Printed> waiting = CompletableFuture.supplyAsync(() -> whorl.run("wait", "--timeout", "60"));
         cluster.restart(2);
 
-        assertThat(waiting.get(2, TimeUnit.MINUTES).out()).isEqualTo("any one node may be stopped\n");
+        assertThat(waiting.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS).out()).isEqualTo("any one node may be stopped\n");
         assertThat(carts.explain("alice").isAgreed()).isTrue();
         Printed tooFew = runUntilReported("has 3 of 4 members", "wait", "--nodes", "4", "--timeout", "1");
         assertThat(tooFew.err()).contains("has 3 of 4 members");
@@ -86,11 +87,6 @@ class MonitoringCommandsTest {
 
     /** A short timeout also limits the connection, so on a busy machine the command can report that instead. */
     private Printed runUntilReported(String obstacle, String... arguments) {
-        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-        Printed printed = whorl.run(arguments);
-        while (!printed.err().contains(obstacle) && deadline - System.nanoTime() > 0) {
-            printed = whorl.run(arguments);
-        }
-        return printed;
+        return whorl.runUntil(printed -> printed.err().contains(obstacle), arguments);
     }
 }

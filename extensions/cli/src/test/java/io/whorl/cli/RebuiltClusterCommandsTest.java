@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.cli.CommandRunner.Printed;
+import io.whorl.support.Waits;
 import io.whorl.testkit.TestCluster;
 import java.io.StringWriter;
 import java.io.Writer;
@@ -36,13 +37,13 @@ class RebuiltClusterCommandsTest {
             };
             CompletableFuture<Printed> watch =
                     CompletableFuture.supplyAsync(() -> whorl.runInto(out, "watch", "carts", "--from-beginning"));
-            assertThat(printing.await(2, TimeUnit.MINUTES)).isTrue();
+            assertThat(printing.await(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
 
             cluster.lose(0);
             cluster.restart(0);
             carts(cluster).put("bob", "pen");
 
-            Printed printed = watch.get(3, TimeUnit.MINUTES);
+            Printed printed = watch.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS);
             assertThat(printed.out()).contains("alice").doesNotContain("bob");
             assertThat(printed.err())
                     .contains("belongs to another cluster", "If the cluster was rebuilt, run the command again.");

@@ -3,6 +3,7 @@ package io.whorl.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.cli.command.ExitCodeHandler;
+import io.whorl.support.Waits;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
@@ -33,7 +34,7 @@ class RunnableJarTest {
             builder.environment().put("HOME", home.toString());
             Process process = builder.start();
             String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            assertThat(process.waitFor(1, TimeUnit.MINUTES)).isTrue();
+            assertThat(process.waitFor(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
             assertThat(output)
                     .startsWith(
                             "whorl: no member of cluster 'whorl' responded within 1 s at the contact points [" + at);

@@ -1,7 +1,7 @@
 package io.whorl.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
+import static io.whorl.support.Waits.await;
 
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
@@ -41,7 +41,7 @@ class ConsolePageTest {
             .requestTimeout(Duration.ofMinutes(1))
             .extension();
 
-    private final ConditionFactory soon = await().atMost(Duration.ofMinutes(3))
+    private final ConditionFactory soon = await()
             .pollInterval(Duration.ofMillis(200))
             .ignoreExceptionsMatching(
                     e -> e instanceof StaleElementReferenceException || e instanceof NoSuchElementException);

@@ -1,7 +1,7 @@
 package io.whorl.console;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.api.Codec;
 import io.whorl.testkit.TestCluster;
@@ -31,7 +31,7 @@ class ConsoleOutageTest {
     }
 
     private static void awaitResponse(Console console, String path, int status, String... expected) {
-        await().atMost(Duration.ofMinutes(2)).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             HttpResponse<String> response = request(console, path);
             assertThat(response.body()).contains(expected);
             assertThat(response.statusCode()).isEqualTo(status);

@@ -1,8 +1,8 @@
 package io.whorl.console;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.BucketOperations;
 import io.whorl.WhorlClient;
@@ -66,8 +66,7 @@ class ConsoleTest {
 
     /** Waits for a report on the members, which leaves out those that take more than a moment to respond. */
     private void awaitReport(String path, String... expected) {
-        await().atMost(Duration.ofMinutes(1))
-                .pollDelay(Duration.ZERO)
+        await().pollDelay(Duration.ZERO)
                 .untilAsserted(() -> assertThat(get(path)).contains(expected));
     }
 

@@ -1,16 +1,16 @@
 package io.whorl.console;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
+import io.whorl.support.Waits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -43,7 +43,7 @@ class ExchangeExecutorTest {
             socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
             socket.setSoTimeout(10);
 
-            await().atMost(Duration.ofMinutes(1)).until(() -> {
+            await().until(() -> {
                 letTheTimeLimitPass();
                 return isClosedByPeer(socket);
             });
@@ -72,11 +72,11 @@ class ExchangeExecutorTest {
             clusterResponds.join();
             return Thread.currentThread().isInterrupted();
         })));
-        assertThat(working.await(1, TimeUnit.MINUTES)).isTrue();
+        assertThat(working.await(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
 
         letTheTimeLimitPass();
         clusterResponds.complete(null);
 
-        assertThat(interrupted.get(1, TimeUnit.MINUTES)).isFalse();
+        assertThat(interrupted.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)).isFalse();
     }
 }

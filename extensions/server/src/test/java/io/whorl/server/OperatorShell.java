@@ -1,5 +1,6 @@
 package io.whorl.server;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.cli.CommandTree;
@@ -14,14 +15,11 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 
 /** An operator's shell: a home directory, and the processes that were started in it. Closing it kills them. */
 final class OperatorShell implements AutoCloseable {
@@ -89,9 +87,10 @@ final class OperatorShell implements AutoCloseable {
 
     /** Fetches a path of a console that the test has started. */
     static String fetch(String console, String path) {
-        return awaitResult(
-                "a member responds to the console",
-                () -> fetchIfAvailable(URI.create(console).resolve(path)));
+        return await("a member responds to the console")
+                .pollDelay(Duration.ZERO)
+                .until(() -> fetchIfAvailable(URI.create(console).resolve(path)), Optional::isPresent)
+                .orElseThrow();
     }
 
     /** The console waits only briefly for the members, and responds with 503 if none was fast enough. */
@@ -107,25 +106,6 @@ final class OperatorShell implements AutoCloseable {
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        }
-    }
-
-    /** Waits for a condition that no command announces. */
-    static void await(String description, BooleanSupplier condition) {
-        awaitResult(description, () -> Optional.of(condition.getAsBoolean()).filter(holds -> holds));
-    }
-
-    private static <T> T awaitResult(String description, Supplier<Optional<T>> attempt) {
-        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
-        while (true) {
-            Optional<T> result = attempt.get();
-            if (result.isPresent()) {
-                return result.get();
-            }
-            if (System.nanoTime() - deadline > 0) {
-                throw new AssertionError("timed out waiting until " + description);
-            }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
         }
     }
 

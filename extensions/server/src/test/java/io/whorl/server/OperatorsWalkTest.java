@@ -1,9 +1,11 @@
 package io.whorl.server;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.server.OperatorShell.CommandOutcome;
 import io.whorl.support.ReservedPorts;
+import io.whorl.support.Waits;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -137,7 +139,7 @@ class OperatorsWalkTest {
             restarting.set(false);
         }
 
-        int placed = orders.get(2, TimeUnit.MINUTES);
+        int placed = orders.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS);
         assertThat(placed).isPositive();
         assertThat(shell.succeedHere("keys", "orders").lines()).hasSize(placed);
         assertThat(shell.succeedHere("status", "--json").lines())
@@ -163,9 +165,8 @@ class OperatorsWalkTest {
         awaitServer(4);
 
         assertThat(shell.succeedHere("status")).contains(addresses.values());
-        OperatorShell.await(
-                "the console shows the fourth server",
-                () -> OperatorShell.fetch(page, "api/cluster").contains(addresses.get(4)));
+        await("the console shows the fourth server")
+                .until(() -> OperatorShell.fetch(page, "api/cluster").contains(addresses.get(4)));
         assertThat(console.terminate()).as(console.errors()).isZero();
     }
 

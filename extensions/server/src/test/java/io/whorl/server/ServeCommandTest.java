@@ -1,5 +1,6 @@
 package io.whorl.server;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
@@ -37,7 +38,7 @@ class ServeCommandTest {
         String console = server.awaitLine("^console: (http://127.0.0.1:\\S+)");
         assertThat(server.awaitReady()).startsWith("127.0.0.1:");
         assertThat(OperatorShell.fetch(console, "api/cluster")).contains("127.0.0.1:");
-        OperatorShell.await("the ready file exists", () -> Files.exists(home.resolve("ready")));
+        await("the ready file exists").until(() -> Files.exists(home.resolve("ready")));
 
         WhorlProcess second = shell.start("serve", "--listen", "0", "--data", "data");
         assertThat(second.awaitExit()).as(second.errors()).isEqualTo(8);
@@ -51,7 +52,7 @@ class ServeCommandTest {
     @Test
     void a_signal_ends_the_wait_for_the_other_nodes() throws Exception {
         WhorlProcess server = shell.start("serve", "--listen", "0", "--founding-nodes", "3", "--start-timeout", "1h");
-        OperatorShell.await("the node has started", () -> server.errors().contains(" INFO "));
+        await("the node has started").until(() -> server.errors().contains(" INFO "));
 
         assertThat(server.terminate()).as(server.errors()).isZero();
         assertThat(server.errors()).contains("without --data, this node keeps its data in memory");
@@ -68,7 +69,7 @@ class ServeCommandTest {
         assertThat(second.awaitLine("^ready: node (\\w+)")).isEqualTo(node);
         assertThat(second.errors()).contains("--data is taken literally");
         assertThat(home.resolve("store")).doesNotExist();
-        OperatorShell.await("the ready file exists", () -> Files.exists(home.resolve("ready")));
+        await("the ready file exists").until(() -> Files.exists(home.resolve("ready")));
 
         // Under nohup the hangups are ignored. Otherwise SIGTERM is the first signal that could end the process at
         // once.
@@ -96,9 +97,8 @@ class ServeCommandTest {
         assertThat(OperatorShell.fetch(line, "api/buckets")).contains("products", "tasting-seats");
         assertThat(shell.runHere("get", "carts", "bob", "--json").output()).contains("assam", "matcha");
         assertThat(shell.runHere("get", "jobs", "restock").output()).isEqualTo("locked\n");
-        OperatorShell.await(
-                "a visitor has a session",
-                () -> shell.runHere("keys", "sessions").output().contains("guest-"));
+        await("a visitor has a session")
+                .until(() -> shell.runHere("keys", "sessions").output().contains("guest-"));
         assertThat(dev.terminate()).as(dev.errors()).isZero();
         assertThat(dev.errors()).isEmpty();
     }

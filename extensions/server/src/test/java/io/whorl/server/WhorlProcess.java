@@ -2,6 +2,7 @@ package io.whorl.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.support.Waits;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,8 +23,6 @@ import java.util.regex.Pattern;
 final class WhorlProcess implements AutoCloseable {
     static final List<String> FROM_CLASS_PATH =
             List.of("-cp", System.getProperty("java.class.path"), ServerMain.class.getName());
-
-    private static final long TIMEOUT_SECONDS = 180;
 
     private final Process process;
     private final Path errors;
@@ -76,9 +75,9 @@ final class WhorlProcess implements AutoCloseable {
     }
 
     private Optional<String> nextLine() throws InterruptedException {
-        Optional<String> line = lines.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        Optional<String> line = lines.poll(Waits.LIMIT_SECONDS, TimeUnit.SECONDS);
         if (line == null) {
-            throw new AssertionError("no output within " + TIMEOUT_SECONDS + " s; standard error:\n" + errors());
+            throw new AssertionError("no output within " + Waits.LIMIT_SECONDS + " s; standard error:\n" + errors());
         }
         return line;
     }
@@ -110,7 +109,7 @@ final class WhorlProcess implements AutoCloseable {
     }
 
     int awaitExit() throws InterruptedException {
-        assertThat(process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS))
+        assertThat(process.waitFor(Waits.LIMIT_SECONDS, TimeUnit.SECONDS))
                 .as("the process has ended; standard error:\n" + errors())
                 .isTrue();
         return process.exitValue();

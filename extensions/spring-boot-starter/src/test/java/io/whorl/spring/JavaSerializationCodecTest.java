@@ -3,6 +3,7 @@ package io.whorl.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whorl.support.Waits;
 import jakarta.servlet.http.HttpSession;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
@@ -334,7 +335,7 @@ class JavaSerializationCodecTest {
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
         try {
-            assertThat(child.waitFor(2, TimeUnit.MINUTES)).isTrue();
+            assertThat(child.waitFor(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
             assertThat(child.inputReader().lines())
                     .satisfiesExactly(
                             line -> assertThat(line).isEqualTo("stored"),

@@ -1,12 +1,12 @@
 package io.whorl.spring;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
+import io.whorl.support.Waits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,14 +50,13 @@ class ShutdownInterrupterTest {
                 .redirectOutput(output.toFile())
                 .start();
         try {
-            await().atMost(Duration.ofMinutes(2))
-                    .until(() ->
-                            !application.isAlive() || Files.readString(output).contains("the node is starting"));
+            await().until(() ->
+                    !application.isAlive() || Files.readString(output).contains("the node is starting"));
             assertThat(application.isAlive()).as(Files.readString(output)).isTrue();
 
             application.destroy();
 
-            assertThat(application.onExit()).succeedsWithin(Duration.ofMinutes(1));
+            assertThat(application.onExit()).succeedsWithin(Waits.LIMIT);
         } finally {
             application.destroyForcibly();
         }

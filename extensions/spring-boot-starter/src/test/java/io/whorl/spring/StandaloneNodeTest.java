@@ -3,6 +3,7 @@ package io.whorl.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.Whorl;
+import io.whorl.support.Waits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -158,7 +159,7 @@ class StandaloneNodeTest {
                 new StartupNotice(List.of("shop-1:7701", "shop-2:7701"), Duration.ZERO, line::complete)) {
             assertThat(line)
                     .as("%s", notice)
-                    .succeedsWithin(Duration.ofSeconds(30))
+                    .succeedsWithin(Waits.LIMIT)
                     .asString()
                     .contains("shop-1:7701, shop-2:7701", "whorl.standalone=true");
         }

@@ -1,8 +1,8 @@
 package io.whorl.spring;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.whorl.Whorl;
@@ -14,6 +14,7 @@ import io.whorl.api.Conflicts;
 import io.whorl.api.Durability;
 import io.whorl.api.StartFailedException;
 import io.whorl.micrometer.WhorlMetrics;
+import io.whorl.support.Waits;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -236,8 +237,10 @@ class WhorlAutoConfigurationTest {
                 .run(context -> {
                     FileSystemUtils.deleteRecursively(data);
 
-                    assertThat(states.poll(30, TimeUnit.SECONDS)).isEqualTo(ReadinessState.REFUSING_TRAFFIC);
-                    assertThat(states.poll(30, TimeUnit.SECONDS)).isEqualTo(LivenessState.BROKEN);
+                    assertThat(states.poll(Waits.LIMIT_SECONDS, TimeUnit.SECONDS))
+                            .isEqualTo(ReadinessState.REFUSING_TRAFFIC);
+                    assertThat(states.poll(Waits.LIMIT_SECONDS, TimeUnit.SECONDS))
+                            .isEqualTo(LivenessState.BROKEN);
                     assertThat(context.getBean(HealthIndicator.class).health().getStatus())
                             .isEqualTo(Status.DOWN);
                 });

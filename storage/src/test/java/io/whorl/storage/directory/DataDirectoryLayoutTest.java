@@ -11,6 +11,7 @@ import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.storage.RocksOptions;
 import io.whorl.storage.RocksStorageEngine;
 import io.whorl.storage.StorageProcess;
+import io.whorl.support.Waits;
 import java.io.BufferedReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -102,7 +103,7 @@ class DataDirectoryLayoutTest {
             assertThat(assertRejected()).hasMessageContaining("in use by another node");
 
             process.getOutputStream().close();
-            assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(process.waitFor(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
         } finally {
             process.destroyForcibly();
         }
@@ -133,7 +134,7 @@ class DataDirectoryLayoutTest {
                 Files.createDirectory(temporary.resolve("below")));
         try (BufferedReader lines = process.inputReader()) {
             assertThat(lines.readLine()).isEqualTo("1 true false");
-            assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(process.waitFor(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
         } finally {
             process.destroyForcibly();
         }
@@ -149,7 +150,7 @@ class DataDirectoryLayoutTest {
                 Files.createDirectory(temporary.resolve("below")));
         try (BufferedReader lines = process.inputReader()) {
             assertThat(lines.readLine()).isEqualTo("1 true false");
-            assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(process.waitFor(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
         } finally {
             process.destroyForcibly();
         }

@@ -11,6 +11,7 @@ import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.storage.RocksOptions;
 import io.whorl.storage.RocksStorageEngine;
 import io.whorl.storage.StorageProcess;
+import io.whorl.support.Waits;
 import java.io.BufferedReader;
 import java.io.File;
 import java.lang.reflect.InvocationTargetException;
@@ -121,7 +122,7 @@ class DirectoryLockTest {
         try (BufferedReader lines = process.inputReader()) {
             process.getOutputStream().close();
             String output = String.join("\n", lines.lines().toList());
-            assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(process.waitFor(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
             return output;
         } finally {
             process.destroyForcibly();

@@ -8,6 +8,7 @@ import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.storage.StorageProcess;
+import io.whorl.support.Waits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -114,7 +115,7 @@ class DirectoryWatcherTest {
     private static void assertDetected(StorageEngine engine, String expectedMessage) throws Exception {
         CompletableFuture<StorageException> reported = new CompletableFuture<>();
         engine.onFailure(reported::complete);
-        StorageException failure = reported.get(60, TimeUnit.SECONDS);
+        StorageException failure = reported.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS);
         assertThat(failure).hasMessageContaining(expectedMessage).hasMessageContaining("while the node ran");
         assertThat(failure.kind()).isEqualTo(StorageErrorType.IO);
         assertThat(catchThrowableOfType(StorageException.class, () -> engine.apply(StorageProcess.batch(2))))
@@ -132,7 +133,7 @@ class DirectoryWatcherTest {
                 syncFailure.complete(cause);
             }
         });
-        assertThat(syncFailure.get(60, TimeUnit.SECONDS)).isSameAs(failure);
+        assertThat(syncFailure.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)).isSameAs(failure);
     }
 
     private static List<String> files(Path directory) throws IOException {

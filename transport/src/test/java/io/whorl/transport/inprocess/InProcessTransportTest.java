@@ -1,8 +1,8 @@
 package io.whorl.transport.inprocess;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.core.message.ClusterMessage.EpochBeacon;
 import io.whorl.core.ring.Address;

@@ -1,7 +1,7 @@
 package io.whorl.transport.netty;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.whorl.core.message.ClientMessage;
@@ -88,7 +88,7 @@ class ConnectionRotationTest {
         List<String> before = new ArrayList<>(sockets(a));
         before.addAll(sockets(b));
         change.run();
-        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(1)).until(() -> {
+        await().pollInterval(Duration.ofMillis(1)).until(() -> {
             sent++;
             assertThat(a.send(b, TransportContract.text(sent))).isEqualTo(SendResult.SENT);
             assertThat(b.send(a, TransportContract.text(sent))).isEqualTo(SendResult.SENT);
@@ -134,7 +134,7 @@ class ConnectionRotationTest {
         a.awaitUp(b);
         TestAuthority next = new TestAuthority(directory, "next");
         install(a, next.sign("CN=node"), shop.certificate() + next.certificate());
-        await().atMost(TIMEOUT).until(() -> b.transport().counters().rejections() > 1);
+        await().until(() -> b.transport().counters().rejections() > 1);
         assertThat(a.send(b, TransportContract.text(1))).isEqualTo(SendResult.SENT);
         b.awaitMessages(1);
         assertThat(a.links()).containsExactly(b.asUp());
@@ -165,18 +165,17 @@ class ConnectionRotationTest {
         // By the time the second connection has been replaced and closed, the first would have closed too without the
         // pending call.
         install(node, shop.sign("CN=node"), shop.certificate());
-        await().atMost(TIMEOUT).until(() -> sockets(client).size() == 2);
+        await().until(() -> sockets(client).size() == 2);
         List<String> second = sockets(client).stream()
                 .filter(socket -> !first.contains(socket))
                 .toList();
         install(client, shop.sign("CN=node"), shop.certificate());
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(sockets(client)).doesNotContainAnyElementsOf(second));
+        await().untilAsserted(() -> assertThat(sockets(client)).doesNotContainAnyElementsOf(second));
 
         assertThat(waiting.respond(new Envelope(0, 0, new ClientMessage.CallResponse(1, new byte[0]))))
                 .isEqualTo(SendResult.SENT);
         client.awaitMessages(1);
-        await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(sockets(client)).hasSize(1).doesNotContainAnyElementsOf(first));
+        await().untilAsserted(() -> assertThat(sockets(client)).hasSize(1).doesNotContainAnyElementsOf(first));
         assertThat(client.links()).containsExactly(node.asUp());
     }
 }

@@ -1,7 +1,7 @@
 package io.whorl.transport.netty;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.core.message.ClusterMessage.JoinRejected;
 import io.whorl.core.message.Envelope;
@@ -18,7 +18,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
@@ -73,7 +72,7 @@ class MalformedFramesTest {
         List<Message> sent = IntStream.range(0, BAD_CONNECTIONS)
                 .mapToObj(i -> (Message) new JoinRejected("message " + i))
                 .toList();
-        await().atMost(Duration.ofSeconds(20)).until(() -> node.messages().contains(sent.get(BAD_CONNECTIONS - 1)));
+        await().until(() -> node.messages().contains(sent.get(BAD_CONNECTIONS - 1)));
         assertThat(node.messages())
                 .as("the healthy peer's messages, among any valid ones from the fuzzer")
                 .containsSubsequence(sent);
@@ -81,7 +80,7 @@ class MalformedFramesTest {
                 .as("the healthy peer's connection events")
                 .hasSize(1);
         NettyTransport transport = (NettyTransport) node.transport();
-        await().atMost(Duration.ofSeconds(20)).until(() -> transport.counters().violations() > BAD_CONNECTIONS / 2);
+        await().until(() -> transport.counters().violations() > BAD_CONNECTIONS / 2);
         assertThat(logged.toString(StandardCharsets.UTF_8)
                         .lines()
                         .filter(line -> line.contains("closed the connection")))

@@ -1,8 +1,8 @@
 package io.whorl.transport.netty;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import com.sun.management.UnixOperatingSystemMXBean;

@@ -1,7 +1,7 @@
 package io.whorl.transport.netty;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.whorl.core.ring.Address;

@@ -1,9 +1,8 @@
 package io.whorl.internal.lane;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -21,7 +20,7 @@ class CombiningLaneGroupTest extends LaneContract {
         try {
             // The lane's own thread may own the lane briefly, to check its timers. The pause between two attempts lets
             // that thread release the lane.
-            await().pollInSameThread().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+            await().pollInSameThread().untilAsserted(() -> {
                 CompletableFuture<Thread> ranOn = new CompletableFuture<>();
                 lanes.data().get(0).execute(() -> ranOn.complete(Thread.currentThread()));
                 assertThat(ranOn).isCompletedWithValue(Thread.currentThread());

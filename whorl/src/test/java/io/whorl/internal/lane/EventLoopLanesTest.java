@@ -1,6 +1,7 @@
 package io.whorl.internal.lane;
 
 import io.whorl.core.spi.Lane;
+import io.whorl.support.Waits;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -50,7 +51,7 @@ class EventLoopLanesTest extends LaneContract {
                     Thread.currentThread() == loopThread && lanes.queuedTasks().get(0) == 1));
             lane.execute(() -> secondRan.complete(null));
         });
-        secondRan.orTimeout(30, TimeUnit.SECONDS).join();
+        secondRan.orTimeout(Waits.LIMIT_SECONDS, TimeUnit.SECONDS).join();
         return sawSecond.join();
     }
 }

@@ -3,6 +3,7 @@ package io.whorl.internal.lane;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.core.spi.Lane;
+import io.whorl.support.Waits;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -45,7 +46,7 @@ class HandOffPolicyTest extends LaneContract {
     private Thread runner(BiConsumer<Lane, Runnable> submit) {
         CompletableFuture<Thread> ranOn = new CompletableFuture<>();
         submit.accept(lanes.data().get(0), () -> ranOn.complete(Thread.currentThread()));
-        return ranOn.orTimeout(30, TimeUnit.SECONDS).join();
+        return ranOn.orTimeout(Waits.LIMIT_SECONDS, TimeUnit.SECONDS).join();
     }
 
     private BiConsumer<Lane, Runnable> onLoop(BiConsumer<Lane, Runnable> submit) {
@@ -96,7 +97,7 @@ class HandOffPolicyTest extends LaneContract {
                     awaitQuietly(release);
                 })));
         try {
-            assertThat(running.await(20, TimeUnit.SECONDS)).isTrue();
+            assertThat(running.await(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
         } finally {
             release.countDown();
         }
@@ -109,7 +110,7 @@ class HandOffPolicyTest extends LaneContract {
             int burst = 1 + round % lanes.data().size();
             loop.execute(() -> lanes.data().subList(0, burst).forEach(lane -> lane.execute(ran::release)));
             lanes.data().get(round % 3).post(ran::release);
-            assertThat(ran.tryAcquire(burst + 1, 30, TimeUnit.SECONDS))
+            assertThat(ran.tryAcquire(burst + 1, Waits.LIMIT_SECONDS, TimeUnit.SECONDS))
                     .as("round %d", round)
                     .isTrue();
         }

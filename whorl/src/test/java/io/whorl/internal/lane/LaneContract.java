@@ -1,9 +1,10 @@
 package io.whorl.internal.lane;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.core.spi.Lane;
+import io.whorl.support.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -68,7 +69,7 @@ abstract class LaneContract {
             submitters.add(thread);
             thread.start();
         }
-        assertThat(done.await(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(done.await(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
         for (Thread thread : submitters) {
             thread.join();
         }
@@ -83,7 +84,9 @@ abstract class LaneContract {
         for (int i = 0; i < 20_000; i++) {
             CountDownLatch ran = new CountDownLatch(1);
             lane.execute(ran::countDown);
-            assertThat(ran.await(30, TimeUnit.SECONDS)).as("task %d", i).isTrue();
+            assertThat(ran.await(Waits.LIMIT_SECONDS, TimeUnit.SECONDS))
+                    .as("task %d", i)
+                    .isTrue();
         }
     }
 
@@ -94,7 +97,7 @@ abstract class LaneContract {
         AtomicInteger nested = new AtomicInteger();
         AtomicInteger left = new AtomicInteger(50_000);
         lane.execute(() -> bounce(lane, other, left, nested, done));
-        assertThat(done.await(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(done.await(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
         assertThat(nested).hasValue(0);
     }
 
@@ -167,8 +170,7 @@ abstract class LaneContract {
     void a_timer_set_by_a_task_runs_although_nothing_else_happens() {
         AtomicInteger fired = new AtomicInteger();
         lane.execute(() -> lane.schedule(2_000_000, () -> lane.schedule(2_000_000, fired::incrementAndGet)));
-        await().atMost(Duration.ofSeconds(20))
-                .untilAsserted(() -> assertThat(fired).hasValue(1));
+        await().untilAsserted(() -> assertThat(fired).hasValue(1));
     }
 
     @Test
@@ -222,11 +224,9 @@ abstract class LaneContract {
             assertThat(small.isCurrent()).as("this thread still runs the lane").isFalse();
             AtomicBoolean ran = new AtomicBoolean();
             only.execute(() -> ran.set(true));
-            await().atMost(Duration.ofSeconds(30))
-                    .untilAsserted(() -> assertThat(reported)
-                            .extracting(Throwable::getMessage)
-                            .contains("the first"));
-            await().atMost(Duration.ofSeconds(30)).untilTrue(ran);
+            await().untilAsserted(() ->
+                    assertThat(reported).extracting(Throwable::getMessage).contains("the first"));
+            await().untilTrue(ran);
         } finally {
             small.close();
         }
@@ -287,10 +287,7 @@ abstract class LaneContract {
      * and takes the tasks that it finds. Without a pause between the attempts, it might never release the lane.
      */
     static void awaitOnIdleLane(Callable<Boolean> attempt) {
-        await().pollInSameThread()
-                .pollInterval(Duration.ofMillis(10))
-                .atMost(Duration.ofMinutes(1))
-                .until(attempt);
+        await().pollInSameThread().pollInterval(Duration.ofMillis(10)).until(attempt);
     }
 
     static void awaitQuietly(CountDownLatch latch) {

@@ -22,6 +22,7 @@ import io.whorl.internal.NodeMemory;
 import io.whorl.internal.host.NodeResources;
 import io.whorl.internal.lane.CombiningLaneGroup;
 import io.whorl.internal.lane.LaneGroup;
+import io.whorl.support.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,7 +62,7 @@ class EmbeddedNodeTest {
     }
 
     private StopReason stopped() throws Exception {
-        return node.stopped().toCompletableFuture().get(30, TimeUnit.SECONDS);
+        return node.stopped().toCompletableFuture().get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS);
     }
 
     @Test
@@ -139,7 +140,7 @@ class EmbeddedNodeTest {
         assertThat(ends).hasSize(8).allSatisfy(end -> assertThat(end).isInstanceOf(NodeClosedException.class));
         for (CompletableFuture<CausalContext> future : futures) {
             try {
-                future.get(30, TimeUnit.SECONDS);
+                future.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS);
             } catch (ExecutionException e) {
                 assertThat(e.getCause()).isInstanceOf(WhorlException.class);
             }
@@ -155,7 +156,7 @@ class EmbeddedNodeTest {
         }
         node.close();
         for (CompletableFuture<CausalContext> future : futures) {
-            assertThat(future.get(30, TimeUnit.SECONDS)).isNotNull();
+            assertThat(future.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)).isNotNull();
         }
     }
 
@@ -166,10 +167,10 @@ class EmbeddedNodeTest {
             futures.add(carts.async().put("key-" + i, "value"));
         }
         node.crash(() -> futures.add(carts.async().put("after", "the crash began")));
-        assertThat(catchThrowable(() -> futures.get(500).get(30, TimeUnit.SECONDS)))
+        assertThat(catchThrowable(() -> futures.get(500).get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)))
                 .hasCauseInstanceOf(NodeClosedException.class);
         for (CompletableFuture<CausalContext> future : futures) {
-            assertThat(future.handle((context, thrown) -> true).get(30, TimeUnit.SECONDS))
+            assertThat(future.handle((context, thrown) -> true).get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS))
                     .isTrue();
         }
         assertThat(stopped().kind()).isEqualTo(StopReason.Kind.FAILED);

@@ -32,6 +32,7 @@ import io.whorl.internal.call.DataCall.RegisterScanCall;
 import io.whorl.internal.call.DataCall.ScanCall;
 import io.whorl.internal.call.DataCall.WriteCall;
 import io.whorl.internal.client.ConnectedClient;
+import io.whorl.support.Waits;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -61,7 +62,7 @@ class InvalidClientCallsTest {
                 response.complete(failure);
             }
         });
-        return response.get(30, TimeUnit.SECONDS);
+        return response.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS);
     }
 
     private static KeyedMutation put(byte[] key) {

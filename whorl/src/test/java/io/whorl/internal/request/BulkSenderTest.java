@@ -15,6 +15,7 @@ import io.whorl.internal.NodeMemory;
 import io.whorl.internal.host.NodeEnvironment;
 import io.whorl.internal.host.NodeResources;
 import io.whorl.internal.node.EmbeddedNode;
+import io.whorl.support.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -81,7 +82,7 @@ class BulkSenderTest {
         }
         numbers.putAll(entries(0, 100_000));
         for (CompletableFuture<Void> call : calls) {
-            call.get(60, TimeUnit.SECONDS);
+            call.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS);
         }
         Map<Long, Long> all = entries(0, 100_000);
         assertThat(numbers.getAll(all.keySet())).isEqualTo(all);

@@ -1,12 +1,13 @@
 package io.whorl.benchmarks.sidebyside.contender;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.benchmarks.sidebyside.engine.ClusterShape;
 import io.whorl.benchmarks.sidebyside.engine.Engine;
 import io.whorl.benchmarks.sidebyside.engine.EngineCounters;
+import io.whorl.support.Waits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,12 +19,10 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Timeout(120)
 @Tag("slow")
 class EngineRegistryTest {
     private static final int KEYS = 200;
@@ -79,12 +78,12 @@ class EngineRegistryTest {
                 engine.putAsync(i, key(i), values[i], (result, failure) -> complete(put, result, failure));
             }
             for (CompletableFuture<byte[]> put : puts) {
-                assertThat(put.get(30, TimeUnit.SECONDS)).isNull();
+                assertThat(put.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)).isNull();
             }
             for (int i = 0; i < KEYS; i++) {
                 CompletableFuture<byte[]> get = new CompletableFuture<>();
                 engine.getAsync(i, key(i), (result, failure) -> complete(get, result, failure));
-                assertThat(get.get(30, TimeUnit.SECONDS)).isEqualTo(values[i]);
+                assertThat(get.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)).isEqualTo(values[i]);
             }
         }
     }

@@ -2,6 +2,7 @@ package io.whorl.benchmarks.sidebyside.work;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.support.Waits;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -10,9 +11,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 class InFlightWindowTest {
     @Test
     void hands_out_each_slot_once() {
@@ -44,7 +43,8 @@ class InFlightWindowTest {
             assertThat(numbers).doesNotHaveDuplicates().hasSize(64);
         } finally {
             completers.shutdown();
-            assertThat(completers.awaitTermination(10, TimeUnit.SECONDS)).isTrue();
+            assertThat(completers.awaitTermination(Waits.LIMIT_SECONDS, TimeUnit.SECONDS))
+                    .isTrue();
         }
     }
 }

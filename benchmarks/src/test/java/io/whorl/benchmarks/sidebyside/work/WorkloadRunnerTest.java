@@ -1,8 +1,8 @@
 package io.whorl.benchmarks.sidebyside.work;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.benchmarks.sidebyside.contender.MapEngine;
 import io.whorl.benchmarks.sidebyside.engine.Engine;
@@ -10,15 +10,12 @@ import io.whorl.benchmarks.sidebyside.work.CellMeasurements.CellMetric;
 import java.time.Duration;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Timeout(60)
 class WorkloadRunnerTest {
     /** On a loaded machine, a short run may end before any of its threads has sent a request. */
-    private static final ConditionFactory REPEAT =
-            await().pollInSameThread().pollDelay(Duration.ZERO).atMost(Duration.ofSeconds(30));
+    private static final ConditionFactory REPEAT = await().pollInSameThread().pollDelay(Duration.ZERO);
 
     private final MapEngine engine = new MapEngine();
     private final WorkloadData data = new WorkloadData(1_000, 10);

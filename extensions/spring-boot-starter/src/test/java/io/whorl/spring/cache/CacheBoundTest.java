@@ -1,8 +1,8 @@
 package io.whorl.spring.cache;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.Whorl;
 import io.whorl.api.Bucket;
@@ -59,7 +59,7 @@ class CacheBoundTest {
                     for (int key = 0; key < 20; key++) {
                         small.put(key, new byte[10_000]);
                     }
-                    await().atMost(Duration.ofMinutes(1)).until(() -> small.get(0) == null);
+                    await().until(() -> small.get(0) == null);
                     assertThat(small.get(19)).isNotNull();
                 });
     }

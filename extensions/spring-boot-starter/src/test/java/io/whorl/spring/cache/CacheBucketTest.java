@@ -1,14 +1,13 @@
 package io.whorl.spring.cache;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.Whorl;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
 import io.whorl.api.Conflicts;
 import io.whorl.testkit.TestCluster;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -48,11 +47,10 @@ class CacheBucketTest {
             onSmallSide.handle();
 
             cluster.split(Set.of(0, 1, 2), Set.of(3, 4));
-            await().atMost(Duration.ofMinutes(1))
-                    .until(() -> large.members().stream()
-                                    .filter(member -> !member.reachable())
-                                    .count()
-                            == 2);
+            await().until(() -> large.members().stream()
+                            .filter(member -> !member.reachable())
+                            .count()
+                    == 2);
             for (CacheKey key : KEYS) {
                 open(large, "evicted").write(key.location(), Optional.empty());
                 open(large, "evicted-async")

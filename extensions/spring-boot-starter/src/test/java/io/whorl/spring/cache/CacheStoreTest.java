@@ -10,7 +10,7 @@ import io.whorl.api.Codec;
 import io.whorl.api.RequestKind;
 import io.whorl.api.RequestResult;
 import io.whorl.spring.cache.CacheKeyCodec.StoredCacheKey;
-import java.time.Duration;
+import io.whorl.support.Waits;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -18,18 +18,16 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import reactor.core.scheduler.Schedulers;
 
 /**
  * Tests deferred writes. The bucket does not open until the test allows it, so any call that blocked on the cluster
  * would hang.
  */
-@Timeout(60)
 class CacheStoreTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    private final Whorl node = Whorl.builder().partitions(4).start();
+    private final Whorl node =
+            Whorl.builder().partitions(4).requestTimeout(Waits.LIMIT).start();
     private final Bucket<Object, byte[]> bucket = node.bucket("cache-prices", new CacheKeyCodec(), Codec.bytes());
     private final ExecutorService background = Executors.newFixedThreadPool(2);
     private final CompletableFuture<Bucket<Object, byte[]>> reachable = new CompletableFuture<>();
@@ -44,7 +42,7 @@ class CacheStoreTest {
 
     private static void onEventLoop(Runnable task) {
         assertThat(CompletableFuture.runAsync(task, run -> new FastThreadLocalThread(run).start()))
-                .succeedsWithin(TIMEOUT);
+                .succeedsWithin(Waits.LIMIT);
     }
 
     private static Optional<byte[]> entry(int value) {
@@ -53,7 +51,7 @@ class CacheStoreTest {
 
     private void openBucketAndFlush() {
         reachable.complete(bucket);
-        assertThat(store.flushed()).succeedsWithin(TIMEOUT);
+        assertThat(store.flushed()).succeedsWithin(Waits.LIMIT);
     }
 
     @Test
@@ -75,7 +73,7 @@ class CacheStoreTest {
     @Test
     void the_non_blocking_threads_of_reactor_count_as_event_loops() {
         assertThat(CompletableFuture.supplyAsync(BlockingPolicy::isAllowed, Schedulers.parallel()::schedule))
-                .succeedsWithin(TIMEOUT)
+                .succeedsWithin(Waits.LIMIT)
                 .isEqualTo(false);
         assertThat(BlockingPolicy.isAllowed()).isTrue();
     }

@@ -1,7 +1,7 @@
 package io.whorl.spring.cache;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.Whorl;
 import io.whorl.api.Bucket;
@@ -37,7 +37,7 @@ class NearCacheSwitchTest {
     static class CachingConfiguration {}
 
     private static void awaitHit(Whorl node, Cache cache, String expected) {
-        await().atMost(Duration.ofMinutes(1)).until(() -> {
+        await().until(() -> {
             long gets = node.metrics().requests(RequestKind.GET).total();
             assertThat(cache.get("book", String.class)).isEqualTo(expected);
             assertThat(((Cache.ValueWrapper) cache.retrieve("book").join()).get())
@@ -62,7 +62,7 @@ class NearCacheSwitchTest {
             awaitHit(node, prices, "12");
 
             node.bucket("cache-prices", Codec.bytes(), Codec.bytes()).clear();
-            await().atMost(Duration.ofSeconds(30)).until(() -> prices.get("book") == null);
+            await().until(() -> prices.get("book") == null);
         });
     }
 

@@ -1,15 +1,15 @@
 package io.whorl.spring.cache;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.Whorl;
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
 import io.whorl.spring.WhorlAutoConfiguration;
+import io.whorl.support.Waits;
 import io.whorl.testkit.TestCluster;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -35,7 +35,6 @@ import reactor.core.publisher.Mono;
 
 /** Tests several instances of one application that share their caches through one cluster. */
 class SharedCacheTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @RegisterExtension
     static final TestCluster cluster = TestCluster.of(3);
@@ -153,7 +152,8 @@ class SharedCacheTest {
         source.complete(7);
 
         assertThat(results)
-                .allSatisfy(result -> assertThat(result).succeedsWithin(TIMEOUT).isEqualTo(7));
+                .allSatisfy(
+                        result -> assertThat(result).succeedsWithin(Waits.LIMIT).isEqualTo(7));
         assertThat(rates.loads()).isEqualTo(2);
     }
 
@@ -162,13 +162,13 @@ class SharedCacheTest {
         Cache cache = caches(0).getCache("failures");
 
         assertThat(cache.retrieve("a", () -> CompletableFuture.failedFuture(new IllegalStateException())))
-                .failsWithin(TIMEOUT);
+                .failsWithin(Waits.LIMIT);
         assertThat(cache.retrieve("a", () -> {
                     throw new IllegalStateException();
                 }))
-                .failsWithin(TIMEOUT);
+                .failsWithin(Waits.LIMIT);
         assertThat(cache.retrieve("a", () -> CompletableFuture.completedFuture(1)))
-                .succeedsWithin(TIMEOUT)
+                .succeedsWithin(Waits.LIMIT)
                 .isEqualTo(1);
     }
 

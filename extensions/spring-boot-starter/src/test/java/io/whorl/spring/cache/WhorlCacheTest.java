@@ -6,19 +6,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.Whorl;
 import io.whorl.api.Codec;
+import io.whorl.support.Waits;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.springframework.cache.Cache;
 
 /** Tests loads for {@code sync = true} whose loader asks the same cache for the same key. */
-@Timeout(60)
 class WhorlCacheTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Codec<Object> STRINGS =
             Codec.of(value -> Codec.utf8().encode((String) value), Codec.utf8()::decode);
 
@@ -46,10 +44,10 @@ class WhorlCacheTest {
         Cache cache = cache(Duration.ofHours(1));
 
         assertThat(cache.retrieve("futures", () -> cache.retrieve("futures", () -> findAsync(cache, "futures"))))
-                .succeedsWithin(TIMEOUT)
+                .succeedsWithin(Waits.LIMIT)
                 .isEqualTo("ann");
         assertThat(cache.retrieve("inner value", () -> completedFuture(cache.get("inner value", () -> "ann"))))
-                .succeedsWithin(TIMEOUT)
+                .succeedsWithin(Waits.LIMIT)
                 .isEqualTo("ann");
         assertThat(cache.get(
                         "outer value", () -> findAsync(cache, "outer value").get()))
@@ -65,11 +63,11 @@ class WhorlCacheTest {
         assertThat(cache.retrieve(
                         "futures",
                         () -> completedFuture("futures").thenComposeAsync(key -> findAsync(cache, key), threads)))
-                .succeedsWithin(TIMEOUT)
+                .succeedsWithin(Waits.LIMIT)
                 .isEqualTo("ann");
         assertThat(cache.retrieve(
                         "inner value", () -> supplyAsync(() -> cache.get("inner value", () -> "ann"), threads)))
-                .succeedsWithin(TIMEOUT)
+                .succeedsWithin(Waits.LIMIT)
                 .isEqualTo("ann");
 
         assertThat(cache.get("futures", String.class)).isEqualTo("ann");
@@ -84,9 +82,9 @@ class WhorlCacheTest {
                         () -> cache.retrieve("a", () -> {
                             throw new IllegalStateException();
                         })))
-                .failsWithin(TIMEOUT)
+                .failsWithin(Waits.LIMIT)
                 .withThrowableThat()
                 .withCauseInstanceOf(IllegalStateException.class);
-        assertThat(findAsync(cache, "a")).succeedsWithin(TIMEOUT).isEqualTo("ann");
+        assertThat(findAsync(cache, "a")).succeedsWithin(Waits.LIMIT).isEqualTo("ann");
     }
 }

@@ -3,6 +3,7 @@ package io.whorl.spring.session;
 import static io.whorl.spring.session.TestSessions.TIMEOUT;
 import static io.whorl.spring.session.TestSessions.lifetime;
 import static io.whorl.spring.session.TestSessions.login;
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.springframework.session.FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME;
 
@@ -17,7 +18,6 @@ import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -240,15 +240,9 @@ class LogoutTest {
             assertThat(small.findById(id)).isNotNull();
 
             five.split(Set.of(0, 1), Set.of(2, 3, 4));
-            Awaitility.await()
-                    .atMost(Duration.ofMinutes(1))
-                    .ignoreExceptions()
-                    .untilAsserted(() -> small.deleteById(id));
+            await().ignoreExceptions().untilAsserted(() -> small.deleteById(id));
             inFlight.setAttribute("cart", "book");
-            Awaitility.await()
-                    .atMost(Duration.ofMinutes(1))
-                    .ignoreExceptions()
-                    .untilAsserted(() -> large.save(inFlight));
+            await().ignoreExceptions().untilAsserted(() -> large.save(inFlight));
             Duration marker = lifetime(five.node(0), id);
             assertThat(marker).isGreaterThan(lifetime(five.node(4), id));
             five.heal();

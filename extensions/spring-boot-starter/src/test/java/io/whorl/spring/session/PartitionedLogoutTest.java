@@ -2,13 +2,12 @@ package io.whorl.spring.session;
 
 import static io.whorl.spring.session.TestSessions.TIMEOUT;
 import static io.whorl.spring.session.TestSessions.login;
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.springframework.session.FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME;
 
 import io.whorl.api.Holder;
 import io.whorl.testkit.TestCluster;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -59,7 +58,7 @@ class PartitionedLogoutTest {
             cluster.awaitConvergence();
 
             cluster.split(Set.of(0, 1, 2), Set.of(3, 4));
-            await().atMost(Duration.ofMinutes(1)).ignoreExceptions().until(() -> small.findById(bystander) != null);
+            await().ignoreExceptions().until(() -> small.findById(bystander) != null);
             ids.replaceAll((scenario, id) -> {
                 logout(scenario.logoutOnLargeSide() ? large : small, id, scenario.style());
                 return changeId(scenario.logoutOnLargeSide() ? small : large, id, scenario.changesDuring());
