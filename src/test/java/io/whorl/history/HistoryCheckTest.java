@@ -169,7 +169,9 @@ class HistoryCheckTest {
     void rejects_a_history_that_puts_a_value_twice() {
         put("a", seen(), Outcome.ACKNOWLEDGED);
         put("a", seen(), Outcome.ACKNOWLEDGED);
-        assertThatThrownBy(() -> violations("a")).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> violations("a"))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("put twice");
     }
 
     private static ReplacedValues seen(String... values) {

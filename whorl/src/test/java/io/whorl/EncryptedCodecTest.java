@@ -74,7 +74,9 @@ class EncryptedCodecTest {
             assertThat(cards.get("alice")).contains("4111");
             Bucket<String, String> others =
                     node.bucket("cards", Codec.utf8(), EncryptedCodec.of(Codec.utf8(), 1, Map.of(1, NEW)));
-            assertThatThrownBy(() -> others.get("alice")).isInstanceOf(CodecException.class);
+            assertThatThrownBy(() -> others.get("alice"))
+                    .isInstanceOf(CodecException.class)
+                    .hasMessageContaining("could not decode");
             assertThatThrownBy(() -> node.bucket("cards", codec, codec))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("keys cannot be encrypted");

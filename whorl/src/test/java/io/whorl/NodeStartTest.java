@@ -23,7 +23,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -203,7 +202,7 @@ class NodeStartTest {
         Whorl first = opened(listening().foundingNodes(3).startAsync());
         CompletableFuture<Whorl> ready = first.ready().toCompletableFuture();
         first.close();
-        assertThat(ready).failsWithin(Waits.LIMIT).withThrowableOfType(ExecutionException.class);
+        assertThat(ready).failsWithin(Waits.LIMIT).withThrowableThat().withMessageContaining("closed");
         assertThat(first.stopped().toCompletableFuture()).succeedsWithin(Waits.LIMIT);
     }
 

@@ -181,8 +181,12 @@ class SingleNodeTest {
                 .isThrownBy(() -> node.createBucket("twice", BucketOptions.defaults()))
                 .satisfies(e -> assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED));
         assertThat(node.bucket("twice", Codec.utf8(), Codec.utf8()).options()).isEqualTo(options);
-        assertThatIllegalArgumentException().isThrownBy(() -> node.bucket("no spaces", Codec.utf8(), Codec.utf8()));
-        assertThatIllegalArgumentException().isThrownBy(() -> node.createBucket("", options));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> node.bucket("no spaces", Codec.utf8(), Codec.utf8()))
+                .withMessageContaining("bucket name");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> node.createBucket("", options))
+                .withMessageContaining("bucket name");
     }
 
     @Test
@@ -217,7 +221,9 @@ class SingleNodeTest {
         assertThatExceptionOfType(CodecException.class)
                 .isThrownBy(() -> misread.get("alice"))
                 .satisfies(e -> assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED));
-        assertThatExceptionOfType(CodecException.class).isThrownBy(() -> carts.put("alice", "\ud800"));
+        assertThatExceptionOfType(CodecException.class)
+                .isThrownBy(() -> carts.put("alice", "\ud800"))
+                .withMessageContaining("could not encode");
         assertThat(catchThrowable(() -> misread.async().get("alice").get())).hasCauseInstanceOf(CodecException.class);
     }
 

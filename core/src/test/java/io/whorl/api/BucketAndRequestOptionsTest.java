@@ -58,8 +58,12 @@ class BucketAndRequestOptionsTest {
         assertThat(WriteOptions.quorum(7).timeout(Duration.ofHours(1)).timeout())
                 .contains(Duration.ofHours(1));
         assertThat(ReadOptions.quorum(2).timeout(Duration.ofNanos(1)).quorum()).hasValue(2);
-        assertThatThrownBy(() -> ReadOptions.quorum(0)).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> WriteOptions.quorum(-1)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> ReadOptions.quorum(0))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("quorum must be at least 1");
+        assertThatThrownBy(() -> WriteOptions.quorum(-1))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("quorum must be at least 1");
         for (Duration invalid : new Duration[] {
             Duration.ZERO, Duration.ofNanos(-1), Duration.ofHours(1).plusNanos(1)
         }) {
@@ -67,7 +71,8 @@ class BucketAndRequestOptionsTest {
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("timeout must be positive");
             assertThatThrownBy(() -> WriteOptions.defaults().timeout(invalid))
-                    .isInstanceOf(IllegalArgumentException.class);
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining("timeout must be positive");
         }
     }
 

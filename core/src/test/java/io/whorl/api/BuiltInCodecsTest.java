@@ -101,7 +101,9 @@ class BuiltInCodecsTest {
         for (long value : new long[] {0, -1, Long.MIN_VALUE, Long.MAX_VALUE}) {
             assertThat(Codec.int64().decode(Codec.int64().encode(value))).isEqualTo(value);
         }
-        assertThatThrownBy(() -> Codec.int64().decode(new byte[7])).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> Codec.int64().decode(new byte[7]))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("expected 8 bytes");
     }
 
     @Test

@@ -71,7 +71,8 @@ class CausalContextTest {
             byte[] truncated = Arrays.copyOf(bytes, length);
             assertThatThrownBy(() -> CausalContext.fromBytes(truncated))
                     .as("length %d", length)
-                    .isInstanceOf(IllegalArgumentException.class);
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining("causal context");
         }
     }
 
@@ -94,7 +95,8 @@ class CausalContextTest {
         for (String invalid : new String[] {"", "!", "a b", "====", context.toToken() + "A", context.toToken() + "%"}) {
             assertThatThrownBy(() -> CausalContext.parse(invalid))
                     .as(invalid)
-                    .isInstanceOf(IllegalArgumentException.class);
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining("not a causal context");
         }
         assertThatThrownBy(() -> CausalContext.parse(null)).isInstanceOf(NullPointerException.class);
         assertThatThrownBy(() -> CausalContext.fromBytes(null)).isInstanceOf(NullPointerException.class);

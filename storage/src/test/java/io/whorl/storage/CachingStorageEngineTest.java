@@ -126,7 +126,9 @@ class CachingStorageEngineTest {
             underlying.failing = true;
             WriteBatch rejected =
                     new WriteBatch().put(Space.RECORDS, bytes(1), bytes(3)).put(Space.RECORDS, bytes(5), bytes(6));
-            assertThatThrownBy(() -> engine.apply(rejected)).isInstanceOf(StorageException.class);
+            assertThatThrownBy(() -> engine.apply(rejected))
+                    .isInstanceOf(StorageException.class)
+                    .hasMessageContaining("full");
             assertThat(engine.get(Space.RECORDS, bytes(1))).containsExactly(2);
             assertThat(engine.get(Space.RECORDS, bytes(5))).isNull();
         }

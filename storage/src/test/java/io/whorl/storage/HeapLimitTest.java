@@ -48,7 +48,9 @@ class HeapLimitTest {
     void a_full_engine_rejects_values_and_hints_but_accepts_metadata_and_deletes() {
         engine.apply(put(Space.RECORDS, 1, 7_800).put(Space.RECORDS, key(2), new byte[1]));
         for (Space space : new Space[] {Space.RECORDS, Space.HINTS}) {
-            assertThatThrownBy(() -> engine.apply(put(space, 3, 100))).isInstanceOf(StorageException.class);
+            assertThatThrownBy(() -> engine.apply(put(space, 3, 100)))
+                    .isInstanceOf(StorageException.class)
+                    .hasMessageContaining("its limit is");
             assertThat(engine.get(space, key(3))).isNull();
         }
         engine.apply(put(Space.META, 1, 2_000));
@@ -60,7 +62,9 @@ class HeapLimitTest {
     void engines_share_a_limit_until_they_are_closed() {
         HeapStorageEngine other = new HeapStorageEngine().limitTo(limit);
         other.apply(put(Space.RECORDS, 1, 5_000));
-        assertThatThrownBy(() -> engine.apply(put(Space.RECORDS, 1, 5_000))).isInstanceOf(StorageException.class);
+        assertThatThrownBy(() -> engine.apply(put(Space.RECORDS, 1, 5_000)))
+                .isInstanceOf(StorageException.class)
+                .hasMessageContaining("its limit is");
         other.close();
         engine.apply(put(Space.RECORDS, 1, 5_000));
         assertThat(engine.hasSpace()).isTrue();

@@ -60,7 +60,9 @@ class NativeLibraryTest {
         assertThatThrownBy(() -> NativeLibrary.requireVersion(version(8, 11)))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("uses RocksDB (rocksdbjni) 8.11.0, but Whorl needs 9.7 or newer");
-        assertThatThrownBy(() -> NativeLibrary.requireVersion(version(9, 6))).isInstanceOf(StorageException.class);
+        assertThatThrownBy(() -> NativeLibrary.requireVersion(version(9, 6)))
+                .isInstanceOf(StorageException.class)
+                .hasMessageContaining("needs 9.7 or newer");
         NativeLibrary.requireVersion(version(9, 7));
         NativeLibrary.requireVersion(version(10, 0));
     }

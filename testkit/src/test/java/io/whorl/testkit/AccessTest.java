@@ -19,7 +19,7 @@ import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.Registers;
 import io.whorl.api.StartFailedException;
 import io.whorl.api.View;
-import io.whorl.api.WhorlException;
+import io.whorl.support.CapturedLog;
 import io.whorl.transport.tls.TestAuthority;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,11 +86,14 @@ class AccessTest {
                             + " have to grant");
             assertThatExceptionOfType(AccessDeniedException.class)
                     .isThrownBy(() ->
-                            client.bucket("orders", Codec.utf8(), Codec.utf8()).get("1"));
+                            client.bucket("orders", Codec.utf8(), Codec.utf8()).get("1"))
+                    .withMessageContaining("the right read for bucket 'orders'");
             assertThatExceptionOfType(AccessDeniedException.class)
-                    .isThrownBy(() -> client.bucket("new", Codec.utf8(), Codec.utf8()));
+                    .isThrownBy(() -> client.bucket("new", Codec.utf8(), Codec.utf8()))
+                    .withMessageContaining("lacks the right operate");
             assertThatExceptionOfType(AccessDeniedException.class)
-                    .isThrownBy(() -> client.node(node.nodeId()).status());
+                    .isThrownBy(() -> client.node(node.nodeId()).status())
+                    .withMessageContaining("lacks the right watch");
         }
         assertThat(node.buckets()).containsOnlyKeys("carts", "orders", "owners");
         assertThat(node.bucket("carts", Codec.utf8(), Codec.utf8()).get("alice"))
@@ -105,7 +108,8 @@ class AccessTest {
                 WhorlClient ops = clientBuilder("ops").connect()) {
             report.defineBucket("orders", BucketOptions.defaults());
             assertThatExceptionOfType(AccessDeniedException.class)
-                    .isThrownBy(() -> report.defineBucket("orders", expiring));
+                    .isThrownBy(() -> report.defineBucket("orders", expiring))
+                    .withMessageContaining("lacks the right operate");
             ops.defineBucket("orders", expiring);
             report.defineBucket("orders", expiring);
             ops.defineBucket("orders", BucketOptions.defaults());
@@ -132,23 +136,40 @@ class AccessTest {
             client.node(node.nodeId()).dropBucket("short");
             assertThatExceptionOfType(AccessDeniedException.class)
                     .isThrownBy(() ->
-                            client.bucket("carts", Codec.utf8(), Codec.utf8()).get("alice"));
+                            client.bucket("carts", Codec.utf8(), Codec.utf8()).get("alice"))
+                    .withMessageContaining("the right read for bucket 'carts'");
         }
     }
 
     @Test
     void an_unlisted_client_cannot_connect_and_a_client_cannot_join() {
-        assertThatExceptionOfType(StartFailedException.class)
-                .isThrownBy(() -> clientBuilder("other")
-                        .startTimeout(Duration.ofMillis(500))
-                        .connect());
-        assertThatExceptionOfType(StartFailedException.class)
-                .isThrownBy(() -> Whorl.builder()
-                        .listen("127.0.0.1", 0)
-                        .contactPoints(node.address())
-                        .tls(Tls.pem(certificate("report")))
-                        .startTimeout(Duration.ofMillis(500))
-                        .start());
+        assertCannotConnect(clientBuilder("other"), "it rejects this side's certificate");
+        assertCannotJoin(joiningBuilder(Tls.pem(certificate("report"))), "report");
+    }
+
+    /** Repeats the attempt, because on a loaded machine it may time out before the handshake has ended. */
+    private static void assertCannotConnect(WhorlBuilder client, String reason) {
+        client.startTimeout(Duration.ofMillis(300));
+        await().untilAsserted(() -> assertThatExceptionOfType(StartFailedException.class)
+                .isThrownBy(() -> client.connect().close())
+                .withMessageContainingAll("TLS with " + node.address(), reason));
+    }
+
+    private static WhorlBuilder joiningBuilder(Tls tls) {
+        return Whorl.builder()
+                .listen("127.0.0.1", 0)
+                .contactPoints(node.address())
+                .tls(tls);
+    }
+
+    /** A node that is rejected keeps trying, so the reason is in the log. */
+    private static void assertCannotJoin(WhorlBuilder builder, String names) {
+        try (CapturedLog log = new CapturedLog();
+                Whorl joining = builder.startAsync()) {
+            await().untilAsserted(() ->
+                    assertThat(log.text()).contains("the certificate of " + names + " is a client's, not a node's"));
+            assertThat(joining.ready().toCompletableFuture()).isNotCompleted();
+        }
         assertThat(node.members()).hasSize(1);
     }
 
@@ -160,15 +181,11 @@ class AccessTest {
                 Whorl.builder().contactPoints(node.address()).tls(Tls.pem(both)).connect()) {
             assertThatExceptionOfType(AccessDeniedException.class)
                     .isThrownBy(() ->
-                            client.bucket("carts", Codec.utf8(), Codec.utf8()).get("alice"));
+                            client.bucket("carts", Codec.utf8(), Codec.utf8()).get("alice"))
+                    .withMessageContaining("the right read for bucket 'carts'");
         }
-        WhorlBuilder joining = Whorl.builder()
-                .listen("127.0.0.1", 0)
-                .contactPoints(node.address())
-                .tls(Tls.pem(both).members("node"))
-                .startTimeout(Duration.ofMillis(500));
-        assertThatExceptionOfType(StartFailedException.class).isThrownBy(joining::start);
-        assertThat(node.members()).hasSize(1);
+        WhorlBuilder joining = joiningBuilder(Tls.pem(both).members("node"));
+        assertCannotJoin(joining, "node, ops");
         assertThatExceptionOfType(StartFailedException.class)
                 .isThrownBy(joining.access(directory.resolve("access"))::start)
                 .withMessageContaining("the access file lists a name in the certificate of [node, ops]");
@@ -183,14 +200,7 @@ class AccessTest {
                 otherAuthority.write("distrusting.pem", foreign),
                 authority.write("distrusted.pem", foreign));
         for (Path file : rejected) {
-            WhorlBuilder builder = Whorl.builder()
-                    .contactPoints(node.address())
-                    .tls(Tls.pem(file))
-                    .startTimeout(Duration.ofMillis(300));
-            // On a loaded machine an attempt may time out before the handshake has ended.
-            await().untilAsserted(() -> assertThatExceptionOfType(StartFailedException.class)
-                    .isThrownBy(builder::connect)
-                    .withMessageContainingAll("TLS with " + node.address(), "certificate"));
+            assertCannotConnect(Whorl.builder().contactPoints(node.address()).tls(Tls.pem(file)), "certificate");
         }
     }
 
@@ -234,13 +244,15 @@ class AccessTest {
             Bucket<String, String> reportCarts = report.bucket("carts", Codec.utf8(), Codec.utf8());
             try (View<String, String> view = reportCarts.view()) {
                 authority.write("withdrawn", "report  watch\n");
-                await().untilAsserted(() ->
-                        assertThatThrownBy(() -> reportCarts.get("alice")).isInstanceOf(AccessDeniedException.class));
+                await().untilAsserted(() -> assertThatThrownBy(() -> reportCarts.get("alice"))
+                        .isInstanceOf(AccessDeniedException.class)
+                        .hasMessageContaining("the right read for bucket 'carts'"));
 
                 carts.put("bob", "lamp");
 
-                assertThatThrownBy(() -> view.awaitCurrent(Duration.ofSeconds(1)))
-                        .isInstanceOf(WhorlException.class);
+                await().untilAsserted(() -> assertThatThrownBy(() -> view.awaitCurrent(Duration.ofSeconds(1)))
+                        .isInstanceOf(AccessDeniedException.class)
+                        .hasMessageContaining("the right read for bucket 'carts'"));
                 assertThat(view.asMap()).containsOnlyKeys("alice");
             }
         }

@@ -129,8 +129,12 @@ class AdvanceTest {
 
     @Test
     void rejects_a_negative_or_excessive_time() {
-        assertThatIllegalArgumentException().isThrownBy(() -> cluster.advance(Duration.ofSeconds(-1)));
-        assertThatIllegalArgumentException().isThrownBy(() -> cluster.advance(Duration.ofSeconds(Long.MAX_VALUE)));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> cluster.advance(Duration.ofSeconds(-1)))
+                .withMessageContaining("can only advance");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> cluster.advance(Duration.ofSeconds(Long.MAX_VALUE)))
+                .withMessageContaining("at most 100 years");
     }
 
     @Test

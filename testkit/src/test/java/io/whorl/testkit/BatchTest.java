@@ -150,7 +150,9 @@ class BatchTest {
         assertThat(orders.scan().prefix(CompositeKey.of("strict")).count()).isEqualTo(1);
 
         assertThatIllegalStateException().isThrownBy(batch::commit).withMessageContaining("committed before");
-        assertThatIllegalStateException().isThrownBy(() -> batch.delete(CompositeKey.of("strict", 1L)));
+        assertThatIllegalStateException()
+                .isThrownBy(() -> batch.delete(CompositeKey.of("strict", 1L)))
+                .withMessageContaining("was committed");
         orders.batch().commit();
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> CLUSTER.node(0)
@@ -186,6 +188,6 @@ class BatchTest {
                 .commit();
         committed.get();
         assertThat(orders.get(CompositeKey.of("async", 1L))).isPresent();
-        assertThatIllegalStateException().isThrownBy(batch::commit);
+        assertThatIllegalStateException().isThrownBy(batch::commit).withMessageContaining("was committed");
     }
 }

@@ -123,8 +123,12 @@ class ChainedOptionsTest {
     @Test
     void rejects_a_time_out_of_range() {
         Bucket<String, Long> values = bucket(cluster.node(0), "rejected");
-        assertThatIllegalArgumentException().isThrownBy(() -> values.timeout(Duration.ZERO));
-        assertThatIllegalArgumentException().isThrownBy(() -> values.expireAfter(Duration.ofSeconds(-1)));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> values.timeout(Duration.ZERO))
+                .withMessageContaining("timeout must be positive");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> values.expireAfter(Duration.ofSeconds(-1)))
+                .withMessageContaining("expireAfter must be");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> values.put("key", 1L, Duration.ZERO))
                 .withMessageContaining("1 millisecond to 100 years");

@@ -73,12 +73,15 @@ class CompositeKeysTest {
     void rejects_a_key_codec_that_does_not_match_the_bucket() {
         assertThat(orders.options().partitionKeys()).isTrue();
         assertThatExceptionOfType(BucketMismatchException.class)
-                .isThrownBy(() -> CLUSTER.node(1).bucket("orders", Codec.utf8(), Codec.utf8()));
+                .isThrownBy(() -> CLUSTER.node(1).bucket("orders", Codec.utf8(), Codec.utf8()))
+                .withMessageContaining("created for sets or composite keys");
         CLUSTER.node(0).bucket("plain", Codec.utf8(), Codec.utf8());
         assertThatExceptionOfType(BucketMismatchException.class)
-                .isThrownBy(() -> CLUSTER.node(0).bucket("plain", codec, Codec.utf8()));
+                .isThrownBy(() -> CLUSTER.node(0).bucket("plain", codec, Codec.utf8()))
+                .withMessageContaining("created for plain keys");
         assertThatExceptionOfType(BucketMismatchException.class)
-                .isThrownBy(() -> CLUSTER.node(0).changeBucket("orders", BucketOptions.defaults()));
+                .isThrownBy(() -> CLUSTER.node(0).changeBucket("orders", BucketOptions.defaults()))
+                .withMessageContaining("partitionKeys");
     }
 
     @Test

@@ -163,7 +163,8 @@ class ComputeTest {
         assertThatIllegalStateException()
                 .isThrownBy(() -> stock.computeIfAbsent("none", key -> {
                     throw new IllegalStateException("the database is down");
-                }));
+                }))
+                .withMessageContaining("the database is down");
         assertThat(stock.get("none")).isEmpty();
     }
 }

@@ -97,8 +97,12 @@ class CountersTest {
 
     @Test
     void rejects_invalid_arguments_before_sending() {
-        assertThatIllegalArgumentException().isThrownBy(() -> visits.add("", 1));
-        assertThatIllegalArgumentException().isThrownBy(() -> visits.async().add("", 1));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> visits.add("", 1))
+                .withMessageContaining("the key has no bytes");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> visits.async().add("", 1))
+                .withMessageContaining("the key has no bytes");
         assertThatNullPointerException().isThrownBy(() -> visits.get(null));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> BucketOptions.builder()

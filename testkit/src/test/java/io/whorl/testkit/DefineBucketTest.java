@@ -56,7 +56,9 @@ class DefineBucketTest {
             assertThatExceptionOfType(BucketMismatchException.class)
                     .isThrownBy(() -> caller.defineBucket("carts", other))
                     .withMessageContaining("conflicts is SIBLINGS, but LAST_WRITE_WINS was requested");
-            assertThatIllegalArgumentException().isThrownBy(() -> caller.defineBucket("no name", other));
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> caller.defineBucket("no name", other))
+                    .withMessageContaining("bucket name");
         }
         assertThat(cluster.node(0).buckets()).containsEntry("carts", expiring(10));
     }

@@ -101,12 +101,17 @@ class ExpiryTest {
 
     @Test
     void rejects_an_expiry_that_is_out_of_range() {
-        assertThatIllegalArgumentException().isThrownBy(() -> expiringAfter(Duration.ZERO));
-        assertThatIllegalArgumentException().isThrownBy(() -> expiringAfter(Duration.ofSeconds(-1)));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> expiringAfter(Duration.ZERO))
+                .withMessageContaining("expireAfter must be");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> expiringAfter(Duration.ofSeconds(-1)))
+                .withMessageContaining("expireAfter must be");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> sessions.touch("x", Duration.ofDays(40_000)))
                 .withMessageContaining("100 years");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> BucketOptions.builder().expireAfter(Duration.ofNanos(1)));
+                .isThrownBy(() -> BucketOptions.builder().expireAfter(Duration.ofNanos(1)))
+                .withMessageContaining("expireAfter must be");
     }
 }

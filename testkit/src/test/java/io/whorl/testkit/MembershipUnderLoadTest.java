@@ -12,11 +12,14 @@ import io.whorl.api.BucketOptions;
 import io.whorl.api.ChangeRefusedException;
 import io.whorl.api.ClusterPlan;
 import io.whorl.api.Codec;
+import io.whorl.api.NodeClosedException;
 import io.whorl.api.NodeEvent;
 import io.whorl.api.NodeShare;
+import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.Quorums;
 import io.whorl.api.StartFailedException;
 import io.whorl.api.WhorlException;
+import io.whorl.support.Waits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -111,7 +114,9 @@ class MembershipUnderLoadTest {
                                 new NodeEvent.MemberLeaving(leaving.nodeId()),
                                 new NodeEvent.MemberLeft(leaving.nodeId())));
             }
-            assertThatExceptionOfType(StartFailedException.class).isThrownBy(() -> cluster.restart(3));
+            assertThatExceptionOfType(StartFailedException.class)
+                    .isThrownBy(() -> cluster.restart(3))
+                    .withMessageContaining("is not a member");
         }
     }
 
@@ -270,7 +275,10 @@ class MembershipUnderLoadTest {
                     Thread.onSpinWait();
                 }
                 cluster.crash(3);
-                assertThat(leaving).isCompletedExceptionally();
+                assertThat(leaving)
+                        .failsWithin(Waits.LIMIT)
+                        .withThrowableThat()
+                        .withCauseInstanceOf(NodeClosedException.class);
                 cluster.restart(3);
                 cluster.restart(2);
                 cluster.awaitBalance();
@@ -400,8 +408,10 @@ class MembershipUnderLoadTest {
                 bucket.put("key-" + i, "value");
                 assertThat(bucket.get("key-" + i)).contains("value");
             }
-            assertThatExceptionOfType(WhorlException.class)
-                    .isThrownBy(() -> cluster.node(others[0]).createBucket("c", BucketOptions.defaults()));
+            // Until the node has noticed the crashes, the change times out instead.
+            await().untilAsserted(() -> assertThatExceptionOfType(QuorumUnavailableException.class)
+                    .isThrownBy(() -> cluster.node(others[0]).createBucket("c", BucketOptions.defaults()))
+                    .withMessageContaining("need 3 of its 5 voters"));
         }
     }
 
@@ -409,9 +419,15 @@ class MembershipUnderLoadTest {
     void rejects_invalid_changes_with_advice() {
         try (TestCluster cluster = TestCluster.start(2)) {
             Whorl node = cluster.node(0);
-            assertThatIllegalArgumentException().isThrownBy(() -> node.remove("me"));
-            assertThatIllegalArgumentException().isThrownBy(() -> node.reweigh(0));
-            assertThatIllegalArgumentException().isThrownBy(() -> node.leave(Duration.ZERO));
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> node.remove("me"))
+                    .withMessageContaining("16 hexadecimal digits");
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> node.reweigh(0))
+                    .withMessageContaining("weight");
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> node.leave(Duration.ZERO))
+                    .withMessageContaining("timeout must be positive");
             assertThatExceptionOfType(ChangeRefusedException.class)
                     .isThrownBy(() -> node.remove("00000000000000ff"))
                     .withMessageContaining("no member");
@@ -419,7 +435,8 @@ class MembershipUnderLoadTest {
                     .isThrownBy(() -> node.remove(node.nodeId()))
                     .withMessageContaining("leave()");
             assertThatExceptionOfType(ChangeRefusedException.class)
-                    .isThrownBy(() -> node.changeBucket("none", BucketOptions.defaults()));
+                    .isThrownBy(() -> node.changeBucket("none", BucketOptions.defaults()))
+                    .withMessageContaining("no bucket 'none'");
             node.dropBucket("none");
         }
     }

@@ -90,17 +90,29 @@ class PlanTest {
         assertThatExceptionOfType(ChangeRefusedException.class)
                 .isThrownBy(() -> node.planRemove("00000000000000ff"))
                 .withMessageContaining("00000000000000ff");
-        assertThatExceptionOfType(ChangeRefusedException.class).isThrownBy(() -> node.planReplace(node.nodeId()));
         assertThatExceptionOfType(ChangeRefusedException.class)
-                .isThrownBy(() -> node.planBucket("none", BucketOptions.defaults()));
+                .isThrownBy(() -> node.planReplace(node.nodeId()))
+                .withMessageContaining("cannot replace itself");
+        assertThatExceptionOfType(ChangeRefusedException.class)
+                .isThrownBy(() -> node.planBucket("none", BucketOptions.defaults()))
+                .withMessageContaining("no bucket 'none'");
         assertThatExceptionOfType(BucketMismatchException.class)
                 .isThrownBy(() -> node.planBucket(
                         "plan",
-                        BucketOptions.builder().durability(Durability.FSYNC).build()));
-        assertThatIllegalArgumentException().isThrownBy(() -> node.planRemove("me"));
-        assertThatIllegalArgumentException().isThrownBy(() -> node.planReweigh(0));
-        assertThatIllegalArgumentException().isThrownBy(() -> node.planJoin("", 0));
-        assertThatIllegalArgumentException().isThrownBy(() -> node.planJoin("two words", 1));
+                        BucketOptions.builder().durability(Durability.FSYNC).build()))
+                .withMessageContaining("durability");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> node.planRemove("me"))
+                .withMessageContaining("16 hexadecimal digits");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> node.planReweigh(0))
+                .withMessageContaining("weight");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> node.planJoin("", 0))
+                .withMessageContaining("weight");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> node.planJoin("two words", 1))
+                .withMessageContaining("zone name");
         node.close();
         assertThatExceptionOfType(NodeClosedException.class).isThrownBy(node::planLeave);
     }

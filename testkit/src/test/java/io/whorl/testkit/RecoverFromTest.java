@@ -13,7 +13,7 @@ import io.whorl.api.CopyRole;
 import io.whorl.api.DataLoss;
 import io.whorl.api.KeyReport;
 import io.whorl.api.QuorumUnavailableException;
-import io.whorl.api.WhorlException;
+import io.whorl.api.StartFailedException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -57,8 +57,10 @@ class RecoverFromTest {
             for (int lost = 2; lost < 5; lost++) {
                 cluster.crash(lost);
             }
-            assertThatExceptionOfType(WhorlException.class)
-                    .isThrownBy(() -> cluster.node(0).createBucket("c", BucketOptions.defaults()));
+            // Until the node has noticed the crashes, the change times out instead.
+            await().untilAsserted(() -> assertThatExceptionOfType(QuorumUnavailableException.class)
+                    .isThrownBy(() -> cluster.node(0).createBucket("c", BucketOptions.defaults()))
+                    .withMessageContaining("need 3 of its 5 voters"));
 
             cluster.node(0).recoverFrom(survivors);
 
@@ -76,7 +78,9 @@ class RecoverFromTest {
                     .isEqualTo(lostPartitions.size());
             cluster.awaitConvergence();
 
-            assertThatExceptionOfType(Throwable.class).isThrownBy(() -> cluster.restart(2));
+            assertThatExceptionOfType(StartFailedException.class)
+                    .isThrownBy(() -> cluster.restart(2))
+                    .withMessageContaining("is not a member");
             await().until(() -> !cluster.isRunning(2));
             int joined = cluster.join();
             cluster.awaitBalance();
@@ -96,7 +100,9 @@ class RecoverFromTest {
                     .contains(id(cluster, 0));
             cluster.awaitBalance();
             assertThat(cluster.node(0).members()).hasSize(1);
-            assertThatExceptionOfType(Throwable.class).isThrownBy(() -> cluster.restart(1));
+            assertThatExceptionOfType(StartFailedException.class)
+                    .isThrownBy(() -> cluster.restart(1))
+                    .withMessageContaining("is not a member");
             await().until(() -> !cluster.isRunning(1));
         }
     }
@@ -115,11 +121,14 @@ class RecoverFromTest {
             assertThatExceptionOfType(QuorumUnavailableException.class)
                     .isThrownBy(() -> cluster.node(0).recoverFrom(three));
             assertThatExceptionOfType(ChangeRefusedException.class)
-                    .isThrownBy(() -> cluster.node(0).recoverFrom(Set.of(id(cluster, 1))));
+                    .isThrownBy(() -> cluster.node(0).recoverFrom(Set.of(id(cluster, 1))))
+                    .withMessageContaining("not among the survivors");
             assertThatExceptionOfType(ChangeRefusedException.class)
-                    .isThrownBy(() -> cluster.node(0).recoverFrom(Set.of("00000000000000ff", id(cluster, 0))));
+                    .isThrownBy(() -> cluster.node(0).recoverFrom(Set.of("00000000000000ff", id(cluster, 0))))
+                    .withMessageContaining("is not a member");
             assertThatIllegalArgumentException()
-                    .isThrownBy(() -> cluster.node(0).recoverFrom(Set.of()));
+                    .isThrownBy(() -> cluster.node(0).recoverFrom(Set.of()))
+                    .withMessageContaining("survivors was empty");
             assertThat(cluster.node(0).status().epoch()).isLessThan(1_000);
             assertThat(cluster.node(0).stopped().toCompletableFuture().isDone()).isFalse();
         }

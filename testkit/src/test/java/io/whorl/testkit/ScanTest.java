@@ -153,9 +153,15 @@ class ScanTest {
         String token = bucket.scan().limit(1).page().next().orElseThrow();
         Scan<String, String> other =
                 CLUSTER.node(0).bucket("another", Codec.utf8(), Codec.utf8()).scan();
-        assertThatIllegalArgumentException().isThrownBy(() -> bucket.scan().limit(0));
-        assertThatIllegalArgumentException().isThrownBy(() -> bucket.scan().limit(1_001));
-        assertThatIllegalArgumentException().isThrownBy(() -> bucket.scan().split(0));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> bucket.scan().limit(0))
+                .withMessageContaining("1 to 1000 keys");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> bucket.scan().limit(1_001))
+                .withMessageContaining("1 to 1000 keys");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> bucket.scan().split(0))
+                .withMessageContaining("at least one part");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> other.after(token))
                 .withMessageContaining("another bucket");
@@ -165,6 +171,8 @@ class ScanTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> bucket.scan().split(2).get(1).after(token))
                 .withMessageContaining("another part");
-        assertThatIllegalArgumentException().isThrownBy(() -> bucket.scan().after("***"));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> bucket.scan().after("***"))
+                .withMessageContaining("not a token of this scan");
     }
 }

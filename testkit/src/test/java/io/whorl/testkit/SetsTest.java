@@ -56,7 +56,8 @@ class SetsTest {
             assertThatNullPointerException().isThrownBy(() -> tags.size(null)).withMessage("key");
             cluster.node(0).bucket("plain", Codec.utf8(), Codec.utf8());
             assertThatExceptionOfType(BucketMismatchException.class)
-                    .isThrownBy(() -> cluster.node(0).sets("plain", Codec.utf8(), Codec.utf8()));
+                    .isThrownBy(() -> cluster.node(0).sets("plain", Codec.utf8(), Codec.utf8()))
+                    .withMessageContaining("created for plain keys");
         }
     }
 

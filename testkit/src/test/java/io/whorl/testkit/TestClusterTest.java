@@ -175,7 +175,9 @@ class TestClusterTest {
     @Test
     void rejects_invalid_node_indexes_and_sizes() {
         assertThatIllegalArgumentException().isThrownBy(() -> cluster.node(5)).withMessageContaining("0 to 4");
-        assertThatIllegalArgumentException().isThrownBy(() -> cluster.split(Set.of(0), Set.of(0, 1)));
-        assertThatIllegalArgumentException().isThrownBy(() -> TestCluster.of(0));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> cluster.split(Set.of(0), Set.of(0, 1)))
+                .withMessageContaining("on both sides");
+        assertThatIllegalArgumentException().isThrownBy(() -> TestCluster.of(0)).withMessageContaining("size must be");
     }
 }

@@ -145,7 +145,9 @@ class GroupCommitTest {
     void steps_whose_batch_has_failed_are_never_reported() {
         storage.failingApplies = 1;
         put(replica, "k", "1");
-        assertThatThrownBy(commits::flush).isInstanceOf(StorageException.class);
+        assertThatThrownBy(commits::flush)
+                .isInstanceOf(StorageException.class)
+                .hasMessageContaining("a write to the disk has failed");
         run();
         assertThat(events).isEmpty();
     }

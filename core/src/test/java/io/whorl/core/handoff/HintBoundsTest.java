@@ -125,7 +125,9 @@ class HintBoundsTest {
         assertThatThrownBy(() -> node.storeHint(A, "k", 2, VALUE))
                 .isInstanceOfSatisfying(
                         StorageException.class, e -> assertThat(e.isFull()).isTrue());
-        assertThatThrownBy(() -> node.write("k", VALUE, null, BUCKET)).isInstanceOf(StorageException.class);
+        assertThatThrownBy(() -> node.write("k", VALUE, null, BUCKET))
+                .isInstanceOf(StorageException.class)
+                .hasMessageContaining("are free");
         node.storage.full = false;
         assertThat(node.budget.bytes()).isEqualTo(bytes).isEqualTo(node.hints.bytes());
         assertThat(node.hintedValues("k")).hasSize(1);

@@ -176,9 +176,11 @@ class HintStoreTest {
         Dot impossible = new Dot(FALLBACK, 1);
         Record record = record(impossible, "v");
         assertThatThrownBy(() -> node.hints.storeHint(A, REPLICA, bytes("k"), record, DotSet.empty()))
-                .isInstanceOf(BrokenInvariantException.class);
+                .isInstanceOf(BrokenInvariantException.class)
+                .hasMessageContaining("another process acts");
         assertThatThrownBy(() -> node.hints.storeHint(A, REPLICA, bytes("k"), Record.empty(), DotSet.of(impossible)))
-                .isInstanceOf(BrokenInvariantException.class);
+                .isInstanceOf(BrokenInvariantException.class)
+                .hasMessageContaining("another process acts");
         node.write("k", "v", null, BUCKET);
         assertThat(node.hints.storeHint(A, REPLICA, bytes("k"), record, DotSet.empty()))
                 .as("once the dot is issued")

@@ -91,7 +91,9 @@ class UnreadableHintTest {
         assertThatThrownBy(() -> node.hintedValues("a")).isInstanceOf(QuarantinedException.class);
         assertThat(node.hintsFor(A)).isEmpty();
         node.storage.failure = new StorageException(StorageErrorType.IO, "the disk is gone");
-        assertThatThrownBy(() -> node.restart(RUN + 1)).isInstanceOf(StorageException.class);
+        assertThatThrownBy(() -> node.restart(RUN + 1))
+                .isInstanceOf(StorageException.class)
+                .hasMessageContaining("the disk is gone");
     }
 
     @Test

@@ -78,7 +78,9 @@ class LatencyHistogramTest {
         assertThat(between.p99()).isBetween(Duration.ofMillis(1), Duration.ofNanos(1_031_250));
         assertThat(between.max()).isBetween(Duration.ofMillis(1), Duration.ofNanos(1_031_250));
         assertThat(histogram.snapshot().p50()).isEqualTo(Duration.ofMillis(50));
-        assertThatIllegalArgumentException().isThrownBy(() -> before.since(histogram.snapshot()));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> before.since(histogram.snapshot()))
+                .withMessageContaining("not an earlier one");
     }
 
     @Test

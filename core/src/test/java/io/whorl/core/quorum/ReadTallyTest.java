@@ -194,11 +194,15 @@ class ReadTallyTest {
             tally.ask(new NodeId(i), true);
         }
         assertThat(tally.isOutstanding(new NodeId(ReadTally.MAX_NODES))).isTrue();
-        assertThatThrownBy(() -> tally.ask(new NodeId(65), true)).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> tally.ask(new NodeId(65), true))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("at most 64 nodes");
     }
 
     @Test
     void rejects_a_quorum_of_zero() {
-        assertThatThrownBy(() -> ReadTally.of(0)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> ReadTally.of(0))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("quorum must be at least 1");
     }
 }

@@ -396,13 +396,16 @@ class SlotTallyTest {
         }
         assertThat(tally.ask(new NodeId(1), new NodeId(1)).wasAsked(new NodeId(1)))
                 .isTrue();
-        assertThatThrownBy(() -> tally.ask(new NodeId(65), List.of())).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> tally.ask(new NodeId(65), List.of()))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("at most 64 nodes");
     }
 
     @Test
     void rejects_a_quorum_of_zero() {
         assertThatThrownBy(() -> SlotTally.of(0, stableSlots(nodes(1, 1)), false))
-                .isInstanceOf(IllegalArgumentException.class);
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("quorum must be at least 1");
     }
 
     /** Returns the maximum number of slots that can be assigned to different nodes, by brute force. */

@@ -417,13 +417,16 @@ class ReplicaTest {
                 .hasMessageContaining("has made only 1");
         assertThatThrownBy(() -> replica.receive(List.of(
                         new IncomingRecord(bytes("k"), new Record(List.of(), DotSet.of(future)), DotSet.empty()))))
-                .isInstanceOf(BrokenInvariantException.class);
+                .isInstanceOf(BrokenInvariantException.class)
+                .hasMessageContaining("another process acts");
         Sibling value = new Sibling(future, bytes("v"), 1, 0);
         assertThatThrownBy(() -> replica.receive(List.of(
                         new IncomingRecord(bytes("k"), new Record(List.of(value), DotSet.empty()), DotSet.empty()))))
-                .isInstanceOf(BrokenInvariantException.class);
+                .isInstanceOf(BrokenInvariantException.class)
+                .hasMessageContaining("another process acts");
         assertThatThrownBy(() -> replica.repair().finishStream(PEER, DotSet.of(future)))
-                .isInstanceOf(BrokenInvariantException.class);
+                .isInstanceOf(BrokenInvariantException.class)
+                .hasMessageContaining("another process acts");
         assertThat(replica.seen().size()).isEqualTo(1);
     }
 

@@ -66,9 +66,15 @@ class AddressTest {
     @Test
     void rejects_a_host_that_is_too_long_and_a_port_out_of_range() {
         assertThat(new Address("a".repeat(255), 1).host()).hasSize(255);
-        assertThatThrownBy(() -> new Address("a".repeat(256), 1)).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> new Address("a", -1)).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> new Address("a", 65_536)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> new Address("a".repeat(256), 1))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("host must be");
+        assertThatThrownBy(() -> new Address("a", -1))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("port must be");
+        assertThatThrownBy(() -> new Address("a", 65_536))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("port must be");
     }
 
     @Test

@@ -26,7 +26,8 @@ class BucketDefinitionTest {
         String longest = "x".repeat(BucketDefinition.MAX_NAME_LENGTH);
         assertThat(new BucketDefinition(1, longest, DEFAULTS).name()).hasSize(128);
         assertThatThrownBy(() -> new BucketDefinition(1, longest + "x", DEFAULTS))
-                .isInstanceOf(IllegalArgumentException.class);
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("1 to 128");
     }
 
     @ParameterizedTest

@@ -32,10 +32,14 @@ class EffectiveQuorumsTest {
 
     @Test
     void rejects_zero_members_and_unreachable_quorums() {
-        assertThatThrownBy(() -> EffectiveQuorums.of(FIVE, 0)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> EffectiveQuorums.of(FIVE, 0))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("quorums must be between");
         assertThatThrownBy(() -> new EffectiveQuorums(3, 4, 1))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("R=4");
-        assertThatThrownBy(() -> new EffectiveQuorums(3, 1, 0)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> new EffectiveQuorums(3, 1, 0))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("quorums must be between");
     }
 }

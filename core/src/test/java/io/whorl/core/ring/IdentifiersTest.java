@@ -42,7 +42,9 @@ class IdentifiersTest {
         assertThatThrownBy(() -> new ClusterId(0))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("cluster id");
-        assertThatThrownBy(() -> NodeId.parse("0000000000000000")).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> NodeId.parse("0000000000000000"))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("must not be zero");
     }
 
     @Test
@@ -52,7 +54,9 @@ class IdentifiersTest {
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("16 hexadecimal digits")
                     .hasMessageContaining("\"" + invalid + "\"");
-            assertThatThrownBy(() -> ClusterId.parse(invalid)).isInstanceOf(IllegalArgumentException.class);
+            assertThatThrownBy(() -> ClusterId.parse(invalid))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining("16 hexadecimal digits");
         }
     }
 
@@ -69,7 +73,9 @@ class IdentifiersTest {
         assertThatThrownBy(() -> new ReplicaId(0, 0))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("at least 1, but was 0");
-        assertThatThrownBy(() -> new ReplicaId(1, -1)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> new ReplicaId(1, -1))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("partition must be");
         assertThatThrownBy(() -> new ReplicaId(1, 65_536))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("65535");

@@ -65,15 +65,21 @@ class RingTest {
     void rejects_invalid_preference_lists() {
         List<NodeId> tooLong =
                 LongStream.rangeClosed(1, 33).mapToObj(NodeId::new).toList();
-        assertThatThrownBy(() -> Ring.of(List.of())).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> Ring.of(List.of()))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("power of two");
         assertThatThrownBy(() -> Ring.of(List.of(List.of(A), List.of(A), List.of(A))))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("power of two");
         assertThatThrownBy(() -> Ring.of(List.of(List.of(A), List.of())))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("partition 1");
-        assertThatThrownBy(() -> Ring.of(List.of(List.of(A, B, A)))).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> Ring.of(List.of(tooLong))).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> Ring.of(List.of(List.of(A, B, A))))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("distinct nodes");
+        assertThatThrownBy(() -> Ring.of(List.of(tooLong)))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("distinct nodes");
         assertThat(Ring.of(List.of(tooLong.subList(0, 32))).fallbacks(0, 3)).hasSize(29);
     }
 
@@ -81,6 +87,8 @@ class RingTest {
     void rejects_arguments_out_of_range() {
         assertThatThrownBy(() -> ring.preferenceList(2)).isInstanceOf(IndexOutOfBoundsException.class);
         assertThatThrownBy(() -> ring.primaries(-1, 1)).isInstanceOf(IndexOutOfBoundsException.class);
-        assertThatThrownBy(() -> ring.primaries(0, 0)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> ring.primaries(0, 0))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("replicas must be");
     }
 }

@@ -23,7 +23,9 @@ class MonitoredStorageTest {
     @Test
     void nothing_is_written_after_an_io_error_even_if_it_was_caught() {
         disk.failure = new StorageException(StorageErrorType.IO, "cannot read");
-        assertThatExceptionOfType(StorageException.class).isThrownBy(() -> storage.get(Space.META, KEY));
+        assertThatExceptionOfType(StorageException.class)
+                .isThrownBy(() -> storage.get(Space.META, KEY))
+                .withMessageContaining("cannot read");
         disk.failure = null;
 
         assertThatExceptionOfType(StorageException.class)
@@ -36,7 +38,8 @@ class MonitoredStorageTest {
     void writes_continue_after_a_full_disk() {
         disk.failure = new StorageException(StorageErrorType.FULL, "no space");
         assertThatExceptionOfType(StorageException.class)
-                .isThrownBy(() -> storage.apply(new WriteBatch().put(Space.META, KEY, KEY)));
+                .isThrownBy(() -> storage.apply(new WriteBatch().put(Space.META, KEY, KEY)))
+                .withMessageContaining("no space");
         disk.failure = null;
 
         storage.apply(new WriteBatch().put(Space.META, KEY, KEY));

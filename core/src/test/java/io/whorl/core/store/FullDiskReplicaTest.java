@@ -126,7 +126,8 @@ class FullDiskReplicaTest {
 
         storage.remainingBatches = 2;
         assertThatThrownBy(() -> replica.maintenance().sweep(2 * HOUR, 10, true))
-                .isInstanceOf(StorageException.class);
+                .isInstanceOf(StorageException.class)
+                .hasMessageContaining("are free");
         assertThat(replica.logged()).as("dots of the stored deletes").isEqualTo(DotSet.range(actor(1), 4, 5));
         storage.remainingBatches = Integer.MAX_VALUE;
         while (replica.maintenance().sweep(2 * HOUR, 10, true)) {
@@ -173,7 +174,7 @@ class FullDiskReplicaTest {
 
     private void assertRejectedByFullDisk(Runnable step) {
         storage.full = true;
-        assertThatThrownBy(step::run).isInstanceOf(StorageException.class);
+        assertThatThrownBy(step::run).isInstanceOf(StorageException.class).hasMessageContaining("are free");
         storage.full = false;
     }
 

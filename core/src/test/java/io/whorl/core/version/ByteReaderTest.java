@@ -85,8 +85,10 @@ class ByteReaderTest {
         assertThat(in.remaining()).isEqualTo(2);
         assertThat(in.u8()).isEqualTo(1);
         assertThat(in.offset()).isEqualTo(1);
-        assertThatThrownBy(in::expectEnd).isInstanceOf(MalformedBytesException.class);
-        assertThatThrownBy(in::i32).isInstanceOf(MalformedBytesException.class);
+        assertThatThrownBy(in::expectEnd)
+                .isInstanceOf(MalformedBytesException.class)
+                .hasMessageContaining("trailing bytes");
+        assertThatThrownBy(in::i32).isInstanceOf(MalformedBytesException.class).hasMessageContaining("bytes left");
         assertThat(in.u8()).isEqualTo(2);
         in.expectEnd();
         assertThatThrownBy(in::u8).isInstanceOfSatisfying(MalformedBytesException.class, e -> {
@@ -107,9 +109,11 @@ class ByteReaderTest {
                 .isInstanceOf(MalformedBytesException.class)
                 .hasMessage("an epoch of 9 at byte 0; expected at most 8");
         assertThatThrownBy(() -> new ByteReader(new byte[] {5, 1, 2}).bytes())
-                .isInstanceOf(MalformedBytesException.class);
+                .isInstanceOf(MalformedBytesException.class)
+                .hasMessageContaining("a count of");
         assertThatThrownBy(() -> new ByteReader(new byte[] {5, 1, 2}).text())
-                .isInstanceOf(MalformedBytesException.class);
+                .isInstanceOf(MalformedBytesException.class)
+                .hasMessageContaining("a count of");
     }
 
     @Test
@@ -119,9 +123,15 @@ class ByteReaderTest {
                     .isInstanceOf(MalformedBytesException.class)
                     .hasMessageContaining("UTF-8");
         }
-        assertThatThrownBy(() -> new ByteWriter().text("\ud800")).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> new ByteWriter().u8(256)).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> new ByteWriter().u8(-1)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> new ByteWriter().text("\ud800"))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("unpaired surrogate");
+        assertThatThrownBy(() -> new ByteWriter().u8(256))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("between 0 and 255");
+        assertThatThrownBy(() -> new ByteWriter().u8(-1))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("between 0 and 255");
     }
 
     private static void assertVarint(long value, String hex) {

@@ -259,11 +259,21 @@ class DotSetTest {
 
     @Test
     void rejects_invalid_ranges_dots_and_actors() {
-        assertThatThrownBy(() -> DotSet.range(A, 0, 3)).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> DotSet.range(A, 4, 3)).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> new DotRange(A, 4, 3)).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> new Dot(A, 0)).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> new Actor(1, -1, ActorRole.REPLICA)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> DotSet.range(A, 0, 3))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("from <= to");
+        assertThatThrownBy(() -> DotSet.range(A, 4, 3))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("from <= to");
+        assertThatThrownBy(() -> new DotRange(A, 4, 3))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("from <= to");
+        assertThatThrownBy(() -> new Dot(A, 0))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("at least 1");
+        assertThatThrownBy(() -> new Actor(1, -1, ActorRole.REPLICA))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("must not be negative");
     }
 
     @Test

@@ -24,10 +24,18 @@ class HybridClockTest {
         assertThat(HybridTimestamp.logical(early)).isEqualTo(65_535);
         assertThat(late).isEqualTo(early + 1);
         assertThat(HybridTimestamp.of((1L << 47) - 1, 65_535)).isEqualTo(Long.MAX_VALUE);
-        assertThatThrownBy(() -> HybridTimestamp.of(-1, 0)).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> HybridTimestamp.of(1L << 47, 0)).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> HybridTimestamp.of(1, 65_536)).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> HybridTimestamp.of(1, -1)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> HybridTimestamp.of(-1, 0))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("wall clock");
+        assertThatThrownBy(() -> HybridTimestamp.of(1L << 47, 0))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("wall clock");
+        assertThatThrownBy(() -> HybridTimestamp.of(1, 65_536))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("logical part");
+        assertThatThrownBy(() -> HybridTimestamp.of(1, -1))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("logical part");
     }
 
     @Test
@@ -69,7 +77,9 @@ class HybridClockTest {
         assertThat(clock.observe(HybridTimestamp.of(NOW + 60_000, 3), NOW)).isTrue();
         assertThat(clock.next(MICROS * NOW)).isEqualTo(HybridTimestamp.of(NOW + 60_000, 4));
         assertThat(clock.observe(-1, NOW)).isFalse();
-        assertThatThrownBy(() -> new HybridClock(-1)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> new HybridClock(-1))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("must not be negative");
     }
 
     @Test
@@ -98,7 +108,9 @@ class HybridClockTest {
         HybridClock clock = new HybridClock(Long.MAX_VALUE);
         assertThat(clock.next(Long.MIN_VALUE)).isEqualTo(1);
         assertThat(clock.observe(Long.MAX_VALUE, Long.MIN_VALUE)).isTrue();
-        assertThatThrownBy(() -> clock.next(MICROS * NOW)).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> clock.next(MICROS * NOW))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("maximum timestamp");
     }
 
     @Test

@@ -177,8 +177,11 @@ class RecordTest {
             DotSet history = record.history().join(seen);
             if (history.contains(dot)) {
                 assertThatThrownBy(() -> record.put(seen, dot, new byte[0], 1, 0))
-                        .isInstanceOf(IllegalArgumentException.class);
-                assertThatThrownBy(() -> record.delete(seen, dot)).isInstanceOf(IllegalArgumentException.class);
+                        .isInstanceOf(IllegalArgumentException.class)
+                        .hasMessageContaining("needs a new dot");
+                assertThatThrownBy(() -> record.delete(seen, dot))
+                        .isInstanceOf(IllegalArgumentException.class)
+                        .hasMessageContaining("needs a new dot");
                 continue;
             }
             Sibling added = sibling(dot);
@@ -239,7 +242,9 @@ class RecordTest {
                 .isNotEqualTo(new Sibling(new Dot(A, 1), new byte[] {1, 2}, 3, 0))
                 .isNotEqualTo(first.withheld());
         assertThat(new Sibling(new Dot(A, 1), new byte[0], 3, 4)).isNotEqualTo(first.withheld());
-        assertThatThrownBy(() -> new Sibling(new Dot(A, 1), null, 0, -1)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> new Sibling(new Dot(A, 1), null, 0, -1))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("expiry -1");
     }
 
     @Test
@@ -255,9 +260,11 @@ class RecordTest {
         Sibling first = sibling(new Dot(A, 1));
         Sibling second = sibling(new Dot(A, 2));
         assertThatThrownBy(() -> new Record(List.of(second, first), DotSet.empty()))
-                .isInstanceOf(IllegalArgumentException.class);
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("ascending dots");
         assertThatThrownBy(() -> new Record(List.of(first, first), DotSet.empty()))
-                .isInstanceOf(IllegalArgumentException.class);
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("ascending dots");
         List<Sibling> list = new ArrayList<>(List.of(first));
         Record record = new Record(list, DotSet.empty());
         list.add(second);

@@ -111,7 +111,8 @@ class RetiredDotsTest {
         RetiredIncarnations table = RetiredIncarnations.none().with(7, List.of(1L));
         DotSet decoded = DotSetCodec.decode(DotSetCodec.encode(DotSet.ofRetired(table)));
         assertThatThrownBy(() -> decoded.resolved(RetiredIncarnations.none()))
-                .isInstanceOf(IllegalArgumentException.class);
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("unknown retirement number");
         assertThatThrownBy(() -> decoded.contains(new Dot(new Actor(1, 0, ActorRole.REPLICA), 1)))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("resolved");

@@ -121,7 +121,9 @@ class VersionCodecsTest {
             assertThat(out.u8(1).size()).isEqualTo(ByteWriter.varintSize(value) + 1);
             assertThat(new ByteReader(out.finish()).varint()).isEqualTo(value);
         }
-        assertThatThrownBy(() -> new ByteWriter().skip(-1)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> new ByteWriter().skip(-1))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("must not be negative");
     }
 
     @Test

@@ -168,7 +168,9 @@ class CertCommandTest {
     void a_node_cannot_use_a_clients_certificate() {
         whorl.out("cert", certs(), "n1.nodes.shop", "--client");
 
-        assertThatThrownBy(() -> node("n1.nodes.shop").start()).isInstanceOf(StartFailedException.class);
+        assertThatThrownBy(() -> node("n1.nodes.shop").start())
+                .isInstanceOf(StartFailedException.class)
+                .hasMessageContaining("extended key usage");
     }
 
     @Test
@@ -184,8 +186,10 @@ class CertCommandTest {
 
     @Test
     void bad_input_changes_no_file() throws Exception {
-        assertThat(whorl.run("cert", certs(), "n1", "../n2").code()).isEqualTo(2);
-        assertThat(whorl.run("cert", certs(), "n1", "--days", "0").code()).isEqualTo(2);
+        assertThat(whorl.run("cert", certs(), "n1", "../n2"))
+                .matches(wrong -> wrong.code() == 2 && wrong.err().contains("../n2"));
+        assertThat(whorl.run("cert", certs(), "n1", "--days", "0"))
+                .matches(wrong -> wrong.code() == 2 && wrong.err().contains("--days must be"));
         assertThat(whorl.run("cert", certs(), "n1", "--renew").err()).contains("needs the authority");
         assertThat(Path.of(certs())).doesNotExist();
 

@@ -74,6 +74,11 @@ class CommandLineTest {
         return new CommandResult(code, out.toString(), err.toString());
     }
 
+    private static void assertFails(CommandResult result, int code, String reason) {
+        assertThat(result.err()).contains(reason);
+        assertThat(result.code()).as(result.err()).isEqualTo(code);
+    }
+
     private String address(int node) {
         return cluster.node(node).address();
     }
@@ -125,9 +130,8 @@ class CommandLineTest {
         assertThat(whorl("get", "carts", "alice"))
                 .isEqualTo(new CommandResult(
                         4, "", "whorl: there is no bucket 'carts'; 'whorl bucket create carts' creates it\n"));
-        assertThat(whorl("bucket", "create", "carts", "--replicas", "many").code())
-                .isEqualTo(2);
-        assertThat(whorl("bucket", "create", "-").code()).isEqualTo(2);
+        assertFails(whorl("bucket", "create", "carts", "--replicas", "many"), 2, "is not a whole number");
+        assertFails(whorl("bucket", "create", "-"), 2, "bucket name");
         assertThat(whorl("remove", address(2), "--yes"))
                 .matches(rejected -> rejected.code() == 4 && rejected.err().contains("responds, so it is not lost"));
         assertThat(whorl("status", "unknown"))
@@ -143,8 +147,8 @@ class CommandLineTest {
     @Test
     void rejects_an_invalid_backup_or_import_file() throws Exception {
         Path empty = Files.createDirectory(directory.resolve("none"));
-        assertThat(whorl("verify", empty.toString()).code()).isEqualTo(4);
-        assertThat(whorl("restore", empty.toString(), "--as", "other").code()).isEqualTo(2);
+        assertFails(whorl("verify", empty.toString()), 4, "no finished backup");
+        assertFails(whorl("restore", empty.toString(), "--as", "other"), 2, "--bucket");
         whorl("bucket", "create", "carts");
         Path file = Files.writeString(directory.resolve("carts.csv"), "key,value\nalice,\"book\n");
         assertThat(whorl("import", "carts", file.toString()))
@@ -211,9 +215,7 @@ class CommandLineTest {
                 .contains("@" + config);
         assertThat(whorl("put", "names", "m\ufffd\ufffdller", "x"))
                 .matches(wrong -> wrong.code() == 2 && wrong.err().contains("LC_ALL"));
-        assertThat(whorl("import", "names", directory.resolve("missing.csv").toString())
-                        .code())
-                .isEqualTo(4);
+        assertFails(whorl("import", "names", directory.resolve("missing.csv").toString()), 4, "missing.csv");
     }
 
     @Test
@@ -260,10 +262,10 @@ class CommandLineTest {
         assertThat(whorl("restore", backup, "--bucket", "cart", "--as", "carts").err())
                 .contains("has no bucket 'cart'");
         assertThat(whorl("prune", missing, "--keep", "1").err()).contains("is not a directory");
-        assertThat(whorl("prune", directory.toString(), "--keep", "0").code()).isEqualTo(2);
+        assertFails(whorl("prune", directory.toString(), "--keep", "0"), 2, "at least 1");
         assertThat(prompts).isEmpty();
 
-        assertThat(whorl("restore", backup).code()).isEqualTo(4);
+        assertFails(whorl("restore", backup), 4, "Nothing was changed");
         assertThat(prompts).singleElement().asString().contains("[carts]");
     }
 

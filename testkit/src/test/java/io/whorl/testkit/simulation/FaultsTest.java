@@ -18,7 +18,9 @@ class FaultsTest {
             assertThat(Faults.parse(faults.toString())).isEqualTo(faults).hasSameHashCodeAs(faults);
         }
         assertThat(Faults.parse("crash, LOSS")).isEqualTo(Faults.of(FaultClass.LOSS, FaultClass.CRASH));
-        assertThatIllegalArgumentException().isThrownBy(() -> Faults.parse("RAIN"));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Faults.parse("RAIN"))
+                .withMessageContaining("RAIN");
     }
 
     @Test

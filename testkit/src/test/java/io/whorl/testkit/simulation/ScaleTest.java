@@ -5,15 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.testkit.simulation.world.Kernel;
 import io.whorl.testkit.simulation.world.TrafficStats;
 import io.whorl.testkit.simulation.world.TrafficStats.TrafficCategory;
-import java.util.Arrays;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * Checks the cost per node of larger clusters, without measuring real time. The tables are in
- * {@code docs/performance.md}, "Large clusters".
+ * Checks the cost per node of larger clusters, without measuring real time. {@link ScaleMain} prints the tables.
  */
 @Tag("slow")
 class ScaleTest {
@@ -81,25 +77,5 @@ class ScaleTest {
         model.silenceFirstMember();
         // The members that were skipped learn of the epoch from a probe.
         assertThat(model.measurePropagation().nanos()).isLessThan(5 * Kernel.SECOND);
-    }
-
-    @Test
-    @EnabledIfSystemProperty(named = "scale.clusters", matches = ".+")
-    void prints_the_tables_for_full_clusters() {
-        ScaleMain.main(arguments("clusters", "scale.clusters"));
-    }
-
-    @Test
-    @EnabledIfSystemProperty(named = "scale.members", matches = ".+")
-    void prints_the_tables_for_gossip_and_epochs() {
-        ScaleMain.main(arguments("gossip", "scale.members"));
-        ScaleMain.main(arguments("epochs", "scale.members"));
-    }
-
-    private static String[] arguments(String table, String property) {
-        return Stream.concat(
-                        Stream.of(table),
-                        Arrays.stream(System.getProperty(property).split(",")))
-                .toArray(String[]::new);
     }
 }

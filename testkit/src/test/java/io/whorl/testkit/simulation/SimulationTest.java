@@ -85,7 +85,11 @@ class SimulationTest {
 
     @Test
     void rejects_an_invalid_node_count_or_duration() {
-        assertThatIllegalArgumentException().isThrownBy(() -> Simulation.seed(1).nodes(0));
-        assertThatIllegalArgumentException().isThrownBy(() -> Simulation.seed(1).run(Duration.ofMillis(1)));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Simulation.seed(1).nodes(0))
+                .withMessageContaining("1 to 16 nodes");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Simulation.seed(1).run(Duration.ofMillis(1)))
+                .withMessageContaining("1 second to 24 hours");
     }
 }

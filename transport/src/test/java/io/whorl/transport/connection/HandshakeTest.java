@@ -116,7 +116,9 @@ class HandshakeTest {
                 .isInstanceOfSatisfying(
                         Handshake.PeerRejected.class,
                         result -> assertThat(result.rejection().reason()).contains("was expected"));
-        assertThatThrownBy(() -> a.receive(atB.replies().get(1))).isInstanceOf(MalformedBytesException.class);
+        assertThatThrownBy(() -> a.receive(atB.replies().get(1)))
+                .isInstanceOf(MalformedBytesException.class)
+                .hasMessageContaining("expected a hello");
     }
 
     @Test
@@ -158,7 +160,8 @@ class HandshakeTest {
         assertThatThrownBy(() -> HandshakeCodec.decode(noMagic)).hasMessageContaining("magic");
         assertThatThrownBy(() -> HandshakeCodec.decode(new byte[0])).hasMessageContaining("without a step");
         assertThatThrownBy(() -> dialing(A, null).receive(HandshakeCodec.accepted(1)))
-                .isInstanceOf(MalformedBytesException.class);
+                .isInstanceOf(MalformedBytesException.class)
+                .hasMessageContaining("expected a hello");
     }
 
     @Test

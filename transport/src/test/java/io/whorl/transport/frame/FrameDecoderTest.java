@@ -104,7 +104,9 @@ class FrameDecoderTest {
     void does_not_complete_a_frame_whose_message_is_shorter_than_announced() {
         encoder.beginMessage(Unpooled.buffer(), 2).u8(1);
 
-        assertThatThrownBy(encoder::finish).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(encoder::finish)
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("before the end of its frame");
     }
 
     @Test

@@ -152,10 +152,14 @@ class InProcessTransportTest extends TransportContract {
     @Test
     void rejects_fault_parameters_that_are_out_of_range() {
         Address address = new Address("a", 1);
-        assertThatThrownBy(() -> network.lose(address, address, 1.5)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> network.lose(address, address, 1.5))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("probability");
         assertThatThrownBy(() -> network.lose(address, address, Double.NaN))
-                .isInstanceOf(IllegalArgumentException.class);
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("probability");
         assertThatThrownBy(() -> network.slow(address, address, Duration.ofMillis(-1)))
-                .isInstanceOf(IllegalArgumentException.class);
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("must not be negative");
     }
 }

@@ -57,7 +57,8 @@ class CallFormatTest {
         assertThat(format.decodeCall(new ByteWriter(16).text("Teleport").toByteArray()))
                 .isEmpty();
         assertThatExceptionOfType(MalformedBytesException.class)
-                .isThrownBy(() -> format.decodeCall(new byte[] {100, 1, 2, 3}));
+                .isThrownBy(() -> format.decodeCall(new byte[] {100, 1, 2, 3}))
+                .withMessageContaining("a count of");
         byte[] call = format.encode(new RemoveCall("0000000000000001"));
         for (int length = 0; length < call.length; length++) {
             byte[] cut = Arrays.copyOf(call, length);
@@ -70,7 +71,8 @@ class CallFormatTest {
         byte[] bytes = records.encode(OlderRecord.class, new OlderRecord("abc", 1));
         bytes[1] = 3; // the record's length, which now ends inside the name
         assertThatExceptionOfType(MalformedBytesException.class)
-                .isThrownBy(() -> records.decode(OlderRecord.class, bytes));
+                .isThrownBy(() -> records.decode(OlderRecord.class, bytes))
+                .withMessageContaining("ends within a component");
     }
 
     @Test

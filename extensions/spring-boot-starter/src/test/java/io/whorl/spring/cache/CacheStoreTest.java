@@ -124,7 +124,9 @@ class CacheStoreTest {
                 },
                 background);
 
-        assertThatThrownBy(() -> flaky.read("k2:a")).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> flaky.read("k2:a"))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("no quorum");
         assertThat(flaky.read("k2:a")).isEmpty();
     }
 }

@@ -162,11 +162,15 @@ class SharedCacheTest {
         Cache cache = caches(0).getCache("failures");
 
         assertThat(cache.retrieve("a", () -> CompletableFuture.failedFuture(new IllegalStateException())))
-                .failsWithin(Waits.LIMIT);
+                .failsWithin(Waits.LIMIT)
+                .withThrowableThat()
+                .withRootCauseInstanceOf(IllegalStateException.class);
         assertThat(cache.retrieve("a", () -> {
                     throw new IllegalStateException();
                 }))
-                .failsWithin(Waits.LIMIT);
+                .failsWithin(Waits.LIMIT)
+                .withThrowableThat()
+                .withRootCauseInstanceOf(IllegalStateException.class);
         assertThat(cache.retrieve("a", () -> CompletableFuture.completedFuture(1)))
                 .succeedsWithin(Waits.LIMIT)
                 .isEqualTo(1);

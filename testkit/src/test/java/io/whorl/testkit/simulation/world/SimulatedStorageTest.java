@@ -166,6 +166,8 @@ class SimulatedStorageTest {
         assertThatExceptionOfType(StorageException.class)
                 .isThrownBy(() -> engine.get(Space.RECORDS, bytes("a")))
                 .satisfies(e -> assertThat(e.kind()).isEqualTo(StorageErrorType.CLOSED));
-        assertThatExceptionOfType(StorageException.class).isThrownBy(() -> put("a", "2"));
+        assertThatExceptionOfType(StorageException.class)
+                .isThrownBy(() -> put("a", "2"))
+                .withMessageContaining("is closed");
     }
 }
