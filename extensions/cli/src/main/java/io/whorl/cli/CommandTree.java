@@ -25,20 +25,30 @@ public final class CommandTree {
      * @param serverCommands the commands that only the server's jar has
      */
     public static CommandLine ofProcess(List<?> serverCommands) {
+        return ofProcess(serverCommands, new String[0]);
+    }
+
+    /** Like {@link #ofProcess(List)}, but faster, and only fit to execute the given arguments. */
+    public static CommandLine ofProcess(List<?> serverCommands, String[] arguments) {
         Terminal terminal = Terminal.ofProcess();
-        return of(terminal, UserEnvironment.ofProcess(), serverCommands)
+        return of(terminal, UserEnvironment.ofProcess(), serverCommands, arguments)
                 .setOut(terminal.writerTo(System.out))
                 .setErr(terminal.writerTo(System.err));
     }
 
-    /** Like {@link #ofProcess}, with the given terminal, and without environment variables or a home directory. */
+    /** Like {@link #ofProcess(List)}, with the given terminal, and without environment variables or a home directory. */
     public static CommandLine of(Terminal terminal, List<?> serverCommands) {
         return of(terminal, UserEnvironment.NONE, serverCommands);
     }
 
-    /** Like {@link #ofProcess}, with the given terminal and environment. */
+    /** Like {@link #ofProcess(List)}, with the given terminal and environment. */
     public static CommandLine of(Terminal terminal, UserEnvironment environment, List<?> serverCommands) {
+        return of(terminal, environment, serverCommands, new String[0]);
+    }
+
+    static CommandLine of(Terminal terminal, UserEnvironment environment, List<?> serverCommands, String[] arguments) {
         CommandLine line = new CommandLine(new RootCommand(terminal, environment));
+        RootCommand.subcommandsFor(arguments).forEach(line::addSubcommand);
         serverCommands.forEach(line::addSubcommand);
         for (String name : MissingServerCommand.NAMES) {
             if (!line.getSubcommands().containsKey(name)) {

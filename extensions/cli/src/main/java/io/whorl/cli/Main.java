@@ -1,6 +1,7 @@
 package io.whorl.cli;
 
 import io.whorl.cli.command.Terminal;
+import io.whorl.cli.command.UserEnvironment;
 import java.util.List;
 import picocli.CommandLine;
 
@@ -10,11 +11,11 @@ public final class Main {
 
     /** Runs a command and exits the process with its exit code. */
     public static void main(String... arguments) {
-        System.exit(CommandTree.ofProcess(List.of()).execute(arguments));
+        System.exit(CommandTree.ofProcess(List.of(), arguments).execute(arguments));
     }
 
-    /** Creates the command line, which uses the given terminal for confirmations. */
-    static CommandLine commandLine(Terminal terminal) {
-        return CommandTree.of(terminal, List.of());
+    /** Creates the command line for the arguments, which uses the given terminal and nothing of the environment. */
+    static CommandLine commandLine(Terminal terminal, String... arguments) {
+        return CommandTree.of(terminal, UserEnvironment.NONE, List.of(), arguments);
     }
 }

@@ -29,6 +29,8 @@ import io.whorl.cli.data.PutCommand;
 import io.whorl.cli.data.ScanCommand;
 import io.whorl.cli.data.WatchCommand;
 import io.whorl.cli.data.WhereCommand;
+import java.util.List;
+import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -37,7 +39,21 @@ import picocli.CommandLine.Command;
         name = "whorl",
         description = "Queries, monitors and operates a Whorl cluster.",
         synopsisSubcommandLabel = "COMMAND",
-        subcommands = {
+        mixinStandardHelpOptions = true,
+        versionProvider = RootCommand.JarVersionProvider.class,
+        footer = {
+            "",
+            "'whorl help COMMAND' describes a command, with examples. Connection settings can be stored in"
+                    + " ~/.whorl.properties:",
+            "  at=shop-1:7701,shop-2:7701",
+            "  cluster=shop",
+            "",
+            "Exit codes: 0 success, 1 internal error, 2 usage error, 3 no such key, 4 rejected, 5 unavailable, 6"
+                    + " outcome unknown, 7 the cluster needs attention, 8 the node failed. With codes 2 to 5, nothing"
+                    + " was changed."
+        })
+final class RootCommand implements CommandContext {
+    private static final List<Class<?>> SUBCOMMANDS = List.of(
             StatusCommand.class,
             MetricsCommand.class,
             WaitCommand.class,
@@ -65,28 +81,31 @@ import picocli.CommandLine.Command;
             ImportCommand.class,
             CertCommand.class,
             CompletionCommand.class,
-            HelpCommand.class
-        },
-        mixinStandardHelpOptions = true,
-        versionProvider = RootCommand.JarVersionProvider.class,
-        footer = {
-            "",
-            "'whorl help COMMAND' describes a command, with examples. Connection settings can be stored in"
-                    + " ~/.whorl.properties:",
-            "  at=shop-1:7701,shop-2:7701",
-            "  cluster=shop",
-            "",
-            "Exit codes: 0 success, 1 internal error, 2 usage error, 3 no such key, 4 rejected, 5 unavailable, 6"
-                    + " outcome unknown, 7 the cluster needs attention, 8 the node failed. With codes 2 to 5, nothing"
-                    + " was changed."
-        })
-final class RootCommand implements CommandContext {
+            HelpCommand.class);
+
+    /** The subcommands that describe the others. */
+    private static final Set<Class<?>> DESCRIBING = Set.of(CompletionCommand.class, HelpCommand.class);
+
     private final Terminal terminal;
     private final UserEnvironment environment;
 
     RootCommand(Terminal terminal, UserEnvironment environment) {
         this.terminal = terminal;
         this.environment = environment;
+    }
+
+    /**
+     * Returns the subcommands that are needed to execute the arguments. That is usually one, and reading the
+     * annotations of all the others would be a large part of the program's start.
+     */
+    static List<Class<?>> subcommandsFor(String... arguments) {
+        for (Class<?> command : SUBCOMMANDS) {
+            String name = command.getAnnotation(Command.class).name();
+            if (arguments.length > 0 && name.equals(arguments[0]) && !DESCRIBING.contains(command)) {
+                return List.of(command);
+            }
+        }
+        return SUBCOMMANDS;
     }
 
     @Override

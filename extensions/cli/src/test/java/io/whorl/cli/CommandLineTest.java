@@ -25,6 +25,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -46,7 +47,7 @@ class CommandLineTest {
 
     @BeforeEach
     void start() throws Exception {
-        cluster = TestCluster.builder(3).overTcp().start();
+        cluster = TestCluster.builder(3).overTcp().partitions(16).start();
         config = Files.writeString(
                 directory.resolve("whorl.properties"),
                 "at=" + cluster.node(0).address() + "," + cluster.node(1).address() + "\ncluster=test\n");
@@ -60,7 +61,7 @@ class CommandLineTest {
     private CommandResult whorl(String... arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        CommandLine line = Main.commandLine(new Terminal(operator))
+        CommandLine line = Main.commandLine(new Terminal(operator), arguments)
                 .setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(err));
         List<String> allArguments = new ArrayList<>(List.of(arguments));
@@ -85,6 +86,7 @@ class CommandLineTest {
 
     /** An ellipsis in the manual matches output that varies between runs. */
     @Test
+    @Tag("slow")
     void the_examples_in_the_manual_print_the_documented_output() throws Exception {
         List<String> addresses = Stream.of(0, 1, 2).map(this::address).sorted().toList();
         List<String> blocks = CONSOLE.matcher(Files.readString(PAGE))
@@ -173,6 +175,7 @@ class CommandLineTest {
     }
 
     @Test
+    @Tag("slow")
     void lost_members_are_replaced_and_removed() {
         whorl("bucket", "create", "visits", "--counters", "--fsync");
         assertThat(whorl("get", "visits", "home").out()).isEqualTo("0\n");
@@ -337,6 +340,7 @@ class CommandLineTest {
     }
 
     @Test
+    @Tag("slow")
     void data_loss_is_announced_before_a_removal_and_shown_by_status_until_it_is_accepted() {
         whorl("bucket", "create", "carts", "--replicas", "1");
         for (int i = 0; i < 200; i++) {

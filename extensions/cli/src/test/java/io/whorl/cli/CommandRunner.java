@@ -38,7 +38,7 @@ record CommandRunner(Terminal terminal, List<String> options) {
         List<String> all = new ArrayList<>(List.of(arguments));
         all.addAll(options);
         StringWriter err = new StringWriter();
-        int code = Main.commandLine(terminal)
+        int code = Main.commandLine(terminal, arguments)
                 .setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(err))
                 .execute(all.toArray(String[]::new));

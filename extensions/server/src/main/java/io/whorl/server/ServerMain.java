@@ -9,7 +9,7 @@ public final class ServerMain {
 
     /** Runs a command and exits the process with its exit code. */
     public static void main(String... arguments) {
-        System.exit(CommandTree.ofProcess(commands()).execute(arguments));
+        System.exit(CommandTree.ofProcess(commands(), arguments).execute(arguments));
     }
 
     static List<?> commands() {
