@@ -111,6 +111,7 @@ class ImportCommandTest {
                         "users",
                         "-",
                         "--key=id",
+                        "--timeout=" + Waits.LIMIT_SECONDS,
                         "--config=" + config)
                 .redirectInput(file.toFile())
                 .redirectErrorStream(true)
