@@ -1,8 +1,8 @@
 package io.whorl.product;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
@@ -11,6 +11,7 @@ import io.whorl.api.Difference;
 import io.whorl.api.KeyEvent;
 import io.whorl.api.View;
 import io.whorl.api.ViewTooLargeException;
+import io.whorl.support.Waits;
 import io.whorl.testkit.TestCluster;
 import java.time.Duration;
 import java.util.List;
@@ -32,7 +33,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tries streams and views with codecs, index functions and subscribers that fail. */
 class FollowerFailuresTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration HOUR = Duration.ofHours(1);
 
     private final TestCluster cluster = TestCluster.builder(1).partitions(1).start();
@@ -75,7 +75,7 @@ class FollowerFailuresTest {
         texts.put("first", "good");
         View<String, String> view = failingWith(error).view();
         texts.putAll(Map.of("bad key", "good", "second", "good"));
-        view.awaitCurrent(TIMEOUT);
+        view.awaitCurrent(Waits.LIMIT);
 
         assertThat(view.asMap()).containsOnlyKeys("first", "second");
     }
@@ -100,7 +100,7 @@ class FollowerFailuresTest {
         Function<Term, Map<String, String>> byTerm = view.indexedBy(text -> new Term(text, error));
 
         texts.put("changed", "bad");
-        view.awaitCurrent(TIMEOUT);
+        view.awaitCurrent(Waits.LIMIT);
 
         assertThat(view.asMap()).containsOnlyKeys("early", "changed", "kept");
         assertThat(byText.apply("good")).containsOnlyKeys("kept");
@@ -115,13 +115,13 @@ class FollowerFailuresTest {
         view.subscribe(differences::add);
 
         texts.putAll(Map.of("corrected", "bad", "deleted", "bad"));
-        view.awaitCurrent(TIMEOUT);
+        view.awaitCurrent(Waits.LIMIT);
         assertThat(view.asMap()).isEmpty();
         assertThat(differences).isEmpty();
 
         texts.put("corrected", "new");
         texts.delete("deleted");
-        view.awaitCurrent(TIMEOUT);
+        view.awaitCurrent(Waits.LIMIT);
         assertThat(view.asMap()).isEqualTo(Map.of("corrected", "new"));
         assertThat(differences)
                 .containsExactlyInAnyOrder(
@@ -139,7 +139,7 @@ class FollowerFailuresTest {
         subscriber.awaitMap(Map.of("other", "good"));
         texts.deleteAll(List.of("bad key", "value"));
 
-        await().atMost(TIMEOUT).until(() -> lagMillis() == 0);
+        await().until(() -> lagMillis() == 0);
     }
 
     @Test
@@ -175,12 +175,12 @@ class FollowerFailuresTest {
             }
         });
         texts.put("code", "123456", HOUR);
-        entered.get(60, TimeUnit.SECONDS);
+        entered.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS);
 
         cluster.advance(HOUR.multipliedBy(2));
         expired.complete(null);
 
-        assertThat(retries.poll(60, TimeUnit.SECONDS)).isEmpty();
+        assertThat(retries.poll(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)).isEmpty();
     }
 
     @Test
@@ -196,7 +196,7 @@ class FollowerFailuresTest {
             }
         });
 
-        assertThat(received.poll(60, TimeUnit.SECONDS)).containsExactly("123456");
-        assertThat(received.poll(60, TimeUnit.SECONDS)).isEmpty();
+        assertThat(received.poll(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)).containsExactly("123456");
+        assertThat(received.poll(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)).isEmpty();
     }
 }

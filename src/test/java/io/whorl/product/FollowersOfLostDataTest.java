@@ -1,8 +1,8 @@
 package io.whorl.product;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.BucketOperations;
 import io.whorl.Whorl;
@@ -14,6 +14,8 @@ import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
 import io.whorl.api.Difference;
 import io.whorl.api.View;
+import io.whorl.support.ReservedPorts;
+import io.whorl.support.Waits;
 import io.whorl.testkit.TestCluster;
 import java.time.Duration;
 import java.util.HashMap;
@@ -48,8 +50,7 @@ class FollowersOfLostDataTest {
 
     private static Bucket<String, String> warmCache(Bucket<String, String> bucket, String key) {
         Bucket<String, String> cached = bucket.cached(10, HOUR);
-        await().atMost(TIMEOUT)
-                .until(() -> cached.get(key).orElseThrow() == cached.get(key).orElseThrow());
+        await().until(() -> cached.get(key).orElseThrow() == cached.get(key).orElseThrow());
         return cached;
     }
 
@@ -60,9 +61,8 @@ class FollowersOfLostDataTest {
             Whorl node = cluster.node(0);
             node.createBucket("lost-orders", BucketOptions.builder().replicas(1).build());
             orders(node).putAll(entries("old"));
-            await().atMost(TIMEOUT)
-                    .until(() ->
-                            !node.planRemove(cluster.node(2).nodeId()).losses().isEmpty());
+            await().until(() ->
+                    !node.planRemove(cluster.node(2).nodeId()).losses().isEmpty());
             Bucket<String, String> followed = orders(client ? cluster.client() : node);
             View<String, String> view = followed.view();
             view.subscribe(differences::add);
@@ -73,7 +73,7 @@ class FollowersOfLostDataTest {
             cluster.replace(2);
             cluster.awaitBalance();
             orders(node).putAll(entries("new"));
-            view.awaitCurrent(TIMEOUT);
+            view.awaitCurrent(Waits.LIMIT);
 
             Map<String, String> everything = new HashMap<>(entries("old"));
             everything.putAll(entries("new"));
@@ -89,8 +89,8 @@ class FollowersOfLostDataTest {
 
             node.acceptLoss("lost-orders", OptionalInt.empty());
 
-            await().atMost(TIMEOUT).until(() -> view.asMap().equals(left));
-            view.awaitCurrent(TIMEOUT);
+            await().until(() -> view.asMap().equals(left));
+            view.awaitCurrent(Waits.LIMIT);
             assertThat(differences)
                     .filteredOn(difference -> difference.after().isEmpty())
                     .extracting(Difference::key)
@@ -114,9 +114,9 @@ class FollowersOfLostDataTest {
             orders(cluster.node(0)).put("order", "of the second");
 
             subscriber.await(() -> subscriber.hasMissed("order"));
-            await().atMost(TIMEOUT).until(view.asMap()::isEmpty);
+            await().until(view.asMap()::isEmpty);
             awaitMismatch(() -> cached.get("order"), "dropped");
-            awaitMismatch(() -> view.awaitCurrent(TIMEOUT), "dropped");
+            awaitMismatch(() -> view.awaitCurrent(Waits.LIMIT), "dropped");
             awaitMismatch(() -> first.changes().after(token).subscribe(subscriber), "dropped");
             assertThat(subscriber.changed()).isEmpty();
             assertThatThrownBy(() -> orders(follower).changes().after(token))
@@ -128,7 +128,11 @@ class FollowersOfLostDataTest {
 
     @Test
     void the_followers_of_a_client_end_without_a_delete_when_its_cluster_is_rebuilt() throws Exception {
-        try (Whorl original = builder().listen("127.0.0.1", 0).partitions(8).start();
+        try (ReservedPorts ports = new ReservedPorts(1);
+                Whorl original = builder()
+                        .listen("127.0.0.1", ports.port(0))
+                        .partitions(8)
+                        .start();
                 WhorlClient client = builder().contactPoints(original.address()).connect()) {
             orders(original).put("order", "of the original");
             View<String, String> view = orders(client).view();
@@ -137,21 +141,18 @@ class FollowersOfLostDataTest {
             orders(client).changes().subscribe(subscriber);
             String token = subscriber.nextToken();
             String bucketNumber = original.bucketIds().get("lost-orders").replaceFirst(".*-", "-");
-            int port = Integer.parseInt(
-                    original.address().substring(original.address().lastIndexOf(':') + 1));
 
             stop(original);
             try (Whorl rebuilt =
-                    builder().listen("127.0.0.1", port).partitions(8).start()) {
+                    builder().listen("127.0.0.1", ports.port(0)).partitions(8).start()) {
                 orders(rebuilt).put("order", "of the rebuilt");
                 assertThat(rebuilt.bucketIds().get("lost-orders")).endsWith(bucketNumber);
 
                 subscriber.await(() -> subscriber.hasMissed("order"));
                 awaitMismatch(() -> cached.get("order"), "another cluster");
-                awaitMismatch(() -> view.awaitCurrent(TIMEOUT), "another cluster");
-                await().atMost(TIMEOUT)
-                        .until(() -> Thread.getAllStackTraces().keySet().stream()
-                                .noneMatch(thread -> thread.getName().matches("whorl-(changes|view)-lost-orders")));
+                awaitMismatch(() -> view.awaitCurrent(Waits.LIMIT), "another cluster");
+                await().until(() -> Thread.getAllStackTraces().keySet().stream()
+                        .noneMatch(thread -> thread.getName().matches("whorl-(changes|view)-lost-orders")));
                 assertThat(view.asMap()).isEqualTo(Map.of("order", "of the original"));
                 assertThat(differences).isEmpty();
                 assertThat(subscriber.changed()).isEmpty();
@@ -172,9 +173,8 @@ class FollowersOfLostDataTest {
     }
 
     private static void awaitMismatch(ThrowingCallable call, String reason) {
-        await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThatThrownBy(call)
-                        .isInstanceOf(BucketMismatchException.class)
-                        .hasMessageContaining(reason));
+        await().untilAsserted(() -> assertThatThrownBy(call)
+                .isInstanceOf(BucketMismatchException.class)
+                .hasMessageContaining(reason));
     }
 }

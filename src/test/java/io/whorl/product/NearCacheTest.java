@@ -1,8 +1,8 @@
 package io.whorl.product;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
@@ -53,10 +53,7 @@ class NearCacheTest {
     }
 
     private static void eventually(Callable<Boolean> condition) {
-        await().atMost(Duration.ofSeconds(60))
-                .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(5))
-                .until(condition);
+        await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(5)).until(condition);
     }
 
     /** Reads until the value is cached, which a second read shows by returning the same object. */
@@ -240,12 +237,10 @@ class NearCacheTest {
         assertThat(feedThreads()).isOne();
 
         handles.clear();
-        await().atMost(Duration.ofSeconds(60))
-                .pollInterval(Duration.ofMillis(500))
-                .until(() -> {
-                    System.gc();
-                    return feedThreads() == 0;
-                });
+        await().pollInterval(Duration.ofMillis(500)).until(() -> {
+            System.gc();
+            return feedThreads() == 0;
+        });
 
         bucket.put("book", "10");
         warm(bucket.cached(1, HOUR), "book");

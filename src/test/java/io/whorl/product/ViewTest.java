@@ -1,8 +1,8 @@
 package io.whorl.product;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketMismatchException;
@@ -16,6 +16,7 @@ import io.whorl.api.Difference;
 import io.whorl.api.NodeClosedException;
 import io.whorl.api.View;
 import io.whorl.api.ViewTooLargeException;
+import io.whorl.support.Waits;
 import io.whorl.testkit.TestCluster;
 import java.time.Duration;
 import java.util.List;
@@ -37,7 +38,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tries views as an application does, on nodes and through a client. */
 class ViewTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration HOUR = Duration.ofHours(1);
 
     private final TestCluster cluster = TestCluster.builder(3).partitions(16).start();
@@ -85,7 +85,7 @@ class ViewTest {
         on(2).put("carol", "Rome");
         on(2).touch("carol", HOUR);
         on(2).put("dave", "Oslo");
-        view.awaitCurrent(TIMEOUT);
+        view.awaitCurrent(Waits.LIMIT);
 
         assertThat(view.asMap()).isEqualTo(Map.of("alice", "Rome", "carol", "Rome", "dave", "Oslo"));
         assertThat(inOslo).containsOnlyKeys("dave");
@@ -112,11 +112,11 @@ class ViewTest {
         assertThat(view.asMap().get("early")).isNull();
         assertThat(view.asMap()).hasSize(1).containsOnlyKeys("late");
         assertThat(inOslo).hasSize(1).containsOnlyKeys("late");
-        assertThat(events.poll(60, TimeUnit.SECONDS)).isEqualTo(expired("early", "Oslo"));
+        assertThat(events.poll(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)).isEqualTo(expired("early", "Oslo"));
 
         cluster.advance(HOUR.multipliedBy(2));
         on(0).put("late", "Rome");
-        view.awaitCurrent(TIMEOUT);
+        view.awaitCurrent(Waits.LIMIT);
         assertThat(events).containsExactly(expired("late", "Oslo"), changed("late", null, "Rome"));
     }
 
@@ -138,7 +138,7 @@ class ViewTest {
         cluster.advance(HOUR.multipliedBy(2));
 
         assertThat(view.asMap()).containsEntry("alice", "Oslo");
-        view.awaitCurrent(TIMEOUT);
+        view.awaitCurrent(Waits.LIMIT);
         assertThat(differences).containsExactly(changed("alice", "Oslo+Rome", "Oslo"));
     }
 
@@ -155,7 +155,7 @@ class ViewTest {
 
         files.put(CompositeKey.of("alice", new byte[] {1}), new byte[] {3});
         files.delete(CompositeKey.of("alice", new byte[] {2}));
-        view.awaitCurrent(TIMEOUT);
+        view.awaitCurrent(Waits.LIMIT);
 
         assertThat(view.asMap()).hasSize(1);
         assertThat(view.asMap().get(CompositeKey.of("alice", new byte[] {1}))).containsExactly(3);
@@ -188,11 +188,11 @@ class ViewTest {
         assertThatThrownBy(() -> view.indexedBy(city -> city)).isInstanceOf(ViewTooLargeException.class);
         for (int round = 0; round < 3; round++) {
             on(0).putAll(entries("k", 30, "v" + round));
-            view.awaitCurrent(TIMEOUT);
+            view.awaitCurrent(Waits.LIMIT);
         }
         on(0).put("large", "v".repeat(10_000));
 
-        assertThatThrownBy(() -> view.awaitCurrent(TIMEOUT)).isInstanceOf(ViewTooLargeException.class);
+        assertThatThrownBy(() -> view.awaitCurrent(Waits.LIMIT)).isInstanceOf(ViewTooLargeException.class);
         assertThatThrownBy(() -> view.asMap().get("k0")).isInstanceOf(ViewTooLargeException.class);
         assertThatThrownBy(() -> view.asMap().size()).isInstanceOf(ViewTooLargeException.class);
     }
@@ -214,7 +214,7 @@ class ViewTest {
 
         entries("k", 20, "v".repeat(10_000)).forEach(on(0)::put);
 
-        await().atMost(TIMEOUT).until(() -> !view.asMap().containsKey("oldest") && !cached.containsKey("oldest"));
+        await().until(() -> !view.asMap().containsKey("oldest") && !cached.containsKey("oldest"));
     }
 
     @Test
@@ -228,8 +228,8 @@ class ViewTest {
         on(0).put("alice", "Rome");
 
         assertThat(closed.asMap()).isEqualTo(stopped.asMap()).isEqualTo(Map.of("alice", "Oslo"));
-        assertThatThrownBy(() -> closed.awaitCurrent(TIMEOUT)).isInstanceOf(IllegalStateException.class);
-        assertThatThrownBy(() -> stopped.awaitCurrent(TIMEOUT)).isInstanceOf(NodeClosedException.class);
+        assertThatThrownBy(() -> closed.awaitCurrent(Waits.LIMIT)).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> stopped.awaitCurrent(Waits.LIMIT)).isInstanceOf(NodeClosedException.class);
         assertThatThrownBy(() -> stopped.subscribe(differences::add)).isInstanceOf(NodeClosedException.class);
     }
 
@@ -242,8 +242,8 @@ class ViewTest {
 
         cluster.node(0).dropBucket("cities");
 
-        assertThat(removal.get(60, TimeUnit.SECONDS)).isEqualTo(changed("alice", "Oslo", null));
+        assertThat(removal.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)).isEqualTo(changed("alice", "Oslo", null));
         assertThat(view.asMap()).isEmpty();
-        assertThatThrownBy(() -> view.awaitCurrent(TIMEOUT)).isInstanceOf(BucketMismatchException.class);
+        assertThatThrownBy(() -> view.awaitCurrent(Waits.LIMIT)).isInstanceOf(BucketMismatchException.class);
     }
 }

@@ -16,6 +16,7 @@ import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.RequestKind;
 import io.whorl.api.RequestResult;
 import io.whorl.api.ValueTooLargeException;
+import io.whorl.support.Waits;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -37,7 +38,7 @@ class BulkOperationsTest {
 
     @BeforeEach
     void start() {
-        node = Whorl.builder().clusterName("shop").start();
+        node = Whorl.builder().clusterName("shop").requestTimeout(Waits.LIMIT).start();
         carts = node.bucket("carts", Codec.utf8(), Codec.utf8());
     }
 
@@ -57,9 +58,9 @@ class BulkOperationsTest {
 
     @Test
     void the_async_methods_return_the_same_results() throws Exception {
-        carts.async().putAll(Map.of("alice", "book", "bob", "lamp")).get(30, TimeUnit.SECONDS);
-        carts.async().deleteAll(List.of("bob")).get(30, TimeUnit.SECONDS);
-        assertThat(carts.async().getAll(List.of("alice", "bob")).get(30, TimeUnit.SECONDS))
+        carts.async().putAll(Map.of("alice", "book", "bob", "lamp")).get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS);
+        carts.async().deleteAll(List.of("bob")).get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS);
+        assertThat(carts.async().getAll(List.of("alice", "bob")).get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS))
                 .containsExactly(Map.entry("alice", "book"));
     }
 
@@ -68,7 +69,8 @@ class BulkOperationsTest {
         carts.putAll(Map.of());
         carts.deleteAll(List.of());
         assertThat(carts.getAll(List.of())).isEmpty();
-        assertThat(carts.async().getAll(List.of()).get(30, TimeUnit.SECONDS)).isEmpty();
+        assertThat(carts.async().getAll(List.of()).get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS))
+                .isEmpty();
     }
 
     /** Two arrays are different map keys, but are the same bucket key if their bytes are equal. */
@@ -93,7 +95,10 @@ class BulkOperationsTest {
         entries.put("bob", "x".repeat((1 << 20) + 1));
         entries.put("carol", "pen");
         assertThatExceptionOfType(ValueTooLargeException.class).isThrownBy(() -> carts.putAll(entries));
-        assertThat(carts.async().putAll(entries)).failsWithin(30, TimeUnit.SECONDS);
+        assertThat(carts.async().putAll(entries))
+                .failsWithin(Waits.LIMIT)
+                .withThrowableThat()
+                .withCauseInstanceOf(ValueTooLargeException.class);
         entries.put("bob", null);
         assertThatNullPointerException().isThrownBy(() -> carts.putAll(entries)).withMessage("value");
         assertThatNullPointerException().isThrownBy(() -> carts.async().putAll(entries));
@@ -159,7 +164,7 @@ class BulkOperationsTest {
                 .isThrownBy(() -> carts.getAll(List.of("alice")))
                 .satisfies(e -> assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED));
         assertThat(catchThrowable(
-                        () -> carts.async().deleteAll(List.of("alice")).get(30, TimeUnit.SECONDS)))
+                        () -> carts.async().deleteAll(List.of("alice")).get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)))
                 .isInstanceOf(ExecutionException.class)
                 .hasCauseInstanceOf(PartialFailureException.class);
     }

@@ -10,6 +10,7 @@ import io.whorl.api.Codec;
 import io.whorl.api.NodeClosedException;
 import io.whorl.api.Outcome;
 import io.whorl.api.RequestInterruptedException;
+import io.whorl.support.Waits;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,10 +65,10 @@ class ConcurrentUpdatesTest {
         };
         Future<Long> blocking = threads.submit(() -> visits.update("home", whenClosing));
         CompletableFuture<Long> later = visits.async().update("about", whenClosing);
-        assertThat(called.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
+        assertThat(called.await(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
         node.close();
-        assertThat(blocking.get(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isOne();
-        assertThat(later.get(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isOne();
+        assertThat(blocking.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)).isOne();
+        assertThat(later.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)).isOne();
     }
 
     private boolean isClosing() {
@@ -131,7 +132,7 @@ class ConcurrentUpdatesTest {
     }
 
     private static void await(CountDownLatch latch) {
-        assertThat(catchThrowable(() -> assertThat(latch.await(TIMEOUT_SECONDS, TimeUnit.SECONDS))
+        assertThat(catchThrowable(() -> assertThat(latch.await(Waits.LIMIT_SECONDS, TimeUnit.SECONDS))
                         .isTrue()))
                 .isNull();
     }
@@ -220,7 +221,7 @@ class ConcurrentUpdatesTest {
         assertThat(Thread.interrupted()).isTrue();
         assertThat(thrown.outcome()).isEqualTo(Outcome.NOT_APPLIED);
         end.countDown();
-        stuck.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        stuck.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS);
         assertThat(visits.fetch("home").values()).containsExactly(1L);
     }
 
@@ -232,7 +233,7 @@ class ConcurrentUpdatesTest {
         }
         node.close();
         assertThat(all).allSatisfy(future -> {
-            Throwable thrown = catchThrowable(() -> future.get(TIMEOUT_SECONDS, TimeUnit.SECONDS));
+            Throwable thrown = catchThrowable(() -> future.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS));
             assertThat(thrown == null || thrown.getCause() instanceof NodeClosedException)
                     .as("%s", thrown)
                     .isTrue();
@@ -261,7 +262,7 @@ class ConcurrentUpdatesTest {
             all.add(threads.submit(task));
         }
         for (Future<?> future : all) {
-            future.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            future.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS);
         }
     }
 }

@@ -1,8 +1,8 @@
 package io.whorl.testkit;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.BucketOperations;
 import io.whorl.api.BucketMismatchException;
@@ -12,6 +12,7 @@ import io.whorl.api.Locks;
 import io.whorl.api.Outcome;
 import io.whorl.api.Registers;
 import io.whorl.api.RequestInterruptedException;
+import io.whorl.support.Waits;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -55,15 +56,15 @@ class LockFailuresTest {
                 .limit(2)
                 .toList();
         Registers<String, byte[]> entries = through.registers(name, Codec.utf8(), Codec.bytes());
-        await().atMost(TIMEOUT).until(() -> entries.scan().count() == 2);
+        await().until(() -> entries.scan().count() == 2);
 
         cluster.node(1).dropBucket(name);
         Locks created = cluster.node(1).locks(name);
         try (Lock successor = created.acquire("nightly", HOUR, TIMEOUT)) {
-            assertThat(lock.lost()).succeedsWithin(TIMEOUT);
+            assertThat(lock.lost()).succeedsWithin(Waits.LIMIT);
             assertThat(lock.isHeld()).isFalse();
             waiters.forEach(waiter -> assertThat(waiter)
-                    .failsWithin(TIMEOUT)
+                    .failsWithin(Waits.LIMIT)
                     .withThrowableOfType(ExecutionException.class)
                     .withCauseInstanceOf(BucketMismatchException.class)
                     .withMessageContaining("dropped"));

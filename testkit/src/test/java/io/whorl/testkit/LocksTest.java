@@ -11,6 +11,7 @@ import io.whorl.api.Lock;
 import io.whorl.api.LockHeldException;
 import io.whorl.api.Locks;
 import io.whorl.api.Registers;
+import io.whorl.support.Waits;
 import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -101,7 +102,7 @@ class LocksTest {
         cluster.stop(0);
 
         assertThat(first.isHeld()).isFalse();
-        first.lost().toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        first.lost().toCompletableFuture().get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS);
         first.close();
         for (int key = 0; key < 20; key++) {
             assertThat(tryOnce(locks(1), "node-" + key, LONG_LEASE)).isTrue();
@@ -159,7 +160,7 @@ class LocksTest {
 
         try (Lock next = locks(2).tryAcquire("stuck", LONG_LEASE).orElseThrow()) {
             assertThat(next.token()).isGreaterThan(stuck.token());
-            stuck.lost().toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            stuck.lost().toCompletableFuture().get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS);
             assertThat(stuck.isHeld()).isFalse();
             stuck.close();
             assertThat(locks(1).isLocked("stuck")).isTrue();
@@ -199,7 +200,7 @@ class LocksTest {
             skipping.advance(LONG_LEASE.plusMinutes(1));
 
             assertThat(cutOff.isHeld()).isFalse();
-            cutOff.lost().toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            cutOff.lost().toCompletableFuture().get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS);
             assertThat(skipping.node(1)
                             .locks("jobs")
                             .acquire("cut-off", LONG_LEASE, TIMEOUT)

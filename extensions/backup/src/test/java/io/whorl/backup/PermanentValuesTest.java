@@ -10,6 +10,7 @@ import io.whorl.api.Codec;
 import io.whorl.api.Counters;
 import io.whorl.api.Scan;
 import io.whorl.api.Versioned;
+import io.whorl.support.Waits;
 import io.whorl.testkit.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,7 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** What was stored before its bucket got a default expiry stays without an expiry in every kind of copy. */
 @Tag("slow")
 class PermanentValuesTest {
-    private static final Duration LONG = Duration.ofMinutes(2);
     private static final Duration MONTH = Duration.ofDays(30);
     private static final List<String> BUCKETS = List.of("licences", "tags", "visits");
 
@@ -88,7 +88,7 @@ class PermanentValuesTest {
     @Test
     void in_a_mirror() {
         try (RunningMirror mirror = Mirror.of(source).to(to.client())) {
-            mirror.awaitCurrent(LONG);
+            mirror.awaitCurrent(Waits.LIMIT);
         }
 
         assertExpiriesAreKept(to.node(0));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whorl.Whorl;
 import io.whorl.api.Codec;
+import io.whorl.support.Waits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -322,7 +323,7 @@ class PruneTest {
             CompletableFuture<List<Path>> other =
                     CompletableFuture.supplyAsync(() -> Prune.in(backups).keep(keptByOther));
             List<Path> deleted = new ArrayList<>(Prune.in(backups).keep(1));
-            deleted.addAll(other.get(1, TimeUnit.MINUTES));
+            deleted.addAll(other.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS));
 
             assertThat(deleted).containsExactlyInAnyOrderElementsOf(older);
             assertThat(backups.toFile().list()).containsExactly(round + "-newest");

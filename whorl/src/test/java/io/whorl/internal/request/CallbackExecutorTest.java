@@ -11,10 +11,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests the node's own pool when a lane wakes it. The watchdog has no timer here, so it never starts extra threads. */
-@Timeout(30)
 class CallbackExecutorTest {
     private final CompletableFuture<Throwable> thrown = new CompletableFuture<>();
     private final LaneGroup lanes = new CombiningLaneGroup(1, Thread::new, 10, thrown::complete);

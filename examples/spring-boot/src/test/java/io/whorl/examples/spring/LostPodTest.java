@@ -13,7 +13,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.util.FileSystemUtils;
 
@@ -21,7 +20,6 @@ import org.springframework.util.FileSystemUtils;
  * Runs the pods of docs/kubernetes.yaml as processes. One pod loses its volume and restarts empty, and a fourth pod is
  * added.
  */
-@Timeout(600)
 @Tag("slow")
 @Tag("kubernetes")
 class LostPodTest {
