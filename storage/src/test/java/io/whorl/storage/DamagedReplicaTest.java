@@ -40,7 +40,7 @@ class DamagedReplicaTest {
         try (StorageEngine engine = RocksStorageEngine.open(data, RocksOptions.defaults())) {
             Replica replica = open(engine, 1);
             for (int i = 0; i < KEYS; i++) {
-                replica.write(key(i), new Mutation(new byte[200], null, 0), i + 1);
+                replica.write(key(i), Mutation.put(new byte[200], 0), i + 1);
             }
         }
         // Reopening flushes the WAL to an SST file.
@@ -59,7 +59,7 @@ class DamagedReplicaTest {
             replica.maintenance().markHealthy();
             salvaged = read(replica);
             assertThat(salvaged).as("the records before the corrupt block").isBetween(1L, KEYS - 1L);
-            replica.write(key(KEYS), new Mutation(new byte[1], null, 0), KEYS);
+            replica.write(key(KEYS), Mutation.put(new byte[1], 0), KEYS);
         }
         try (StorageEngine engine = RocksStorageEngine.open(data, RocksOptions.defaults())) {
             Replica replica = open(engine, 3);

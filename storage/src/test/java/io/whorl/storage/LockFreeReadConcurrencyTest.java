@@ -175,7 +175,7 @@ class LockFreeReadConcurrencyTest {
         byte[] value = number % DELETE_INTERVAL == 0
                 ? null
                 : ByteBuffer.allocate(Long.BYTES).putLong(number).array();
-        replica.write(key((int) (number % KEYS)), new Mutation(value, null, 0), number);
+        replica.write(key((int) (number % KEYS)), Mutation.putOrDelete(value, null, 0), number);
     }
 
     private static byte[] key(int number) {

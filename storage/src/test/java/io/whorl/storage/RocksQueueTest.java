@@ -128,7 +128,7 @@ class RocksQueueTest {
 
     private void write(int element, byte[] value) {
         byte[] key = ByteBuffer.allocate(Integer.BYTES).putInt(element).array();
-        replica.write(key, new Mutation(value, null, 0), ++timestamp);
+        replica.write(key, Mutation.putOrDelete(value, null, 0), ++timestamp);
     }
 
     /** Checks the element at the head, and counts the steps. */

@@ -6,6 +6,7 @@ import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.handoff.FallbackWrite.FallbackWriteRejected;
 import io.whorl.core.handoff.FallbackWrite.FallbackWriteStored;
 import io.whorl.core.message.Mutation;
+import io.whorl.core.message.Mutation.AddMutation;
 import io.whorl.core.message.RejectionReason;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.meter.Meters;
@@ -198,7 +199,7 @@ public final class HintStore {
      * @param now the time to compare an expiry with, in wall milliseconds
      */
     public FallbackWrite addToCounter(
-            ReplicaId id, byte[] key, Mutation write, long timestamp, long now, List<NodeId> targets) {
+            ReplicaId id, byte[] key, AddMutation write, long timestamp, long now, List<NodeId> targets) {
         FallbackWrite outcome = coordinate(id, key, targets, (existing, dot) -> {
             Sibling subtotal = undeliveredSubtotal(id, key, existing, targets);
             CounterAdd counterAdd =

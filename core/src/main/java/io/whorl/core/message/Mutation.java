@@ -8,62 +8,51 @@ import io.whorl.core.version.DotSet.DotSetBuilder;
 import io.whorl.core.version.Sibling;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 
 /**
- * A caller's change to one key: a put, a delete, an addition to a counter, or a touch.
- *
- * @param value the new value, or null for a delete
- * @param context the dots that the caller has seen, or null to replace everything that the coordinating replica has
- * @param expiry the wall clock time in milliseconds at which the value expires, or 0 for never
- * @param read the dots of the values that were passed to an update's function, possibly none. The write is applied only
- *     if the key still has exactly these values. Null for an unconditional write
- * @param untrusted true if the context has passed through a party that may have altered it
- * @param adds true if the value is an 8-byte number to add to the key's counter; such a write has no context
- * @param touched the dot of the value whose expiry a touch changes; null for every other write. A touch also carries
- *     the value, a context and {@code read}, so that a node of a version without this field executes it as an update
- * @param keepsExpiry true if the write leaves the key's expiry as it is. An add then uses {@code expiry} only if the
- *     counter is absent. An update carries in {@code expiry} the expiry that its caller has read
- * @param returnsTotal true for an add whose result contains the counter's new total
+ * A caller's change to one key. Each kind of change is a record with only the components that it can have. The methods
+ * of this interface answer the questions that the write path asks of every kind.
  */
-public record Mutation(
-        byte[] value,
-        DotSet context,
-        long expiry,
-        DotSet read,
-        boolean untrusted,
-        boolean adds,
-        Dot touched,
-        boolean keepsExpiry,
-        boolean returnsTotal) {
+public sealed interface Mutation {
 
     /** A day less than the 36,500 days that callers send, because the clocks of a caller and a node differ. */
-    private static final long MIN_PERMANENT_MILLIS = Duration.ofDays(36_499).toMillis();
+    long MIN_PERMANENT_MILLIS = Duration.ofDays(36_499).toMillis();
 
-    /** Creates a write that sets the expiry and returns no total. */
-    public Mutation(
-            byte[] value, DotSet context, long expiry, DotSet read, boolean untrusted, boolean adds, Dot touched) {
-        this(value, context, expiry, read, untrusted, adds, touched, false, false);
+    /** Returns a put that replaces all values. */
+    static PutMutation put(byte[] value, long expiry) {
+        return put(value, null, expiry);
     }
 
-    /** Creates a write that is not a touch. */
-    public Mutation(byte[] value, DotSet context, long expiry, DotSet read, boolean untrusted, boolean adds) {
-        this(value, context, expiry, read, untrusted, adds, null);
+    /** Returns a put that replaces the values of a trusted context, or all values if the context is null. */
+    static PutMutation put(byte[] value, DotSet context, long expiry) {
+        return new PutMutation(value, context, false, expiry);
     }
 
-    /** Creates a put or a delete. */
-    public Mutation(byte[] value, DotSet context, long expiry, DotSet read, boolean untrusted) {
-        this(value, context, expiry, read, untrusted, false);
+    /** Returns a delete of all values. */
+    static DeleteMutation delete() {
+        return delete(null);
     }
 
-    /** Creates an unconditional put or delete with a trusted context. */
-    public Mutation(byte[] value, DotSet context, long expiry) {
-        this(value, context, expiry, null, false);
+    /** Returns a delete of the values of a trusted context, or of all values if the context is null. */
+    static DeleteMutation delete(DotSet context) {
+        return new DeleteMutation(context, false);
+    }
+
+    /** Returns an update with a trusted context, which sets the expiry. */
+    static UpdateMutation update(byte[] value, DotSet context, DotSet read, long expiry) {
+        return new UpdateMutation(value, context, false, read, expiry, false);
+    }
+
+    /** Returns a conditional delete with a trusted context. */
+    static ConditionalDelete deleteIfUnchanged(DotSet context, DotSet read) {
+        return new ConditionalDelete(context, false, read);
     }
 
     /** Returns an addition to a counter. An expiry of 0 uses the bucket's setting. */
-    public static Mutation addition(long delta, long expiry) {
-        return new Mutation(new ByteWriter(Long.BYTES).i64(delta).toByteArray(), null, expiry, null, false, true);
+    static AddMutation addition(long delta, long expiry) {
+        return new AddMutation(new ByteWriter(Long.BYTES).i64(delta).toByteArray(), expiry, false, false);
     }
 
     /**
@@ -72,107 +61,297 @@ public record Mutation(
      * @param values all values that the read has returned
      * @param history the context of the read
      */
-    public static Mutation touch(Sibling touched, List<Sibling> values, DotSet history, long expiry) {
+    static TouchMutation touch(Sibling touched, List<Sibling> values, DotSet history, long expiry) {
         DotSetBuilder read = DotSet.builder();
         values.forEach(value -> read.add(value.dot()));
         DotSet context = values.size() == 1 ? history : DotSet.of(touched.dot());
-        return new Mutation(touched.value(), context, expiry, read.build(), false, false, touched.dot());
+        return new TouchMutation(touched.value(), context, false, read.build(), expiry, touched.dot());
     }
 
-    /** Returns the amount to add to the counter. */
-    public long delta() {
-        return new ByteReader(value).i64();
+    /** Returns a put with a trusted context, or a delete if the value is null. A delete ignores the expiry. */
+    static Mutation putOrDelete(byte[] value, DotSet context, long expiry) {
+        return value == null ? delete(context) : put(value, context, expiry);
     }
 
-    /** Returns true if the write replaces everything that was acknowledged before it. */
-    public boolean replacesAll() {
-        return context == null && !adds;
+    /** Returns the new value, or null for a delete. */
+    default byte[] value() {
+        return null;
     }
 
-    /** Returns true if the write is a delete. */
-    public boolean isDelete() {
-        return value == null;
+    /** Returns the dots that the caller has seen, or null if the write has no context. */
+    default DotSet context() {
+        return null;
+    }
+
+    /** Returns true if the write has a context that has passed through a party that may have altered it. */
+    default boolean untrusted() {
+        return false;
+    }
+
+    /**
+     * Returns the dots of the values that the caller has read, possibly none, or null for an unconditional write. The
+     * write is applied only if the key still has exactly these values.
+     */
+    default DotSet read() {
+        return null;
+    }
+
+    /** Returns the wall clock time in milliseconds at which the value expires, or 0 for never. */
+    default long expiry() {
+        return 0;
+    }
+
+    /**
+     * Returns a copy with the given expiry.
+     *
+     * @throws UnsupportedOperationException if the write is a delete
+     */
+    default Mutation withExpiry(long wallMillis) {
+        throw new UnsupportedOperationException("a delete has no expiry");
+    }
+
+    /**
+     * Returns a copy with the given context.
+     *
+     * @throws UnsupportedOperationException if the write is an add
+     */
+    Mutation withContext(DotSet other, boolean isUntrusted);
+
+    /** Returns the write with each dot set replaced by the function's result. */
+    default Mutation withDots(UnaryOperator<DotSet> mapper) {
+        return context() == null ? this : withContext(mapper.apply(context()), untrusted());
+    }
+
+    /** Returns true if the write is a delete, with or without a condition. */
+    default boolean isDelete() {
+        return value() == null;
+    }
+
+    /** Returns true if the write adds to a counter. */
+    default boolean adds() {
+        return this instanceof AddMutation;
     }
 
     /** Returns true if the write only changes the expiry of a value. */
-    public boolean isTouch() {
-        return touched != null;
+    default boolean isTouch() {
+        return this instanceof TouchMutation;
+    }
+
+    /** Returns true if the write replaces everything that was acknowledged before it. */
+    default boolean replacesAll() {
+        return context() == null && !adds();
     }
 
     /**
      * Returns true if fallback nodes alone cannot acknowledge the write, because its effect depends on what the
      * replicas hold. That is the case for a delete without a context, and for a touch.
      */
-    public boolean needsReplicaQuorum() {
-        return isTouch() || (isDelete() && context == null);
+    default boolean needsReplicaQuorum() {
+        return isTouch() || (isDelete() && context() == null);
     }
 
     /**
      * Returns true for an add whose effect or result depends on the adds before it. One replica node coordinates all
      * such adds of a counter.
      */
-    public boolean isOrderedAdd() {
-        return adds && (keepsExpiry || returnsTotal);
+    default boolean isOrderedAdd() {
+        return this instanceof AddMutation add && (add.keepsExpiry() || add.returnsTotal());
     }
 
-    /** Returns true for an update or an ordered add, which the first reachable replica node coordinates. */
-    public boolean needsFirstReplica() {
-        return read != null || isOrderedAdd();
+    /** Returns true for a conditional write or an ordered add, which the first reachable replica node coordinates. */
+    default boolean needsFirstReplica() {
+        return read() != null || isOrderedAdd();
     }
 
     /**
-     * Returns true if {@code expiry} was read from the key. It must then be stored exactly: neither converted between
+     * Returns true if the expiry was read from the key. It must then be stored exactly: neither converted between
      * clocks, nor replaced by the bucket's default if it is 0.
      */
-    public boolean hasStoredExpiry() {
-        return keepsExpiry && !adds;
+    default boolean hasStoredExpiry() {
+        return this instanceof UpdateMutation update && update.keepsExpiry();
     }
 
     /**
      * Returns true if the caller has asked for no expiry, where an expiry of 0 would mean that of the bucket or of the
      * counter. The request is a time to live of 100 years, which a node of an older version takes literally.
      */
-    public boolean isPermanent(long nowMillis) {
-        return expiry - nowMillis > MIN_PERMANENT_MILLIS && !isTouch() && !hasStoredExpiry();
+    default boolean isPermanent(long nowMillis) {
+        return expiry() - nowMillis > MIN_PERMANENT_MILLIS && !isTouch() && !hasStoredExpiry();
     }
 
-    /** Returns a copy of this add or update that leaves the key's expiry as it is. */
-    public Mutation keepingExpiry() {
-        return new Mutation(value, context, expiry, read, untrusted, adds, touched, true, returnsTotal);
+    private static void requireContextIfUntrusted(DotSet context, boolean untrusted) {
+        if (untrusted && context == null) {
+            throw new IllegalArgumentException("a write without a context cannot be untrusted");
+        }
     }
 
-    /** Returns a copy of this add whose result contains the counter's new total. */
-    public Mutation returningTotal() {
-        return new Mutation(value, context, expiry, read, untrusted, adds, touched, keepsExpiry, true);
+    private static void requireCondition(DotSet context, DotSet read) {
+        Objects.requireNonNull(context, "context");
+        Objects.requireNonNull(read, "read");
     }
 
-    /** Returns a copy with the given expiry. */
-    public Mutation withExpiry(long wallMillis) {
-        return new Mutation(value, context, wallMillis, read, untrusted, adds, touched, keepsExpiry, returnsTotal);
+    /**
+     * An unconditional put.
+     *
+     * @param context the dots of the values to replace, or null to replace all values
+     */
+    record PutMutation(byte[] value, DotSet context, boolean untrusted, long expiry) implements Mutation {
+        /** Validates the components. */
+        public PutMutation {
+            Objects.requireNonNull(value, "value");
+            requireContextIfUntrusted(context, untrusted);
+        }
+
+        @Override
+        public PutMutation withExpiry(long wallMillis) {
+            return new PutMutation(value, context, untrusted, wallMillis);
+        }
+
+        @Override
+        public PutMutation withContext(DotSet other, boolean isUntrusted) {
+            return new PutMutation(value, other, isUntrusted, expiry);
+        }
     }
 
-    /** Returns a copy with the given context. */
-    public Mutation withContext(DotSet other, boolean isUntrusted) {
-        return new Mutation(value, other, expiry, read, isUntrusted, adds, touched, keepsExpiry, returnsTotal);
+    /**
+     * An unconditional delete.
+     *
+     * @param context the dots of the values to delete, or null to delete all values
+     */
+    record DeleteMutation(DotSet context, boolean untrusted) implements Mutation {
+        /** Validates the components. */
+        public DeleteMutation {
+            requireContextIfUntrusted(context, untrusted);
+        }
+
+        @Override
+        public DeleteMutation withContext(DotSet other, boolean isUntrusted) {
+            return new DeleteMutation(other, isUntrusted);
+        }
     }
 
-    /** Returns a copy in which each dot set is replaced by the function's result. */
-    public Mutation withDots(UnaryOperator<DotSet> mapper) {
-        return context == null && read == null
-                ? this
-                : new Mutation(
-                        value,
-                        mapNullable(context, mapper),
-                        expiry,
-                        mapNullable(read, mapper),
-                        untrusted,
-                        adds,
-                        touched,
-                        keepsExpiry,
-                        returnsTotal);
+    /**
+     * A put on the condition that the key still has the values that were read.
+     *
+     * @param keepsExpiry true if {@code expiry} is the expiry that the caller has read
+     */
+    record UpdateMutation(
+            byte[] value, DotSet context, boolean untrusted, DotSet read, long expiry, boolean keepsExpiry)
+            implements Mutation {
+        /** Validates the components. */
+        public UpdateMutation {
+            Objects.requireNonNull(value, "value");
+            requireCondition(context, read);
+        }
+
+        /** Returns a copy whose expiry counts as read from the key. */
+        public UpdateMutation keepingExpiry() {
+            return new UpdateMutation(value, context, untrusted, read, expiry, true);
+        }
+
+        @Override
+        public UpdateMutation withExpiry(long wallMillis) {
+            return new UpdateMutation(value, context, untrusted, read, wallMillis, keepsExpiry);
+        }
+
+        @Override
+        public UpdateMutation withContext(DotSet other, boolean isUntrusted) {
+            return new UpdateMutation(value, other, isUntrusted, read, expiry, keepsExpiry);
+        }
+
+        @Override
+        public UpdateMutation withDots(UnaryOperator<DotSet> mapper) {
+            return new UpdateMutation(value, mapper.apply(context), untrusted, mapper.apply(read), expiry, keepsExpiry);
+        }
     }
 
-    private static DotSet mapNullable(DotSet dots, UnaryOperator<DotSet> mapper) {
-        return dots == null ? null : mapper.apply(dots);
+    /** A delete on the condition that the key still has the values that were read. */
+    record ConditionalDelete(DotSet context, boolean untrusted, DotSet read) implements Mutation {
+        /** Validates the components. */
+        public ConditionalDelete {
+            requireCondition(context, read);
+        }
+
+        @Override
+        public ConditionalDelete withContext(DotSet other, boolean isUntrusted) {
+            return new ConditionalDelete(other, isUntrusted, read);
+        }
+
+        @Override
+        public ConditionalDelete withDots(UnaryOperator<DotSet> mapper) {
+            return new ConditionalDelete(mapper.apply(context), untrusted, mapper.apply(read));
+        }
+    }
+
+    /**
+     * A change of the expiry of one value. It also has the components of an update, so that a node of a version
+     * without touches executes it as one.
+     *
+     * @param touched the dot of the value
+     */
+    record TouchMutation(byte[] value, DotSet context, boolean untrusted, DotSet read, long expiry, Dot touched)
+            implements Mutation {
+        /** Validates the components. */
+        public TouchMutation {
+            Objects.requireNonNull(value, "value");
+            Objects.requireNonNull(touched, "touched");
+            requireCondition(context, read);
+        }
+
+        @Override
+        public TouchMutation withExpiry(long wallMillis) {
+            return new TouchMutation(value, context, untrusted, read, wallMillis, touched);
+        }
+
+        @Override
+        public TouchMutation withContext(DotSet other, boolean isUntrusted) {
+            return new TouchMutation(value, other, isUntrusted, read, expiry, touched);
+        }
+
+        @Override
+        public TouchMutation withDots(UnaryOperator<DotSet> mapper) {
+            return new TouchMutation(value, mapper.apply(context), untrusted, mapper.apply(read), expiry, touched);
+        }
+    }
+
+    /**
+     * An addition to a counter.
+     *
+     * @param value the amount to add, as an 8-byte number
+     * @param keepsExpiry true if {@code expiry} applies only if the counter is absent
+     * @param returnsTotal true if the result contains the counter's new total
+     */
+    record AddMutation(byte[] value, long expiry, boolean keepsExpiry, boolean returnsTotal) implements Mutation {
+        /** Validates the components. */
+        public AddMutation {
+            if (value.length != Long.BYTES) {
+                throw new IllegalArgumentException("an amount must have 8 bytes, but had " + value.length);
+            }
+        }
+
+        /** Returns the amount to add. */
+        public long delta() {
+            return new ByteReader(value).i64();
+        }
+
+        /** Returns a copy that leaves the counter's expiry as it is. */
+        public AddMutation keepingExpiry() {
+            return new AddMutation(value, expiry, true, returnsTotal);
+        }
+
+        /** Returns a copy whose result contains the counter's new total. */
+        public AddMutation returningTotal() {
+            return new AddMutation(value, expiry, keepsExpiry, true);
+        }
+
+        @Override
+        public AddMutation withExpiry(long wallMillis) {
+            return new AddMutation(value, wallMillis, keepsExpiry, returnsTotal);
+        }
+
+        @Override
+        public AddMutation withContext(DotSet other, boolean isUntrusted) {
+            throw new UnsupportedOperationException("an add has no context");
+        }
     }
 }

@@ -397,7 +397,7 @@ public sealed interface ReplicaMessage extends Message
 
         @Override
         public long newestRetirement() {
-            return write.context() == null && write.read() == null ? 0 : DotMapping.newestRetirement(this);
+            return write.context() == null ? 0 : DotMapping.newestRetirement(this);
         }
 
         @Override

@@ -1,6 +1,6 @@
 package io.whorl.core.replica;
 
-import io.whorl.core.message.Mutation;
+import io.whorl.core.message.Mutation.AddMutation;
 import io.whorl.core.version.CounterRestart;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.DotSet.DotSetBuilder;
@@ -34,7 +34,7 @@ public record CounterAdd(DotSet replaced, byte[] value, long timestamp, long exp
      * @param now the time at which the read began, in wall milliseconds
      */
     public static CounterAdd confirmed(
-            Record current, List<Sibling> ownSubtotals, long origin, Mutation write, long timestamp, long now) {
+            Record current, List<Sibling> ownSubtotals, long origin, AddMutation write, long timestamp, long now) {
         List<Sibling> counted = CounterRestart.counted(current.newestFirst(), now);
         DotSetBuilder replaced = DotSet.builder();
         if (counted.isEmpty()) {
@@ -64,7 +64,7 @@ public record CounterAdd(DotSet replaced, byte[] value, long timestamp, long exp
      * @param now the time in wall milliseconds
      */
     public static CounterAdd unconfirmed(
-            Record current, Sibling continued, long origin, Mutation write, long timestamp, long now) {
+            Record current, Sibling continued, long origin, AddMutation write, long timestamp, long now) {
         List<Sibling> siblings = current.newestFirst();
         List<Sibling> counted = CounterRestart.counted(siblings, now);
         boolean mayHaveExpired = counted.isEmpty() && (!siblings.isEmpty() || write.expiry() != 0);
@@ -83,7 +83,7 @@ public record CounterAdd(DotSet replaced, byte[] value, long timestamp, long exp
      * not override the expiry of an add that its coordinator has missed.
      */
     private static CounterAdd of(
-            DotSet replaced, Subtotal subtotal, List<Sibling> counted, Mutation write, long timestamp, long now) {
+            DotSet replaced, Subtotal subtotal, List<Sibling> counted, AddMutation write, long timestamp, long now) {
         if (write.isPermanent(now)) {
             return new CounterAdd(replaced, subtotal.toBytes(), timestamp, 0);
         }

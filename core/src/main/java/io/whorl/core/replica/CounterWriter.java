@@ -2,7 +2,7 @@ package io.whorl.core.replica;
 
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
-import io.whorl.core.message.Mutation;
+import io.whorl.core.message.Mutation.AddMutation;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.store.ByteKey;
 import io.whorl.core.store.ReplicaStore;
@@ -46,7 +46,7 @@ final class CounterWriter {
     }
 
     /** Applies an add and stores the resulting record. */
-    LocalWriteResult add(byte[] key, Mutation write, long timestamp, QuorumRecord read) {
+    LocalWriteResult add(byte[] key, AddMutation write, long timestamp, QuorumRecord read) {
         Record stored = store.records().get(key);
         Record filled = stored.fill(store.seen());
         WriteBatch batch = new WriteBatch();
@@ -68,7 +68,12 @@ final class CounterWriter {
     }
 
     private CounterAdd planAdd(
-            Record filled, List<Sibling> ownSubtotals, long origin, Mutation write, long timestamp, QuorumRecord read) {
+            Record filled,
+            List<Sibling> ownSubtotals,
+            long origin,
+            AddMutation write,
+            long timestamp,
+            QuorumRecord read) {
         Record current = read.isConfirmed() ? filled.join(read.record()) : filled;
         boolean confirmed = read.isConfirmed() && (read.isClockKnown() || isAllCounted(current, read.readAt()));
         if (bugs.has(PlantedBug.STALE_COUNTER_TRUSTED)) {

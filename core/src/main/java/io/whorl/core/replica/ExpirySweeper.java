@@ -153,7 +153,7 @@ final class ExpirySweeper {
         if (isWholeDue(stored, now)
                 && !isOwed(stored)
                 && !stored.siblings().stream().allMatch(sibling -> isDue(sibling, now))) {
-            writer.write(key, new Mutation(null, null, 0), 0, Long.MAX_VALUE);
+            writer.write(key, Mutation.delete(), 0, Long.MAX_VALUE);
         }
     }
 

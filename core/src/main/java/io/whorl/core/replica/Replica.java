@@ -8,6 +8,8 @@ import io.whorl.core.commit.SyncScheduler;
 import io.whorl.core.keyindex.KeyIndexBudget;
 import io.whorl.core.message.KeyedMutation;
 import io.whorl.core.message.Mutation;
+import io.whorl.core.message.Mutation.AddMutation;
+import io.whorl.core.message.Mutation.TouchMutation;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ReplicaId;
@@ -356,7 +358,7 @@ public final class Replica implements SyncScheduler.Participant {
      *
      * @param read the result of the preceding quorum read
      */
-    public LocalWriteResult add(byte[] key, Mutation write, long timestamp, QuorumRecord read) {
+    public LocalWriteResult add(byte[] key, AddMutation write, long timestamp, QuorumRecord read) {
         return steps.stageRequest(() -> counterWriter.add(key, write, timestamp, read));
     }
 
@@ -371,7 +373,7 @@ public final class Replica implements SyncScheduler.Participant {
      * @param read the result of the preceding quorum read
      * @return empty if the touched value is not current, in which case nothing was written
      */
-    public Optional<LocalWriteResult> touch(byte[] key, Mutation write, QuorumRecord read) {
+    public Optional<LocalWriteResult> touch(byte[] key, TouchMutation write, QuorumRecord read) {
         return steps.stageRequest(() -> touchWriter.touch(key, write, read));
     }
 

@@ -3,7 +3,7 @@ package io.whorl.core.replica;
 import io.whorl.api.Conflicts;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
-import io.whorl.core.message.Mutation;
+import io.whorl.core.message.Mutation.TouchMutation;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.store.ReplicaStore;
 import io.whorl.core.version.Dot;
@@ -33,7 +33,7 @@ final class TouchWriter {
     }
 
     /** Writes a touch, or returns empty if the touched value is not among the key's current values. */
-    Optional<LocalWriteResult> touch(byte[] key, Mutation write, QuorumRecord read) {
+    Optional<LocalWriteResult> touch(byte[] key, TouchMutation write, QuorumRecord read) {
         Record stored = store.records().get(key);
         Record filled = stored.fill(store.seen());
         Optional<Sibling> touched = current(filled.join(read.record()), write.touched());

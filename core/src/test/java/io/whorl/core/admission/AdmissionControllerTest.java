@@ -51,7 +51,7 @@ class AdmissionControllerTest {
     }
 
     private RecordingCallback<WriteResult> write(int number, int bytes) {
-        return nodes.get(0).write(bucket, "key " + number, new Mutation(new byte[bytes], null, 0), 0);
+        return nodes.get(0).write(bucket, "key " + number, Mutation.put(new byte[bytes], 0), 0);
     }
 
     private AdmissionSnapshot snapshot() {
@@ -190,7 +190,7 @@ class AdmissionControllerTest {
     private RecordingCallback<WriteResult> blockingWrite(int number, int bytes, long timeout) {
         RecordingCallback<WriteResult> callback = new RecordingCallback<>();
         callback.awaited = true;
-        Mutation write = new Mutation(new byte[bytes], null, 0);
+        Mutation write = Mutation.put(new byte[bytes], 0);
         nodes.get(0)
                 .node
                 .submit(

@@ -52,7 +52,7 @@ class InboxCapacityTest {
     void writes_eventually_succeed_through_replica_nodes_and_other_nodes() {
         List<RecordingCallback<WriteResult>> writes = new ArrayList<>();
         for (int i = 0; i < REQUESTS; i++) {
-            Mutation write = new Mutation(new byte[100], null, 0);
+            Mutation write = Mutation.put(new byte[100], 0);
             writes.add(world.node(i % 4).write(bucket, "key " + i, write, 3));
         }
         world.until(() -> writes.stream().allMatch(RecordingCallback::isDone));

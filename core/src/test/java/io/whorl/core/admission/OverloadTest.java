@@ -60,7 +60,7 @@ class OverloadTest {
                 for (int i = 0; i < 4; i++) {
                     String key = "key " + writes.size();
                     RecordingCallback<WriteResult> write =
-                            node.write(bucket, key, new Mutation(WorldNode.bytes(key), null, 0), 0);
+                            node.write(bucket, key, Mutation.put(WorldNode.bytes(key), 0), 0);
                     if (write.isDone()) {
                         rejectedAtOnce++;
                         assertThat(write.failure.kind()).isEqualTo(FailureType.OVERLOADED);
@@ -127,7 +127,7 @@ class OverloadTest {
         slow.taskNanos = 20 * TestWorld.MILLISECOND;
         // Two of the three replicas respond quickly. Replication alone overloads the third, which sheds repair first.
         for (int i = 0; i < 600; i++) {
-            nodes.get(1 + i % 2).write(bucket, "key " + i, new Mutation(new byte[10], null, 0), 2);
+            nodes.get(1 + i % 2).write(bucket, "key " + i, Mutation.put(new byte[10], 0), 2);
             world.run(15);
         }
         assertThat(slow.node.meters().get(Counter.SHED_ANTI_ENTROPY)).isPositive();
@@ -160,7 +160,7 @@ class OverloadTest {
         nodes.get(2).taskNanos = 30 * TestWorld.MILLISECOND;
         List<RecordingCallback<WriteResult>> writes = new ArrayList<>();
         for (int i = 0; i < 150; i++) {
-            writes.add(nodes.get(0).write(single, "key " + i, new Mutation(new byte[10], null, 0), 0));
+            writes.add(nodes.get(0).write(single, "key " + i, Mutation.put(new byte[10], 0), 0));
         }
         world.until(() -> writes.stream().allMatch(RecordingCallback::isDone));
         List<TestWorld.SentMessage> forwards = world.sent.stream()
@@ -191,7 +191,7 @@ class OverloadTest {
         start(Integer.MAX_VALUE);
         nodes.get(0).taskNanos = 500 * TestWorld.MILLISECOND;
         for (int i = 0; i < 300; i++) {
-            nodes.get(1).write(bucket, "key " + i, new Mutation(new byte[10], null, 0), 3);
+            nodes.get(1).write(bucket, "key " + i, Mutation.put(new byte[10], 0), 3);
         }
         world.run(30_000);
         assertThat(world.count(LivenessMessage.Ping.class)).isPositive();

@@ -107,7 +107,7 @@ class FollowerTest extends FollowerFixture {
         a.write(
                 bucket,
                 "expiring",
-                new Mutation(WorldNode.bytes("v"), null, a.node.clock().upper() + 1_000),
+                Mutation.put(WorldNode.bytes("v"), a.node.clock().upper() + 1_000),
                 0);
 
         world.run(10 * 60_000);

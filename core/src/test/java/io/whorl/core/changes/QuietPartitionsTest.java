@@ -221,7 +221,7 @@ class QuietPartitionsTest {
 
         // Writes at one instant cost few queries, and leave each follower with a poll for nearly every partition.
         for (int i = 0; i < (watches ? 700 : 1); i++) {
-            nodes.get(0).write(bucket, "k" + i, new Mutation(WorldNode.bytes("v"), null, 0), 0);
+            nodes.get(0).write(bucket, "k" + i, Mutation.put(WorldNode.bytes("v"), 0), 0);
             written.put("k" + i, "v");
         }
         world.run(4_000);

@@ -22,7 +22,7 @@ class DrainProtocolTest {
     private final boolean[] drained = new boolean[1];
 
     private static Mutation put(String value) {
-        return new Mutation(WorldNode.bytes(value), null, 0);
+        return Mutation.put(WorldNode.bytes(value), 0);
     }
 
     private List<RecordingCallback<WriteResult>> writes(WorldNode node, BucketDefinition bucket, int count) {

@@ -89,8 +89,7 @@ class FailureDetectorHostTest {
                 nodes.get(0).bucket("b", BucketOptions.builder().replicas(3).build());
         world.run(2_000);
         world.loses = message -> message.envelope().message() instanceof ReplicaMessage.Acknowledge;
-        RecordingCallback<WriteResult> callback =
-                nodes.get(0).write(bucket, "key", new Mutation(new byte[1], null, 0), 3);
+        RecordingCallback<WriteResult> callback = nodes.get(0).write(bucket, "key", Mutation.put(new byte[1], 0), 3);
         world.until(callback::isDone);
         int before = world.sent.size();
         world.until(() -> world.sent.stream()

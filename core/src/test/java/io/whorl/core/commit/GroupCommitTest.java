@@ -127,7 +127,7 @@ class GroupCommitTest {
         assertThat(values(other, "k")).isEmpty();
         assertThat(replica.seen().size()).isEqualTo(1);
         assertThat(replica.logged()).isEqualTo(replica.seen());
-        LocalWriteResult written = replica.write(bytes("next"), new Mutation(bytes("v"), null, 0), 1);
+        LocalWriteResult written = replica.write(bytes("next"), Mutation.put(bytes("v"), 0), 1);
         assertThat(written.dot().counter()).as("rolled-back dots are reused").isEqualTo(2);
     }
 
@@ -217,8 +217,8 @@ class GroupCommitTest {
                 String key = "k" + random.nextInt(4);
                 byte[] value = random.nextInt(4) == 0 ? null : bytes("v" + i);
                 int stamp = i;
-                individual.write(bytes(key), new Mutation(value, null, 0), stamp);
-                group.execute(step("", () -> grouped.write(bytes(key), new Mutation(value, null, 0), stamp)));
+                individual.write(bytes(key), Mutation.putOrDelete(value, null, 0), stamp);
+                group.execute(step("", () -> grouped.write(bytes(key), Mutation.putOrDelete(value, null, 0), stamp)));
                 if (random.nextInt(5) == 0) {
                     run();
                 }
@@ -241,7 +241,7 @@ class GroupCommitTest {
     }
 
     private void put(Replica target, String key, String value) {
-        commits.execute(step(value, () -> target.write(bytes(key), new Mutation(bytes(value), null, 0), 1)));
+        commits.execute(step(value, () -> target.write(bytes(key), Mutation.put(bytes(value), 0), 1)));
     }
 
     private GroupCommit.Step step(String name, Runnable change) {

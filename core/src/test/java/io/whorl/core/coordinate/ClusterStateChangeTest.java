@@ -228,7 +228,7 @@ class ClusterStateChangeTest extends MovingSlotFixture {
         RecordingCallback<WriteResult> put = new RecordingCallback<>();
         first.node.submit(
                 bucket,
-                new WriteRequest(WorldNode.bytes(key), new Mutation(WorldNode.bytes("v"), null, 0)),
+                new WriteRequest(WorldNode.bytes(key), Mutation.put(WorldNode.bytes("v"), 0)),
                 CoordinatorOptions.of(0, TIMEOUT),
                 put);
         world.until(put::isDone);

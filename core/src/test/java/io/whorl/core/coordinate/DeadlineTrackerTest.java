@@ -27,7 +27,7 @@ class DeadlineTrackerTest {
     private static UnansweredWrite begin(
             TestWorld world, WorldNode node, BucketDefinition bucket, String key, long timeout) {
         RecordingCallback<WriteResult> answer = new RecordingCallback<>();
-        Mutation write = new Mutation(key.getBytes(StandardCharsets.UTF_8), null, 0);
+        Mutation write = Mutation.put(key.getBytes(StandardCharsets.UTF_8), 0);
         node.node.submit(
                 bucket,
                 new WriteRequest(key.getBytes(StandardCharsets.UTF_8), write),

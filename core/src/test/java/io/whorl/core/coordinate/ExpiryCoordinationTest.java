@@ -36,7 +36,7 @@ class ExpiryCoordinationTest {
         WorldNode node = nodes.get(0);
         long expiry = millis == 0 ? 0 : node.node.clock().upper() + millis;
         RecordingCallback<WriteResult> answer =
-                node.write(bucket, key, new Mutation(WorldNode.bytes(value), context, expiry), 2);
+                node.write(bucket, key, Mutation.put(WorldNode.bytes(value), context, expiry), 2);
         world.until(answer::isDone);
         assertThat(answer.failure).isNull();
     }
@@ -154,13 +154,13 @@ class ExpiryCoordinationTest {
         BucketDefinition bucket = bucket(conflicts);
         WorldNode first = nodes.get(0);
         world.isolate(first);
-        RecordingCallback<WriteResult> old = first.write(bucket, "k", new Mutation(WorldNode.bytes("old"), null, 0), 1);
+        RecordingCallback<WriteResult> old = first.write(bucket, "k", Mutation.put(WorldNode.bytes("old"), 0), 1);
         world.until(old::isDone);
         assertThat(old.failure).isNull();
         world.run(50);
         WorldNode second = nodes.get(1);
         Mutation expiring =
-                new Mutation(WorldNode.bytes("new"), null, second.node.clock().upper() + 2 * TTL_MILLIS);
+                Mutation.put(WorldNode.bytes("new"), second.node.clock().upper() + 2 * TTL_MILLIS);
         RecordingCallback<WriteResult> newer = second.write(bucket, "k", expiring, 1);
         world.until(newer::isDone);
         assertThat(newer.failure).isNull();
@@ -197,8 +197,7 @@ class ExpiryCoordinationTest {
         BucketDefinition bucket = bucket(Conflicts.SIBLINGS);
         WorldNode isolated = nodes.get(2);
         world.isolate(isolated);
-        RecordingCallback<WriteResult> first =
-                isolated.write(bucket, "k", new Mutation(WorldNode.bytes("old"), null, 0), 1);
+        RecordingCallback<WriteResult> first = isolated.write(bucket, "k", Mutation.put(WorldNode.bytes("old"), 0), 1);
         world.until(first::isDone);
         put(bucket, "k", "new", first.result.history(), TTL_MILLIS);
         world.run(SWEEP_WAIT_MILLIS);

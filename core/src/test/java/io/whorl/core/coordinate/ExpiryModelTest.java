@@ -124,7 +124,7 @@ class ExpiryModelTest {
             String value = "v" + ++written;
             long ttlMillis = random.nextInt(3) == 0 ? 0 : 5_000 + random.nextInt(120_000);
             long expiry = deletes || ttlMillis == 0 ? 0 : node.node.clock().upper() + ttlMillis;
-            Mutation write = new Mutation(deletes ? null : WorldNode.bytes(value), null, expiry);
+            Mutation write = Mutation.putOrDelete(deletes ? null : WorldNode.bytes(value), null, expiry);
             long trueExpiry = now() + ttlMillis;
             RecordingCallback<WriteResult> answer = node.write(bucket, key, write, 0);
             world.until(answer::isDone);

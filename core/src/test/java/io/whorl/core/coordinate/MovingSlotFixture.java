@@ -86,10 +86,7 @@ public abstract class MovingSlotFixture {
         RecordingCallback<WriteResult> answer = new RecordingCallback<>();
         CoordinatorOptions options = new CoordinatorOptions(quorum, Optional.of(quorums), TIMEOUT);
         node.node.submit(
-                bucket,
-                new WriteRequest(WorldNode.bytes(key), new Mutation(WorldNode.bytes("v"), null, 0)),
-                options,
-                answer);
+                bucket, new WriteRequest(WorldNode.bytes(key), Mutation.put(WorldNode.bytes("v"), 0)), options, answer);
         return answer;
     }
 

@@ -80,7 +80,7 @@ class MovingSlotTest extends MovingSlotFixture {
                         write.replica(),
                         write.fingerprint(),
                         write.key(),
-                        new Mutation(WorldNode.bytes("w"), null, 0),
+                        Mutation.put(WorldNode.bytes("w"), 0),
                         1,
                         true,
                         TIMEOUT,

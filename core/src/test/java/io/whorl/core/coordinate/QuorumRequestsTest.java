@@ -145,11 +145,11 @@ public class QuorumRequestsTest {
         RecordingCallback<ReadResult> both = await(nodes.get(2).read(bucket, "k", 3));
         assertThat(both.result.siblings()).hasSize(2);
 
-        Mutation merged = new Mutation(WorldNode.bytes("ab"), both.result.history(), 0);
+        Mutation merged = Mutation.put(WorldNode.bytes("ab"), both.result.history(), 0);
         assertThat(await(nodes.get(2).write(bucket, "k", merged, 0)).failure).isNull();
         assertThat(nodes.get(0).values(bucket, "k", 3)).containsExactly("ab");
 
-        Mutation stale = new Mutation(WorldNode.bytes("late"), a.result.history(), 0);
+        Mutation stale = Mutation.put(WorldNode.bytes("late"), a.result.history(), 0);
         assertThat(await(nodes.get(0).write(bucket, "k", stale, 0)).failure).isNull();
         assertThat(nodes.get(1).values(bucket, "k", 3)).containsExactlyInAnyOrder("ab", "late");
     }
@@ -169,7 +169,7 @@ public class QuorumRequestsTest {
         nodes.get(1).write(bucket, "k", put("b"), 0);
         world.run(100);
         assertThat(nodes.get(2).values(bucket, "k", 3)).containsExactly("b");
-        Mutation blind = new Mutation(WorldNode.bytes("c"), io.whorl.core.version.DotSet.empty(), 0);
+        Mutation blind = Mutation.put(WorldNode.bytes("c"), io.whorl.core.version.DotSet.empty(), 0);
         assertThat(await(nodes.get(2).write(bucket, "k", blind, 3)).failure).isNull();
         assertThat(nodes.get(0).values(bucket, "k", 1)).containsExactly("c");
         assertThat(nodes.get(0).replicas().stream()
@@ -183,7 +183,7 @@ public class QuorumRequestsTest {
         world.node(0).options = config -> config.with(NodeOptions.MAX_RECORD_BYTES, 10);
         List<WorldNode> nodes = world.cluster(1);
         BucketDefinition bucket = nodes.get(0).bucket("b", BucketOptions.defaults());
-        Mutation blind = new Mutation(WorldNode.bytes("123456"), io.whorl.core.version.DotSet.empty(), 0);
+        Mutation blind = Mutation.put(WorldNode.bytes("123456"), io.whorl.core.version.DotSet.empty(), 0);
         assertThat(await(nodes.get(0).write(bucket, "k", blind, 0)).failure).isNull();
         RecordingCallback<WriteResult> second = await(nodes.get(0).write(bucket, "k", blind, 0));
         assertThat(second.failure.kind()).isEqualTo(FailureType.VALUE_TOO_LARGE);
@@ -276,11 +276,11 @@ public class QuorumRequestsTest {
 
     /** Returns a put with an empty context, which replaces nothing. */
     private static Mutation blindPut(String value) {
-        return new Mutation(WorldNode.bytes(value), io.whorl.core.version.DotSet.empty(), 0);
+        return Mutation.put(WorldNode.bytes(value), io.whorl.core.version.DotSet.empty(), 0);
     }
 
     public static Mutation put(String value) {
-        return new Mutation(WorldNode.bytes(value), null, 0);
+        return Mutation.put(WorldNode.bytes(value), 0);
     }
 
     /** Returns the key's replica nodes in the order of the preference list. */

@@ -147,7 +147,7 @@ class RareSchedulesTest extends MovingSlotFixture {
         incoming.storage.holdsSyncs = true;
         world.loses = ScriptedEpochs.PROGRESS.or(REPAIR).or(RECORDS.and(to(second, outgoing)));
         RecordingCallback<WriteResult> put = new RecordingCallback<>();
-        Mutation write = new Mutation(WorldNode.bytes("v"), null, 0);
+        Mutation write = Mutation.put(WorldNode.bytes("v"), 0);
         first.node.submit(
                 bucket, new WriteRequest(WorldNode.bytes(key), write), CoordinatorOptions.of(2, 20 * TIMEOUT), put);
         world.run(10);
@@ -230,7 +230,7 @@ class RareSchedulesTest extends MovingSlotFixture {
         world.run(10_000);
         first.storage.holdsSyncs = true;
         world.loses = REPAIR.or(RECORDS);
-        first.write(bucket, key, new Mutation(null, null, 0), 1);
+        first.write(bucket, key, Mutation.delete(), 1);
         world.run(5);
         world.loses = REPAIR.or(to(nodes.get(2)));
         assertThat(first.values(bucket, key, 2)).isEmpty();
@@ -427,13 +427,13 @@ class RareSchedulesTest extends MovingSlotFixture {
         world.isolate(fallback);
         world.run(20_000);
         RecordingCallback<WriteResult> older =
-                fallback.write(bucket, key, new Mutation(WorldNode.bytes("older"), null, 0), 1);
+                fallback.write(bucket, key, Mutation.put(WorldNode.bytes("older"), 0), 1);
         world.until(older::isDone);
         assertThat(older.failure).isNull();
         world.run(1_000);
         long expiry = first.node.clock().upper() + 10_000;
         RecordingCallback<WriteResult> newer =
-                first.write(bucket, key, new Mutation(WorldNode.bytes("newer"), null, expiry), 3);
+                first.write(bucket, key, Mutation.put(WorldNode.bytes("newer"), expiry), 3);
         world.until(newer::isDone);
         assertThat(newer.failure).isNull();
         world.run(300_000);

@@ -53,7 +53,7 @@ class ReplicationLagThrottleTest {
         byte[] key = WorldNode.bytes("k" + started++);
         coordinator.node.submit(
                 bucket,
-                new WriteRequest(key, new Mutation(key, null, 0)),
+                new WriteRequest(key, Mutation.put(key, 0)),
                 CoordinatorOptions.of(0, WorldNode.TIMEOUT),
                 new Callback<>() {
                     @Override

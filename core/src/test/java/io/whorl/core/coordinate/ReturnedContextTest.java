@@ -39,7 +39,7 @@ class ReturnedContextTest {
 
     private DotSet write(String value, DotSet context) {
         RecordingCallback<WriteResult> put =
-                nodes.get(0).write(bucket, "k", new Mutation(WorldNode.bytes(value), context, 0), 3);
+                nodes.get(0).write(bucket, "k", Mutation.put(WorldNode.bytes(value), context, 0), 3);
         world.until(put::isDone);
         return put.result.history();
     }

@@ -37,7 +37,7 @@ class SiblingThrottleTest {
     }
 
     private static Mutation write(DotSet context) {
-        return new Mutation(new byte[1], context, 0);
+        return Mutation.put(new byte[1], context, 0);
     }
 
     @Test

@@ -30,7 +30,7 @@ class TwoNodeClusterTest {
     }
 
     private static Mutation put(String value) {
-        return new Mutation(WorldNode.bytes(value), null, 0);
+        return Mutation.put(WorldNode.bytes(value), 0);
     }
 
     @Test

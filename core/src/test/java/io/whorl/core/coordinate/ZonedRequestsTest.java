@@ -125,10 +125,7 @@ class ZonedRequestsTest {
         RecordingCallback<WriteResult> answer = new RecordingCallback<>();
         CoordinatorOptions options = new CoordinatorOptions(2, Optional.of(quorums), TIMEOUT, zones);
         node.node.submit(
-                bucket,
-                new WriteRequest(WorldNode.bytes("k"), new Mutation(WorldNode.bytes("v"), null, 0)),
-                options,
-                answer);
+                bucket, new WriteRequest(WorldNode.bytes("k"), Mutation.put(WorldNode.bytes("v"), 0)), options, answer);
         return answer;
     }
 }

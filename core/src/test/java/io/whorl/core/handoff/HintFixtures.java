@@ -75,7 +75,7 @@ final class HintFixtures {
     }
 
     FallbackWrite write(String key, String value, DotSet context, BucketDefinition bucket) {
-        Mutation write = new Mutation(value == null ? null : bytes(value), context, 0);
+        Mutation write = Mutation.putOrDelete(value == null ? null : bytes(value), context, 0);
         return hints.write(REPLICA, bytes(key), write, 9, List.of(A, B), bucket);
     }
 

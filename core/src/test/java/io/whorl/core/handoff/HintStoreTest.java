@@ -160,7 +160,7 @@ class HintStoreTest {
         node.storeHint(A, "k", 4, "old");
         node.write("k", "new", DotSet.empty(), LATEST);
         assertThat(node.hintedValues("k")).containsExactly("new");
-        Mutation write = new Mutation(bytes("long"), DotSet.empty(), 0);
+        Mutation write = Mutation.put(bytes("long"), DotSet.empty(), 0);
         assertThat(node.hints.bytesAfter(REPLICA, bytes("k"), write, LATEST)).isEqualTo(4);
         assertThat(node.hints.bytesAfter(REPLICA, bytes("k"), write, BUCKET)).isEqualTo(4 + 3);
     }

@@ -53,9 +53,9 @@ class NewestRetirementTest {
                 new ReplicaMessage.Read(1, REPLICA, 2, KEY, true, false, 3),
                 new ReplicaMessage.Acknowledge(1, REPLICA),
                 new ReplicaMessage.Acknowledge(1, REPLICA, record, set(generators)),
-                forward(new Mutation(KEY, null, 0)),
-                forward(new Mutation(null, set(generators), 0, set(generators), true)),
-                forward(new Mutation(null, null, 0, set(generators), false)));
+                forward(Mutation.put(KEY, 0)),
+                forward(Mutation.deleteIfUnchanged(set(generators), set(generators))),
+                forward(Mutation.deleteIfUnchanged(DotSet.empty(), set(generators))));
     }
 
     private static ReplicaMessage.Replicate replicate(Record record, DotSet bases, DotSet announced) {

@@ -24,7 +24,7 @@ class ConnectionWaitTest {
     void requests_wait_for_a_first_connection_that_is_being_made() {
         restartWithoutTheThirdNode(true);
         RecordingCallback<ReadResult> read = node.read(bucket, "k", 3);
-        RecordingCallback<WriteResult> write = node.write(bucket, "k", new Mutation(WorldNode.bytes("v"), null, 0), 3);
+        RecordingCallback<WriteResult> write = node.write(bucket, "k", Mutation.put(WorldNode.bytes("v"), 0), 3);
         world.run(500);
         nodes.get(2).start();
         world.until(() -> read.isDone() && write.isDone());

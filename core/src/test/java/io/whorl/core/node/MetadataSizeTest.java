@@ -33,7 +33,7 @@ class MetadataSizeTest {
         byte[] value = new byte[100];
         for (int i = 0; i < 300; i++) {
             RecordingCallback<WriteResult> put =
-                    nodes.get(i % 5).write(bucket, "key" + i % 50, new Mutation(value, null, 0), 0);
+                    nodes.get(i % 5).write(bucket, "key" + i % 50, Mutation.putOrDelete(value, null, 0), 0);
             world.until(put::isDone);
             assertThat(put.failure).isNull();
         }
@@ -62,7 +62,7 @@ class MetadataSizeTest {
         for (int round = 0; round < 6; round++) {
             List<RecordingCallback<WriteResult>> puts = new ArrayList<>();
             for (int writer = 0; writer < writers; writer++) {
-                Mutation write = new Mutation(WorldNode.bytes(writer + "." + round), contexts.get(writer), 0);
+                Mutation write = Mutation.put(WorldNode.bytes(writer + "." + round), contexts.get(writer), 0);
                 puts.add(nodes.get(writer % 5).write(bucket, "k", write, 0));
             }
             for (int writer = 0; writer < writers; writer++) {

@@ -63,7 +63,7 @@ class NodeRestartTest {
                 early.add(callback);
                 node.node.submit(
                         bucket,
-                        new WriteRequest(WorldNode.bytes("k"), new Mutation(WorldNode.bytes("v"), null, 0)),
+                        new WriteRequest(WorldNode.bytes("k"), Mutation.put(WorldNode.bytes("v"), 0)),
                         CoordinatorOptions.of(1, 1_000_000),
                         callback);
             }
@@ -86,7 +86,7 @@ class NodeRestartTest {
                         BucketOptions.builder().durability(Durability.FSYNC).build());
         world.run(500);
         nodes.get(1).storage.holdsSyncs = true;
-        nodes.get(0).write(bucket, "k", new Mutation(WorldNode.bytes("v"), null, 0), 3);
+        nodes.get(0).write(bucket, "k", Mutation.put(WorldNode.bytes("v"), 0), 3);
         world.run(10);
         nodes.get(0).crash();
         world.run(10);

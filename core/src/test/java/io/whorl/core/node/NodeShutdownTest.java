@@ -193,7 +193,7 @@ class NodeShutdownTest {
     }
 
     private static Mutation put(String value) {
-        return new Mutation(WorldNode.bytes(value), null, 0);
+        return Mutation.put(WorldNode.bytes(value), 0);
     }
 
     @Test

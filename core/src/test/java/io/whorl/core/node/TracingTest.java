@@ -48,7 +48,7 @@ class TracingTest {
         List<RecordingCallback<WriteResult>> writes = new ArrayList<>();
         for (int i = 0; i < WRITES; i++) {
             world.cause = "key " + i;
-            writes.add(writer.write(bucket, world.cause, new Mutation(new byte[10], null, 0), 3));
+            writes.add(writer.write(bucket, world.cause, Mutation.put(new byte[10], 0), 3));
         }
         world.cause = "";
         world.run(50);

@@ -63,7 +63,7 @@ class AntiEntropyTest {
         world.run(100);
         world.loses = message -> world.random().nextInt(3) == 0;
         for (int i = 0; i < 60; i++) {
-            nodes.get(i % 3).write(bucket, "k" + i % 7, new Mutation(WorldNode.bytes("v" + i), null, 0), 1);
+            nodes.get(i % 3).write(bucket, "k" + i % 7, Mutation.put(WorldNode.bytes("v" + i), 0), 1);
             world.run(50);
         }
         world.loses = message -> false;
@@ -195,7 +195,7 @@ class AntiEntropyTest {
         settle();
         world.loses = message -> message.is(ReplicaMessage.Replicate.class) || message.to() == nodes.get(1);
         for (int i = 0; i < 500; i++) {
-            nodes.get(0).write(bucket, "k" + i, new Mutation(WorldNode.bytes("v"), null, 0), 1);
+            nodes.get(0).write(bucket, "k" + i, Mutation.put(WorldNode.bytes("v"), 0), 1);
         }
         world.run(15_000);
         assertThat(seenBy(nodes.get(2))).isEqualTo(seenBy(nodes.get(0)));

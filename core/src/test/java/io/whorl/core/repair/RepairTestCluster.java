@@ -216,11 +216,11 @@ final class RepairTestCluster {
         }
 
         void put(int partition, String key, String value) {
-            replica(partition).write(bytes(key), new Mutation(bytes(value), null, 0), now);
+            replica(partition).write(bytes(key), Mutation.put(bytes(value), 0), now);
         }
 
         void delete(int partition, String key) {
-            replica(partition).write(bytes(key), new Mutation(null, null, 0), now);
+            replica(partition).write(bytes(key), Mutation.delete(), now);
         }
 
         long count(Counter counter) {

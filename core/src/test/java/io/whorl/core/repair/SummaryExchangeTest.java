@@ -187,7 +187,7 @@ class SummaryExchangeTest {
         assertThat(since(before)).isEmpty();
 
         Replica written = a.replicas.get(new ReplicaId(another.number(), 3));
-        written.write(RepairTestCluster.bytes("k"), new Mutation(RepairTestCluster.bytes("v"), null, 0), 1);
+        written.write(RepairTestCluster.bytes("k"), Mutation.put(RepairTestCluster.bytes("v"), 0), 1);
         cluster.run(6);
         Replica there = b.replicas.get(written.id());
         assertThat(there.seen()).isEqualTo(written.seen());
@@ -204,7 +204,7 @@ class SummaryExchangeTest {
                 new BucketDefinition(cluster.bucket.number() + 1, "another", cluster.bucket.options());
         a.openReplicas(another, true);
         Replica written = a.replicas.get(new ReplicaId(another.number(), 3));
-        written.write(RepairTestCluster.bytes("k"), new Mutation(RepairTestCluster.bytes("v"), null, 0), 1);
+        written.write(RepairTestCluster.bytes("k"), Mutation.put(RepairTestCluster.bytes("v"), 0), 1);
         cluster.run(4);
         b.openReplicas(another, true);
         cluster.run(6);

@@ -33,9 +33,9 @@ class SweepSchedulerTest {
                 writer.bucket("b", BucketOptions.builder().conflicts(conflicts).build());
         long expiry = writer.node.clock().lower() + 30_000;
         for (int key = 0; key < keys; key++) {
-            writer.write(bucket, "k" + key, new Mutation(WorldNode.bytes("v"), null, expiry), 0);
+            writer.write(bucket, "k" + key, Mutation.put(WorldNode.bytes("v"), expiry), 0);
         }
-        writer.write(bucket, "lasts", new Mutation(WorldNode.bytes("v"), null, expiry + 25_000), 0);
+        writer.write(bucket, "lasts", Mutation.put(WorldNode.bytes("v"), expiry + 25_000), 0);
 
         world.run(expiry + 9_000 - writer.node.clock().lower());
         assertThat(nodes)
@@ -55,8 +55,8 @@ class SweepSchedulerTest {
         WorldNode node = world.cluster(1).get(0);
         BucketDefinition bucket = node.bucket("b", BucketOptions.defaults());
         long now = node.node.clock().lower();
-        node.write(bucket, "expires", new Mutation(WorldNode.bytes("v"), null, now + 10_000), 0);
-        node.write(bucket, "lasts", new Mutation(WorldNode.bytes("v"), null, now + 3_600_000), 0);
+        node.write(bucket, "expires", Mutation.put(WorldNode.bytes("v"), now + 10_000), 0);
+        node.write(bucket, "lasts", Mutation.put(WorldNode.bytes("v"), now + 3_600_000), 0);
         world.run(1_000);
         node.kill();
         world.run(300_000);
@@ -83,7 +83,7 @@ class SweepSchedulerTest {
         writer.write(
                 bucket,
                 "k",
-                new Mutation(WorldNode.bytes("v"), null, writer.node.clock().lower() - 300_000),
+                Mutation.put(WorldNode.bytes("v"), writer.node.clock().lower() - 300_000),
                 0);
         world.run(20_000);
 
@@ -101,7 +101,7 @@ class SweepSchedulerTest {
                 "b",
                 BucketOptions.builder().conflicts(Conflicts.LAST_WRITE_WINS).build());
         long expiry = writer.node.clock().lower() + 60_000;
-        writer.write(bucket, "k", new Mutation(WorldNode.bytes("v"), null, expiry), 3);
+        writer.write(bucket, "k", Mutation.put(WorldNode.bytes("v"), expiry), 3);
         world.run(50_000);
         nodes.get(2).kill();
 
@@ -124,7 +124,7 @@ class SweepSchedulerTest {
                 "b",
                 BucketOptions.builder().conflicts(Conflicts.LAST_WRITE_WINS).build());
         long longAgo = writer.node.clock().lower() - 300_000;
-        writer.write(bucket, "expired", new Mutation(WorldNode.bytes("v"), null, longAgo), 0);
+        writer.write(bucket, "expired", Mutation.put(WorldNode.bytes("v"), longAgo), 0);
         world.run(55_000);
         world.loses = message -> message.to() == late
                 && (message.is(ReplicaMessage.Replicate.class) || message.is(ReplicaMessage.PullResponse.class));

@@ -70,7 +70,7 @@ class UnseenContextTest {
                         && !((ReplicaMessage.Replicate) message.envelope().message())
                                 .announced()
                                 .isEmpty();
-        a.write(bucket, "k", new Mutation(null, null, 0), 1);
+        a.write(bucket, "k", Mutation.delete(), 1);
         world.run(5);
         world.loses = message -> isRepair(message) || message.from() == c || message.to() == c;
         assertThat(a.values(bucket, "k", 2)).isEmpty();

@@ -47,9 +47,9 @@ class RemovalWriterTest {
     void a_delete_overtaken_by_repair_is_given_the_earlier_siblings_but_not_later_writes() {
         Replica local = open(1, Conflicts.SIBLINGS);
         Dot old = put(local, "old").dot();
-        LocalWriteResult delete = open(2, Conflicts.SIBLINGS).write(KEY, new Mutation(null, null, 0), 2);
+        LocalWriteResult delete = open(2, Conflicts.SIBLINGS).write(KEY, Mutation.delete(), 2);
         local.receive(new IncomingRecord(KEY, delete.excerpt().filled(), DotSet.empty()));
-        Dot later = local.write(KEY, new Mutation(bytes("later"), delete.history(), 0), 3)
+        Dot later = local.write(KEY, Mutation.put(bytes("later"), delete.history(), 0), 3)
                 .dot();
 
         RecordExcerpt concurrent = local.receive(incoming(delete)).concurrent();
@@ -67,7 +67,7 @@ class RemovalWriterTest {
         remote.receive(incoming(old));
 
         assertThat(local.receive(incoming(put(remote, "new")))).isEqualTo(MergeResult.MERGED);
-        LocalWriteResult deleted = remote.write(KEY, new Mutation(null, null, 0), 2);
+        LocalWriteResult deleted = remote.write(KEY, Mutation.delete(), 2);
         assertThat(local.receive(incoming(deleted))).isEqualTo(MergeResult.MERGED);
         assertThat(local.excerpt(KEY).record().siblings()).isEmpty();
     }
@@ -102,7 +102,7 @@ class RemovalWriterTest {
     }
 
     private static LocalWriteResult put(Replica replica, String value) {
-        return replica.write(KEY, new Mutation(bytes(value), null, 0), 1);
+        return replica.write(KEY, Mutation.put(bytes(value), 0), 1);
     }
 
     private static Replica open(long run, Conflicts conflicts) {

@@ -166,7 +166,8 @@ class ReplicaModelTest {
             String value = random.nextInt(3) == 0 ? null : "v" + step;
             TreeSet<Dot> context =
                     given == null ? new TreeSet<>(node.naive.entry(key).known()) : given.naive;
-            Mutation write = new Mutation(value == null ? null : bytes(value), given == null ? null : given.real, 0);
+            Mutation write =
+                    Mutation.putOrDelete(value == null ? null : bytes(value), given == null ? null : given.real, 0);
             LocalWriteResult written = node.replica.write(bytes(key), write, step);
             TreeSet<Dot> ancestors = new TreeSet<>(context);
             context.forEach(dot -> ancestors.addAll(events.get(dot).ancestors));

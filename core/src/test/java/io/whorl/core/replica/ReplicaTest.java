@@ -154,12 +154,12 @@ class ReplicaTest {
     /** Otherwise three concurrent puts could each be removed in favor of the next, and no value would be left. */
     @Test
     void a_put_is_newer_than_the_values_it_replaces_regardless_of_the_clock() {
-        replica.write(bytes("k"), new Mutation(bytes("v"), null, 0), 500);
-        LocalWriteResult slow = replica.write(bytes("k"), new Mutation(bytes("w"), null, 0), 100);
+        replica.write(bytes("k"), Mutation.put(bytes("v"), 0), 500);
+        LocalWriteResult slow = replica.write(bytes("k"), Mutation.put(bytes("w"), 0), 100);
         assertThat(slow.excerpt().record().siblings())
                 .extracting(Sibling::timestamp)
                 .containsExactly(501L);
-        LocalWriteResult concurrent = replica.write(bytes("k"), new Mutation(bytes("x"), DotSet.empty(), 0), 100);
+        LocalWriteResult concurrent = replica.write(bytes("k"), Mutation.put(bytes("x"), DotSet.empty(), 0), 100);
         assertThat(concurrent.excerpt().record().siblings())
                 .extracting(Sibling::timestamp)
                 .containsExactly(501L, 100L);
@@ -174,7 +174,7 @@ class ReplicaTest {
         replica.receive(List.of(remote));
         assertThat(values(replica, "k")).containsExactlyInAnyOrder("mine".repeat(100), "theirs");
         assertThat(replica.receive(List.of(remote))).as("already merged").isFalse();
-        Mutation unaware = new Mutation("unaware".getBytes(StandardCharsets.UTF_8), DotSet.empty(), 0);
+        Mutation unaware = Mutation.put("unaware".getBytes(StandardCharsets.UTF_8), DotSet.empty(), 0);
         replica.write("k".getBytes(StandardCharsets.UTF_8), unaware, 1);
         assertThat(values(replica, "k")).containsExactlyInAnyOrder("mine".repeat(100), "theirs", "unaware");
     }
@@ -216,7 +216,7 @@ class ReplicaTest {
         IncomingRecord late = incoming(source, "a", first.dot());
         List<IncomingRecord> others = new ArrayList<>();
         for (int i = 0; i < 40; i++) {
-            LocalWriteResult deleted = source.write(bytes("d" + i), new Mutation(null, null, 0), 1);
+            LocalWriteResult deleted = source.write(bytes("d" + i), Mutation.delete(), 1);
             others.add(incoming(source, "d" + i, deleted.dot()));
         }
         replica.receive(others);
@@ -327,8 +327,8 @@ class ReplicaTest {
     @Test
     void a_flipped_bit_anywhere_causes_quarantine_and_never_absence() {
         Replica source = open(new TestStorage(), 2);
-        source.write(bytes("x"), new Mutation(null, null, 0), 1);
-        LocalWriteResult second = source.write(bytes("gone"), new Mutation(null, null, 0), 1);
+        source.write(bytes("x"), Mutation.delete(), 1);
+        LocalWriteResult second = source.write(bytes("gone"), Mutation.delete(), 1);
         put(replica, "k", "value");
         replica.receive(List.of(incoming(source, "gone", second.dot())));
         replica.markDurable(replica.seen());
@@ -433,12 +433,12 @@ class ReplicaTest {
     @Test
     void a_context_with_unissued_dots_does_not_hide_later_writes() {
         Actor own = new Actor(1, 0, ActorRole.REPLICA);
-        Mutation write = new Mutation(bytes("v"), DotSet.range(own, 1, 1_000), 0);
+        Mutation write = Mutation.put(bytes("v"), DotSet.range(own, 1, 1_000), 0);
         replica.write(bytes("k"), write, 1);
         replica.write(bytes("k"), write, 2);
         assertThat(replica.excerpt(bytes("k")).record().siblings()).hasSize(1);
         assertThat(replica.seen()).isEqualTo(DotSet.range(own, 1, 2));
-        replica.write(bytes("k"), new Mutation(bytes("w"), DotSet.range(own, 1, 1), 0), 3);
+        replica.write(bytes("k"), Mutation.put(bytes("w"), DotSet.range(own, 1, 1), 0), 3);
         assertThat(replica.excerpt(bytes("k")).record().siblings()).hasSize(2);
     }
 
@@ -452,7 +452,9 @@ class ReplicaTest {
             List<IncomingRecord> records = new ArrayList<>();
             for (int i = 0; i < 8; i++) {
                 LocalWriteResult written = source.write(
-                        bytes("k" + i % 5), new Mutation(random.nextInt(4) == 0 ? null : bytes("v" + i), null, 0), 1);
+                        bytes("k" + i % 5),
+                        Mutation.putOrDelete(random.nextInt(4) == 0 ? null : bytes("v" + i), null, 0),
+                        1);
                 IncomingRecord incoming = incoming(source, "k" + i % 5, written.dot());
                 records.removeIf(item -> Arrays.equals(item.key(), incoming.key()));
                 records.add(random.nextInt(records.size() + 1), incoming);
@@ -525,7 +527,7 @@ class ReplicaTest {
     }
 
     private static LocalWriteResult put(Replica replica, String key, String value) {
-        return replica.write(bytes(key), new Mutation(bytes(value), null, 0), 1);
+        return replica.write(bytes(key), Mutation.put(bytes(value), 0), 1);
     }
 
     private static Replica open(TestStorage storage, long run) {

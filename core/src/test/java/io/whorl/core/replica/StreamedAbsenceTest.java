@@ -104,7 +104,7 @@ class StreamedAbsenceTest {
     private void deletedAtTheSourceButNotBehind(String key) {
         LocalWriteResult written = put(source, key);
         behind.receive(List.of(incoming(source, key, DotSet.of(written.dot()))));
-        source.write(bytes(key), new Mutation(null, null, 0), 2);
+        source.write(bytes(key), Mutation.delete(), 2);
     }
 
     /** Receives the next page of a stream as anti-entropy does. Returns the page's last key, or null at the end. */
@@ -133,7 +133,7 @@ class StreamedAbsenceTest {
     }
 
     private static LocalWriteResult put(Replica replica, String key) {
-        return replica.write(bytes(key), new Mutation(bytes("value"), null, 0), 1);
+        return replica.write(bytes(key), Mutation.put(bytes("value"), 0), 1);
     }
 
     private static IncomingRecord incoming(Replica from, String key, DotSet announced) {

@@ -126,7 +126,7 @@ class DirectReaderTest {
         RecordingCallback<ReadResult> before = read(CoordinatorOptions.of(0, SECOND));
         world.run(5);
         for (String value : List.of("1", "2")) {
-            Mutation write = new Mutation(WorldNode.bytes(value), before.result.history(), 0);
+            Mutation write = Mutation.put(WorldNode.bytes(value), before.result.history(), 0);
             world.until(node.write(bucket, "k", write, 0)::isDone);
             world.run(5);
         }
@@ -147,7 +147,7 @@ class DirectReaderTest {
     @Test
     void does_not_return_a_write_that_is_not_stored_yet() {
         start(1, R1);
-        RecordingCallback<?> writing = node.write(bucket, "k", new Mutation(WorldNode.bytes("w"), null, 0), 0);
+        RecordingCallback<?> writing = node.write(bucket, "k", Mutation.put(WorldNode.bytes("w"), 0), 0);
         while (!writing.isDone()) {
             assertThat(values(read(CoordinatorOptions.of(0, SECOND))).get(0)).isEqualTo(stored() > 1 ? "w" : "v");
             world.run(0);

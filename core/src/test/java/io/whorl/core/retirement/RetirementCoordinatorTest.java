@@ -81,12 +81,12 @@ class RetirementCoordinatorTest {
         DotSet before = nodes.get(0).put(bucket, "k", "seen").result.history();
         restartUntilRetired(nodes, bucket, before.actors().get(0).incarnation());
 
-        nodes.get(1).write(bucket, "k", new Mutation(WorldNode.bytes("beside"), DotSet.empty(), 0), 0);
+        nodes.get(1).write(bucket, "k", Mutation.put(WorldNode.bytes("beside"), DotSet.empty(), 0), 0);
         world.run(500);
         assertThat(nodes.get(2).values(bucket, "k", 0))
                 .as("an empty context replaces nothing, not even values of retired actors")
                 .containsExactly("beside", "seen");
-        nodes.get(1).write(bucket, "k", new Mutation(WorldNode.bytes("after"), before, 0), 0);
+        nodes.get(1).write(bucket, "k", Mutation.put(WorldNode.bytes("after"), before, 0), 0);
         world.run(500);
         assertThat(nodes.get(2).values(bucket, "k", 0)).containsExactly("after", "beside");
     }

@@ -20,7 +20,7 @@ class BufferingTransportTest {
         BucketDefinition bucket = cluster();
         WorldNode writer = world.node(0);
         writer.connectionsFull = true;
-        RecordingCallback<WriteResult> write = writer.write(bucket, "key", new Mutation(new byte[10], null, 0), 3);
+        RecordingCallback<WriteResult> write = writer.write(bucket, "key", Mutation.put(new byte[10], 0), 3);
         world.run(50);
         assertThat(write.isDone()).isFalse();
         writer.connectionsFull = false;
@@ -37,7 +37,7 @@ class BufferingTransportTest {
         BucketDefinition bucket = cluster();
         WorldNode writer = world.node(0);
         writer.connectionsFull = true;
-        RecordingCallback<WriteResult> write = writer.write(bucket, "key", new Mutation(new byte[10], null, 0), 3);
+        RecordingCallback<WriteResult> write = writer.write(bucket, "key", Mutation.put(new byte[10], 0), 3);
         world.until(write::isDone);
         assertThat(write.failure).isNotNull();
         writer.connectionsFull = false;

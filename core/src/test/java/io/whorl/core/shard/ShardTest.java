@@ -36,7 +36,7 @@ class ShardTest {
     }
 
     private RecordingCallback<WriteResult> put(int key) {
-        return node.write(bucket, "k" + key, new Mutation(WorldNode.bytes("v"), null, 0), 0);
+        return node.write(bucket, "k" + key, Mutation.put(WorldNode.bytes("v"), 0), 0);
     }
 
     @Test
@@ -76,7 +76,7 @@ class ShardTest {
     void a_changed_replica_becomes_durable_without_an_explicit_sync() {
         for (int i = 1; i <= 2; i++) {
             Replica replica = node.node.shards().owning(0).replicas.get(new ReplicaId(bucket.number(), 0));
-            replica.write(WorldNode.bytes("k"), new Mutation(WorldNode.bytes("v"), null, 0), i);
+            replica.write(WorldNode.bytes("k"), Mutation.put(WorldNode.bytes("v"), 0), i);
             world.run(200);
             assertThat(replica.durable().size()).isEqualTo(i);
         }

@@ -179,7 +179,7 @@ class FullDiskReplicaTest {
     }
 
     private static void put(Replica replica, String key, long timestamp, long expiry) {
-        replica.write(bytes(key), new Mutation(bytes("v"), DotSet.empty(), expiry), timestamp);
+        replica.write(bytes(key), Mutation.put(bytes("v"), DotSet.empty(), expiry), timestamp);
     }
 
     private Replica open(TestStorage storage, long incarnation) {

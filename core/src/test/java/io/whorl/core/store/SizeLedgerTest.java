@@ -44,7 +44,7 @@ class SizeLedgerTest {
 
     /** Adds a sibling, unless the last write wins. */
     private void put(int key, long expiry) {
-        replica.write(new byte[] {(byte) key}, new Mutation(new byte[1], DotSet.empty(), expiry), ++timestamp);
+        replica.write(new byte[] {(byte) key}, Mutation.put(new byte[1], DotSet.empty(), expiry), ++timestamp);
     }
 
     private List<Integer> order() {
@@ -92,7 +92,7 @@ class SizeLedgerTest {
             }
             for (int key : order()) {
                 evicted.add(key);
-                replica.write(new byte[] {(byte) key}, new Mutation(null, null, 0), 0);
+                replica.write(new byte[] {(byte) key}, Mutation.delete(), 0);
             }
         }
         assertThat(evicted).startsWith(10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 0);

@@ -215,12 +215,12 @@ public final class WorldNode implements NodeListener {
 
     /** Puts a value without a context, and waits for the outcome. */
     public RecordingCallback<WriteResult> put(BucketDefinition bucket, String key, String value) {
-        return await(write(bucket, key, new Mutation(bytes(value), null, 0), 0));
+        return await(write(bucket, key, Mutation.put(bytes(value), 0), 0));
     }
 
     /** Deletes a key without a context, and waits for the outcome. */
     public RecordingCallback<WriteResult> delete(BucketDefinition bucket, String key) {
-        return await(write(bucket, key, new Mutation(null, null, 0), 0));
+        return await(write(bucket, key, Mutation.delete(), 0));
     }
 
     public RecordingCallback<ReadResult> read(BucketDefinition bucket, String key, int quorum) {

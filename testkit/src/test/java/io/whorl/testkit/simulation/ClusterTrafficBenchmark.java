@@ -145,7 +145,7 @@ final class ClusterTrafficBenchmark {
                     () -> host.node()
                             .submit(
                                     bucket,
-                                    new WriteRequest(key, new Mutation(key, null, 0)),
+                                    new WriteRequest(key, Mutation.put(key, 0)),
                                     request.options(),
                                     new Callback<>() {
                                         @Override

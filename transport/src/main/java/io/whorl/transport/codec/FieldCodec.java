@@ -10,6 +10,12 @@ import io.whorl.api.Quorums;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.Mutation;
+import io.whorl.core.message.Mutation.AddMutation;
+import io.whorl.core.message.Mutation.ConditionalDelete;
+import io.whorl.core.message.Mutation.DeleteMutation;
+import io.whorl.core.message.Mutation.PutMutation;
+import io.whorl.core.message.Mutation.TouchMutation;
+import io.whorl.core.message.Mutation.UpdateMutation;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.Member;
@@ -123,11 +129,11 @@ public final class FieldCodec {
         if (write.read() != null) {
             out.setRead(dots(write.read()));
         }
-        if (write.isTouch()) {
-            out.setTouched(dots(DotSet.of(write.touched())));
+        if (write instanceof TouchMutation touch) {
+            out.setTouched(dots(DotSet.of(touch.touched())));
         }
-        if (write.isOrderedAdd()) {
-            out.setKeepsExpiry(write.keepsExpiry()).setReturnsTotal(write.returnsTotal());
+        if (write instanceof AddMutation add) {
+            out.setKeepsExpiry(add.keepsExpiry()).setReturnsTotal(add.returnsTotal());
         }
         return out.setUntrusted(write.untrusted()).setAdd(write.adds()).build();
     }
@@ -137,19 +143,32 @@ public final class FieldCodec {
         if (wire.getExpiry() < 0) {
             throw malformed("an expiry beyond 63 bits", "wall milliseconds");
         }
-        if (wire.getAdd() && (wire.getValue().size() != Long.BYTES || wire.hasContext())) {
-            throw malformed("an addition of " + wire.getValue().size() + " bytes", "a number, and no context");
+        byte[] value = wire.hasValue() ? wire.getValue().toByteArray() : null;
+        if (wire.getAdd()) {
+            if (wire.getValue().size() != Long.BYTES || wire.hasContext() || wire.hasRead() || wire.hasTouched()) {
+                throw malformed("an addition of " + wire.getValue().size() + " bytes", "a number, and no context");
+            }
+            return new AddMutation(value, wire.getExpiry(), wire.getKeepsExpiry(), wire.getReturnsTotal());
         }
-        return new Mutation(
-                wire.hasValue() ? wire.getValue().toByteArray() : null,
-                wire.hasContext() ? dots(wire.getContext()) : null,
-                wire.getExpiry(),
-                wire.hasRead() ? dots(wire.getRead()) : null,
-                wire.getUntrusted(),
-                wire.getAdd(),
-                wire.hasTouched() ? touched(wire) : null,
-                wire.getAdd() && wire.getKeepsExpiry(),
-                wire.getAdd() && wire.getReturnsTotal());
+        DotSet context = wire.hasContext() ? dots(wire.getContext()) : null;
+        DotSet read = wire.hasRead() ? dots(wire.getRead()) : null;
+        return wire.hasTouched()
+                ? new TouchMutation(value, context, wire.getUntrusted(), read, wire.getExpiry(), touched(wire))
+                : write(value, context, wire.getExpiry(), read, wire.getUntrusted());
+    }
+
+    /** Returns the write that is neither an addition nor a touch. An absent field is null. */
+    static Mutation write(byte[] value, DotSet context, long expiry, DotSet read, boolean untrusted) {
+        if (read == null) {
+            boolean isUntrusted = untrusted && context != null;
+            return value == null
+                    ? new DeleteMutation(context, isUntrusted)
+                    : new PutMutation(value, context, isUntrusted, expiry);
+        }
+        require(context != null, "context");
+        return value == null
+                ? new ConditionalDelete(context, untrusted, read)
+                : new UpdateMutation(value, context, untrusted, read, expiry, false);
     }
 
     private static Dot touched(Wire.Write wire) {

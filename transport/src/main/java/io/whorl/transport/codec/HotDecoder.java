@@ -431,7 +431,7 @@ public final class HotDecoder {
                 default -> throw FallBackException.INSTANCE;
             }
         }
-        return new Mutation(value, context, expiry, read, untrusted);
+        return FieldCodec.write(value, context, expiry, read, untrusted);
     }
 
     private byte[] byteString() {

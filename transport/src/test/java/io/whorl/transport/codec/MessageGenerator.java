@@ -34,6 +34,10 @@ import io.whorl.core.message.LivenessMessage.LivenessUpdate;
 import io.whorl.core.message.Message;
 import io.whorl.core.message.MoveMessage;
 import io.whorl.core.message.Mutation;
+import io.whorl.core.message.Mutation.AddMutation;
+import io.whorl.core.message.Mutation.ConditionalDelete;
+import io.whorl.core.message.Mutation.TouchMutation;
+import io.whorl.core.message.Mutation.UpdateMutation;
 import io.whorl.core.message.RecoveryMessage;
 import io.whorl.core.message.RecoveryMessage.ProposeRecovery;
 import io.whorl.core.message.RecoveryMessage.RecoveryAgreed;
@@ -437,19 +441,21 @@ public final class MessageGenerator {
 
     private Mutation write() {
         if (upTo(9) == 0) {
-            Mutation add = Mutation.addition(positive(), flag() ? 0 : positive());
+            AddMutation add = Mutation.addition(positive(), flag() ? 0 : positive());
             add = flag() ? add.keepingExpiry() : add;
             return flag() ? add.returningTotal() : add;
         }
         if (upTo(9) == 0) {
-            return new Mutation(bytes(), dots(), positive(), dots(), flag(), false, dot());
+            return new TouchMutation(bytes(), dots(), flag(), dots(), positive(), dot());
         }
-        return new Mutation(
-                flag() ? null : bytes(),
-                flag() ? null : dots(),
-                flag() ? 0 : positive(),
-                flag() ? null : dots(),
-                flag());
+        long expiry = flag() ? 0 : positive();
+        if (flag()) {
+            return flag()
+                    ? new ConditionalDelete(dots(), flag(), dots())
+                    : new UpdateMutation(bytes(), dots(), flag(), dots(), expiry, false);
+        }
+        Mutation write = flag() ? Mutation.delete() : Mutation.put(bytes(), expiry);
+        return flag() ? write : write.withContext(dots(), flag());
     }
 
     private Failure failure() {

@@ -12,6 +12,10 @@ import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Mutation;
+import io.whorl.core.message.Mutation.AddMutation;
+import io.whorl.core.message.Mutation.DeleteMutation;
+import io.whorl.core.message.Mutation.PutMutation;
+import io.whorl.core.message.Mutation.UpdateMutation;
 import io.whorl.core.request.Gateway;
 import io.whorl.core.request.KeyRequest;
 import io.whorl.core.ring.BucketDefinition;
@@ -221,13 +225,13 @@ public record BucketView<K, V>(
 
     /** Like {@link #put(Object)}, for an encoded value. */
     public Mutation putEncoded(byte[] value) {
-        return new Mutation(value, null, expiry());
+        return Mutation.put(value, expiry());
     }
 
     /** Returns a write that replaces the values that the context covers. */
     public Mutation put(byte[] key, V value, CausalContext context) {
         DotSet seen = binding(key).dots(context);
-        return new Mutation(encoding.value(value), seen, expiry(), null, !context.isTrusted());
+        return new PutMutation(encoding.value(value), seen, !context.isTrusted(), expiry());
     }
 
     /** Returns a write of an update's result, on the condition that the key still has the values that were read. */
@@ -235,13 +239,13 @@ public record BucketView<K, V>(
         boolean keeps = keepsExpiry && !seen.siblings().isEmpty();
         long expiry =
                 keeps ? lastExpiry(seen.siblings()).map(Instant::toEpochMilli).orElse(0L) : expiry();
-        Mutation update = new Mutation(encoding.value(value), seen.history(), expiry, dots(seen), false);
+        UpdateMutation update = Mutation.update(encoding.value(value), seen.history(), dots(seen), expiry);
         return keeps ? update.keepingExpiry() : update;
     }
 
     /** Returns a delete on the condition that the key still has the values that were read. */
     public Mutation deleteIfUnchanged(ReadResult seen) {
-        return new Mutation(null, seen.history(), 0, dots(seen), false);
+        return Mutation.deleteIfUnchanged(seen.history(), dots(seen));
     }
 
     private static DotSet dots(ReadResult seen) {
@@ -256,19 +260,19 @@ public record BucketView<K, V>(
     }
 
     /** Returns a write that adds to a counter. */
-    public Mutation add(long delta) {
-        Mutation add = Mutation.addition(delta, expiry());
+    public AddMutation add(long delta) {
+        AddMutation add = Mutation.addition(delta, expiry());
         return keepsExpiry ? add.keepingExpiry() : add;
     }
 
     /** Returns a write that deletes all current values. */
     public Mutation delete() {
-        return new Mutation(null, null, 0);
+        return Mutation.delete();
     }
 
     /** Returns a write that deletes the values that the context covers. */
     public Mutation delete(byte[] key, CausalContext context) {
-        return new Mutation(null, binding(key).dots(context), 0, null, !context.isTrusted());
+        return new DeleteMutation(binding(key).dots(context), !context.isTrusted());
     }
 
     public FetchedValues<V> fetched(byte[] key, ReadResult result) {

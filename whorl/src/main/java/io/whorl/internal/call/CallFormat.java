@@ -6,6 +6,7 @@ import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.version.ByteReader;
 import io.whorl.core.version.ByteWriter;
 import io.whorl.core.version.DotSet;
+import io.whorl.core.version.DotSetCodec;
 import io.whorl.core.version.MalformedBytesException;
 import io.whorl.core.version.MalformedBytesException.MalformationType;
 import io.whorl.internal.call.DataCall.ReadCall;
@@ -36,6 +37,11 @@ public final class CallFormat {
     /** Enough for most calls and results, apart from their keys and values. */
     private static final int USUAL_BYTES = 128;
 
+    /** Enough for a write, apart from its key, its value and its dots. */
+    private static final int WRITE_OVERHEAD_BYTES = 80;
+
+    private static final int MAX_DOT_BYTES = 24;
+
     private final UnaryOperator<DotSet> dots;
     private final RecordFormat records;
     private final SortedMap<String, Class<?>> calls = new TreeMap<>();
@@ -64,19 +70,24 @@ public final class CallFormat {
             return handWritten;
         }
         int level = call.memberLevel();
-        ByteWriter out = new ByteWriter(USUAL_BYTES + dataBytes(call))
+        ByteWriter out = new ByteWriter(estimatedBytes(call))
                 .text(level < ClusterLevel.CHANGES ? call.wireName() : call.wireName() + "@" + level);
         records.write(out, call.getClass(), call);
         return out.toByteArray();
     }
 
-    /** Returns the size of the key and value of a write, so that a large value does not make the buffer grow twice. */
-    private static int dataBytes(ClientCall<?> call) {
-        return call instanceof WriteCall write
-                        && write.key() != null
-                        && !write.write().isDelete()
-                ? write.key().length + write.write().value().length
-                : 0;
+    /** Estimates the encoded size of a call, so that a large value or context does not make the buffer grow. */
+    private static int estimatedBytes(ClientCall<?> call) {
+        if (!(call instanceof WriteCall write) || write.key() == null) {
+            return USUAL_BYTES;
+        }
+        WireMutation mutation = write.write();
+        return WRITE_OVERHEAD_BYTES
+                + write.key().length
+                + (mutation.isDelete() ? 0 : mutation.value().length)
+                + (mutation.context() == null ? 0 : DotSetCodec.size(mutation.context()))
+                + (mutation.read() == null ? 0 : DotSetCodec.size(mutation.read()))
+                + (mutation.isTouch() ? MAX_DOT_BYTES : 0);
     }
 
     /**

@@ -6,12 +6,12 @@ import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.read.QuorumScan.ScanRange;
 import io.whorl.core.message.FollowMessage.FollowQuery;
 import io.whorl.core.message.KeyedMutation;
-import io.whorl.core.message.Mutation;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.register.RegisterRange;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.version.DotSetCodec;
+import io.whorl.internal.call.WireMutation.KeyedWireMutation;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -81,7 +81,7 @@ final class CallValidator {
         return Arrays.compareUnsigned(key, next) < 0;
     }
 
-    static void validateWrite(BucketDefinition bucket, Mutation write) {
+    static void validateWrite(BucketDefinition bucket, WireMutation write) {
         require(write != null, "no write");
         require(write.isDelete() || write.value().length <= MAX_VALUE_BYTES, "a value that is too long");
         long maxExpiry = write.hasStoredExpiry() ? MAX_EXPIRY_MILLIS : MAX_TIME_TO_LIVE_MILLIS;
@@ -131,7 +131,7 @@ final class CallValidator {
         require(range.maxKeys() >= 1 && range.maxKeys() <= MAX_SCAN_KEYS, "an invalid number of keys");
     }
 
-    static void validateBatch(BucketDefinition bucket, List<KeyedMutation> writes) {
+    static void validateBatch(BucketDefinition bucket, List<KeyedWireMutation> writes) {
         require(
                 writes != null && !writes.isEmpty() && writes.size() <= Batch.MAX_WRITES,
                 "a batch whose size is not 1 to " + Batch.MAX_WRITES);
@@ -139,7 +139,7 @@ final class CallValidator {
                 bucket.options().partitionKeys() && !bucket.options().counters(),
                 "a batch in a bucket that does not support batches");
         for (int i = 0; i < writes.size(); i++) {
-            KeyedMutation keyed = writes.get(i);
+            KeyedWireMutation keyed = writes.get(i);
             require(keyed != null, "no write");
             validateKey(keyed.key());
             validateWrite(bucket, keyed.write());
@@ -149,6 +149,9 @@ final class CallValidator {
                     bucket.hash(keyed.key()) == bucket.hash(writes.get(0).key()),
                     "a batch with several partition parts");
         }
+    }
+
+    static void validateBatchSize(List<KeyedMutation> writes) {
         require(KeyedMutation.bytes(writes) <= 2L * Batch.MAX_BYTES, "a batch that is too long");
     }
 }

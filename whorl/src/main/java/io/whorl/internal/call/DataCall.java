@@ -11,7 +11,6 @@ import io.whorl.core.message.Callback;
 import io.whorl.core.message.FollowMessage.FollowQuery;
 import io.whorl.core.message.FollowMessage.FollowResult;
 import io.whorl.core.message.KeyedMutation;
-import io.whorl.core.message.Mutation;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.message.consensus.RegisterAge;
 import io.whorl.core.register.RegisterOperation;
@@ -32,6 +31,7 @@ import io.whorl.core.request.KeyRequest.WriteRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.state.ClusterState;
+import io.whorl.internal.call.WireMutation.KeyedWireMutation;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -92,13 +92,13 @@ public sealed interface DataCall<R> extends ClientCall<R> {
             @Override
             public DataCall<WriteResult> write(WriteRequest write) {
                 return new WriteCall(
-                        bucket, write.key(), withTimeToLive(write.write(), clock), options, newestTimestamp);
+                        bucket, write.key(), WireMutation.of(write.write(), clock), options, newestTimestamp);
             }
 
             @Override
             public DataCall<WriteResult> batch(BatchRequest batch) {
-                List<KeyedMutation> writes = batch.writes().stream()
-                        .map(keyed -> new KeyedMutation(keyed.key(), withTimeToLive(keyed.write(), clock)))
+                List<KeyedWireMutation> writes = batch.writes().stream()
+                        .map(keyed -> new KeyedWireMutation(keyed.key(), WireMutation.of(keyed.write(), clock)))
                         .toList();
                 return new BatchCall(bucket, writes, options, newestTimestamp);
             }
@@ -254,14 +254,9 @@ public sealed interface DataCall<R> extends ClientCall<R> {
         }
     }
 
-    /**
-     * A write of one key.
-     *
-     * @param write the write. Its expiry is a time to live in milliseconds, because the client's clock is meaningless
-     *     on the member, unless it is a {@linkplain Mutation#hasStoredExpiry stored expiry}
-     */
+    /** A write of one key. */
     @WireName("WriteKey")
-    record WriteCall(long bucket, byte[] key, Mutation write, CoordinatorOptions options, long newestTimestamp)
+    record WriteCall(long bucket, byte[] key, WireMutation write, CoordinatorOptions options, long newestTimestamp)
             implements DataCall<WriteResult> {
         /** Rejects a null write. */
         public WriteCall {
@@ -289,7 +284,7 @@ public sealed interface DataCall<R> extends ClientCall<R> {
             CallValidator.validateWrite(definition, write);
             member.submit(
                     definition,
-                    new WriteRequest(CallValidator.validateKey(key), withExpiryTime(member, write)),
+                    new WriteRequest(CallValidator.validateKey(key), write.toMutation(member.clock())),
                     CallValidator.validateOptions(options, timeoutNanos),
                     callback);
         }
@@ -297,7 +292,7 @@ public sealed interface DataCall<R> extends ClientCall<R> {
 
     /** A batch of writes; see {@link WriteCall}. */
     @WireName("WriteBatch")
-    record BatchCall(long bucket, List<KeyedMutation> writes, CoordinatorOptions options, long newestTimestamp)
+    record BatchCall(long bucket, List<KeyedWireMutation> writes, CoordinatorOptions options, long newestTimestamp)
             implements DataCall<WriteResult> {
         /** Copies the list and rejects null writes. */
         public BatchCall {
@@ -316,8 +311,9 @@ public sealed interface DataCall<R> extends ClientCall<R> {
                 Gateway member, BucketDefinition definition, long timeoutNanos, Callback<WriteResult> callback) {
             CallValidator.validateBatch(definition, writes);
             List<KeyedMutation> converted = writes.stream()
-                    .map(keyed -> new KeyedMutation(keyed.key(), withExpiryTime(member, keyed.write())))
+                    .map(keyed -> new KeyedMutation(keyed.key(), keyed.write().toMutation(member.clock())))
                     .toList();
+            CallValidator.validateBatchSize(converted);
             member.submit(
                     definition,
                     new BatchRequest(converted),
@@ -416,19 +412,5 @@ public sealed interface DataCall<R> extends ClientCall<R> {
             BucketDefinition validated = new BucketDefinition(1, name, options);
             member.createBucket(validated.name(), validated.options(), timeoutNanos, callback);
         }
-    }
-
-    /** Replaces the expiry time with a time to live, because the member's clock differs from the client's. */
-    private static Mutation withTimeToLive(Mutation write, ClusterClock clock) {
-        return write.expiry() == 0 || write.hasStoredExpiry()
-                ? write
-                : write.withExpiry(Math.max(1, write.expiry() - clock.upper()));
-    }
-
-    private static Mutation withExpiryTime(Gateway member, Mutation write) {
-        Mutation untrusted = write.withContext(write.context(), write.context() != null);
-        return write.expiry() == 0 || write.hasStoredExpiry()
-                ? untrusted
-                : untrusted.withExpiry(member.clock().upper() + write.expiry());
     }
 }

@@ -7,8 +7,6 @@ import io.whorl.api.BucketOptions;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.read.QuorumScan.ScanRange;
 import io.whorl.core.message.FollowMessage.FollowQuery;
-import io.whorl.core.message.KeyedMutation;
-import io.whorl.core.message.Mutation;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.register.RegisterRange;
@@ -40,6 +38,7 @@ import io.whorl.internal.call.NodeCall.RemoveCall;
 import io.whorl.internal.call.NodeCall.ReplaceCall;
 import io.whorl.internal.call.NodeCall.ReweighCall;
 import io.whorl.internal.call.NodeCall.StatusCall;
+import io.whorl.internal.call.WireMutation.KeyedWireMutation;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -57,8 +56,9 @@ class AccessGateTest {
     private static final Optional<String> CARTS = Optional.of("carts");
     private static final CoordinatorOptions REQUEST_OPTIONS = CoordinatorOptions.of(0, 1);
     private static final byte[] KEY = {1};
-    private static final Mutation PUT = new Mutation(KEY, null, 0);
-    private static final Mutation UPDATE = new Mutation(KEY, null, 0, DotSet.empty(), false);
+    private static final WireMutation PUT = new WireMutation(KEY, null, 0, null, false, false, null, false, false);
+    private static final WireMutation UPDATE =
+            new WireMutation(KEY, DotSet.empty(), 0, DotSet.empty(), false, false, null, false, false);
     private static final BucketOptions OPTIONS = BucketOptions.defaults();
 
     static List<ClientCall<?>> calls() {
@@ -71,8 +71,8 @@ class AccessGateTest {
                 new ExplainCall(1, KEY, REQUEST_OPTIONS),
                 new WriteCall(1, KEY, PUT, REQUEST_OPTIONS, 0),
                 new WriteCall(1, KEY, UPDATE, REQUEST_OPTIONS, 0),
-                new BatchCall(1, List.of(new KeyedMutation(KEY, PUT)), REQUEST_OPTIONS, 0),
-                new BatchCall(1, List.of(new KeyedMutation(KEY, UPDATE)), REQUEST_OPTIONS, 0),
+                new BatchCall(1, List.of(new KeyedWireMutation(KEY, PUT)), REQUEST_OPTIONS, 0),
+                new BatchCall(1, List.of(new KeyedWireMutation(KEY, UPDATE)), REQUEST_OPTIONS, 0),
                 new RegisterCall(
                         1, new RegisterOperation(KEY, RegisterOperationType.GET, 0, 1, null, false), REQUEST_OPTIONS),
                 new RegisterCall(

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.message.Envelope;
-import io.whorl.core.message.Mutation;
 import io.whorl.core.spi.Transport;
 import io.whorl.internal.call.DataCall.WriteCall;
 import io.whorl.internal.call.NodeCall.DropBucketCall;
@@ -37,7 +36,11 @@ class AuditLogTest {
     void an_entry_never_has_a_key_or_a_value() {
         Transport.ClientSession plain = new FakeClient(Optional.empty(), "10.0.0.1:5");
         WriteCall put = new WriteCall(
-                1, secret("alice"), new Mutation(secret("book"), null, 0), CoordinatorOptions.of(0, 1), 0);
+                1,
+                secret("alice"),
+                new WireMutation(secret("book"), null, 0, null, false, false, null, false, false),
+                CoordinatorOptions.of(0, 1),
+                0);
         assertThat(AuditLog.line(plain, put, Optional.of("carts"), "refused: why"))
                 .isEqualTo("a client without TLS at 10.0.0.1:5: WriteKey in bucket carts, refused: why");
     }

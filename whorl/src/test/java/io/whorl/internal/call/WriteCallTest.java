@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.message.Mutation;
+import io.whorl.core.message.Mutation.AddMutation;
+import io.whorl.core.message.Mutation.UpdateMutation;
+import io.whorl.core.replica.ClusterClock;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.version.DotSet;
 import io.whorl.internal.call.DataCall.WriteCall;
@@ -11,11 +14,12 @@ import org.junit.jupiter.api.Test;
 
 class WriteCallTest {
     private static final byte[] KEY = {1};
-    private static final Mutation ADD = Mutation.addition(1, 0);
-    private static final Mutation UPDATE = new Mutation(KEY, DotSet.empty(), 0, DotSet.empty(), false);
+    private static final ClusterClock CLOCK = new ClusterClock(() -> 0, () -> 0);
+    private static final AddMutation ADD = Mutation.addition(1, 0);
+    private static final UpdateMutation UPDATE = Mutation.update(KEY, DotSet.empty(), DotSet.empty(), 0);
 
     private static WriteCall call(Mutation write) {
-        return new WriteCall(1, KEY, write, CoordinatorOptions.of(0, 1), 0);
+        return new WriteCall(1, KEY, WireMutation.of(write, CLOCK), CoordinatorOptions.of(0, 1), 0);
     }
 
     @Test

@@ -12,8 +12,6 @@ import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.read.QuorumScan.ScanRange;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
-import io.whorl.core.message.KeyedMutation;
-import io.whorl.core.message.Mutation;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.register.RegisterRange;
@@ -31,6 +29,8 @@ import io.whorl.internal.call.DataCall.RegisterCall;
 import io.whorl.internal.call.DataCall.RegisterScanCall;
 import io.whorl.internal.call.DataCall.ScanCall;
 import io.whorl.internal.call.DataCall.WriteCall;
+import io.whorl.internal.call.WireMutation;
+import io.whorl.internal.call.WireMutation.KeyedWireMutation;
 import io.whorl.internal.client.ConnectedClient;
 import io.whorl.support.Waits;
 import java.time.Duration;
@@ -46,7 +46,7 @@ class InvalidClientCallsTest {
     private static final byte[] KEY = {0, 1, 7, 1};
     private static final byte[] NEXT = {0, 1, 7, 2};
     private static final byte[] OTHER_PART = {0, 1, 8, 2};
-    private static final Mutation PUT = new Mutation(KEY, null, 0);
+    private static final WireMutation PUT = putWith(null, 0);
     private static final DotSet FORGED = DotSet.range(new Actor(5, 0, ActorRole.REPLICA), 1, 9);
 
     private static <R> Object call(ConnectedClient client, ClientCall<R> call) throws Exception {
@@ -65,8 +65,16 @@ class InvalidClientCallsTest {
         return response.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS);
     }
 
-    private static KeyedMutation put(byte[] key) {
-        return new KeyedMutation(key, PUT);
+    private static KeyedWireMutation put(byte[] key) {
+        return new KeyedWireMutation(key, PUT);
+    }
+
+    private static WireMutation putWith(DotSet context, long expiry) {
+        return new WireMutation(KEY, context, expiry, null, false, false, null, false, false);
+    }
+
+    private static WireMutation add(byte[] amount) {
+        return new WireMutation(amount, null, 0, null, false, true, null, false, false);
     }
 
     private static ScanRange range(byte[] from, int maxKeys) {
@@ -101,19 +109,34 @@ class InvalidClientCallsTest {
                     new ScanCall(plain, 0, range(null, 1), OPTIONS),
                     new ScanCall(plain, 0, range(KEY, -1), OPTIONS),
                     new ScanCall(plain, 0, new ScanRange(KEY, null, 2, true, List.of(NEXT, KEY)), OPTIONS),
-                    new WriteCall(plain, KEY, PUT.withExpiry(-1), OPTIONS, 0),
-                    new WriteCall(plain, KEY, PUT.withExpiry(Long.MAX_VALUE), OPTIONS, 0),
-                    new WriteCall(plain, KEY, new Mutation(KEY, null, 0, FORGED, false), OPTIONS, 0),
-                    new WriteCall(plain, KEY, Mutation.addition(1, 0), OPTIONS, 0),
-                    new WriteCall(plain, KEY, PUT.keepingExpiry(), OPTIONS, 0),
-                    new WriteCall(plain, KEY, PUT.returningTotal(), OPTIONS, 0),
+                    new WriteCall(plain, KEY, putWith(null, -1), OPTIONS, 0),
+                    new WriteCall(plain, KEY, putWith(null, Long.MAX_VALUE), OPTIONS, 0),
+                    new WriteCall(
+                            plain,
+                            KEY,
+                            new WireMutation(KEY, null, 0, FORGED, false, false, null, false, false),
+                            OPTIONS,
+                            0),
+                    new WriteCall(plain, KEY, add(new byte[Long.BYTES]), OPTIONS, 0),
+                    new WriteCall(
+                            plain,
+                            KEY,
+                            new WireMutation(KEY, null, 0, null, false, false, null, true, false),
+                            OPTIONS,
+                            0),
+                    new WriteCall(
+                            plain,
+                            KEY,
+                            new WireMutation(KEY, null, 0, null, false, false, null, false, true),
+                            OPTIONS,
+                            0),
                     new WriteCall(counters, KEY, PUT, OPTIONS, 0),
-                    new WriteCall(counters, KEY, new Mutation(new byte[3], null, 0, null, false, true), OPTIONS, 0),
+                    new WriteCall(counters, KEY, add(new byte[3]), OPTIONS, 0),
                     new BatchCall(parts, List.of(), OPTIONS, 0),
                     new BatchCall(plain, List.of(put(KEY)), OPTIONS, 0),
                     new BatchCall(parts, List.of(put(NEXT), put(KEY)), OPTIONS, 0),
                     new BatchCall(parts, List.of(put(KEY), put(OTHER_PART)), OPTIONS, 0),
-                    new BatchCall(parts, List.of(new KeyedMutation(KEY, new Mutation(KEY, FORGED, 0))), OPTIONS, 0),
+                    new BatchCall(parts, List.of(new KeyedWireMutation(KEY, putWith(FORGED, 0))), OPTIONS, 0),
                     new ReadCall(owners, KEY, OPTIONS),
                     new WriteCall(owners, KEY, PUT, OPTIONS, 0),
                     register(plain, KEY, RegisterOperationType.GET, 0, 1, null),
@@ -138,7 +161,7 @@ class InvalidClientCallsTest {
                                 rejection -> assertThat(rejection.outcome()).isEqualTo(Outcome.NOT_APPLIED));
             }
             // A forged context that the client claims is trusted, and a timestamp far in the future.
-            assertThat(call(client, new WriteCall(plain, KEY, new Mutation(KEY, FORGED, 0), OPTIONS, Long.MAX_VALUE)))
+            assertThat(call(client, new WriteCall(plain, KEY, putWith(FORGED, 0), OPTIONS, Long.MAX_VALUE)))
                     .isNotInstanceOf(Failure.class);
             assertThat(node.bucket("plain", Codec.bytes(), Codec.bytes()).get(KEY))
                     .contains(KEY);

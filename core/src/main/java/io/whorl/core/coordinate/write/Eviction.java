@@ -39,7 +39,7 @@ public final class Eviction extends WriteStep {
     public static final int MAX_KEYS = 128;
 
     private static final long TIMEOUT_NANOS = 5_000_000_000L;
-    private static final Mutation DELETE = new Mutation(null, null, 0);
+    private static final Mutation DELETE = Mutation.delete();
 
     /** No caller waits for an eviction. One that fails leaves the bucket over its bound, which causes another. */
     private static final Callback<WriteResult> NO_CALLER = new Callback<>() {

@@ -17,6 +17,7 @@ import io.whorl.core.message.AcknowledgementContent;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Mutation;
+import io.whorl.core.message.Mutation.AddMutation;
 import io.whorl.core.replica.RecordExcerpt;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
@@ -148,11 +149,11 @@ final class FallbackPut implements LocalWrite {
         long timestamp = shard.nextTimestamp(shard.timestamps().highestReturned());
         WritePlan plan = replication.plan();
         List<NodeId> targets = hintTargets(plan);
-        FallbackWrite outcome = write.adds()
+        FallbackWrite outcome = write instanceof AddMutation add
                 ? hints.addToCounter(
                         params.replicaId(),
                         params.key(),
-                        write,
+                        add,
                         timestamp,
                         shard.clock().lower(),
                         targets)

@@ -2,7 +2,7 @@ package io.whorl.core.coordinate.write;
 
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
-import io.whorl.core.message.Mutation;
+import io.whorl.core.message.Mutation.AddMutation;
 import io.whorl.core.replica.IncomingRecord;
 import io.whorl.core.replica.QuorumRecord;
 import io.whorl.core.replica.Replica;
@@ -24,7 +24,7 @@ import java.util.List;
  * @param write the add with the expiry that is to be stored
  * @param total the counter's value after the add, or 0 if the caller has not asked for it
  */
-record OrderedAdd(Mutation write, long total) {
+record OrderedAdd(AddMutation write, long total) {
 
     /**
      * Determines the expiry and the total of an add. Must be called in the same step as the write.
@@ -32,7 +32,7 @@ record OrderedAdd(Mutation write, long total) {
      * @param mayStoreRead whether the record of the quorum read may be merged into the replica
      */
     static OrderedAdd plan(
-            Replica replica, byte[] key, Mutation write, QuorumRecord read, boolean mayStoreRead, PlantedBugs bugs) {
+            Replica replica, byte[] key, AddMutation write, QuorumRecord read, boolean mayStoreRead, PlantedBugs bugs) {
         Record local = replica.current(key);
         Record counter = read.isConfirmed() ? local.join(read.record()) : local;
         if (mayStoreRead && !local.siblingDots().equals(counter.siblingDots())) {

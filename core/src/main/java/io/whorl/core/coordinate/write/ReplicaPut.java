@@ -13,6 +13,8 @@ import io.whorl.core.message.AcknowledgementContent;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Mutation;
+import io.whorl.core.message.Mutation.AddMutation;
+import io.whorl.core.message.Mutation.TouchMutation;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.replica.LocalWriteResult;
 import io.whorl.core.replica.QuorumRecord;
@@ -118,19 +120,12 @@ public final class ReplicaPut extends WriteStep {
 
     @Override
     public void change() {
-        if (write.isOrderedAdd()) {
-            boolean mayStoreRead = read.isStorable() && mayStore(read.record());
-            OrderedAdd add = OrderedAdd.plan(replica, params.key(), write, read, mayStoreRead, shard.bugs());
-            total = add.total();
-            written = Optional.of(replica.add(params.key(), add.write(), minTimestamp, read));
+        if (write instanceof AddMutation add) {
+            written = Optional.of(replica.add(params.key(), add.isOrderedAdd() ? order(add) : add, minTimestamp, read));
             return;
         }
-        if (write.adds()) {
-            written = Optional.of(replica.add(params.key(), write, minTimestamp, read));
-            return;
-        }
-        if (write.isTouch()) {
-            written = replica.touch(params.key(), write, read);
+        if (write instanceof TouchMutation touch) {
+            written = replica.touch(params.key(), touch, read);
             conflict = written.isPresent() ? Optional.empty() : Optional.of(replica.joined(params.key(), read));
             return;
         }
@@ -143,6 +138,14 @@ public final class ReplicaPut extends WriteStep {
         } else {
             updateExistingValue();
         }
+    }
+
+    /** Determines the total of an ordered add, and returns the add with its final expiry. */
+    private AddMutation order(AddMutation add) {
+        boolean mayStoreRead = read.isStorable() && mayStore(read.record());
+        OrderedAdd ordered = OrderedAdd.plan(replica, params.key(), add, read, mayStoreRead, shard.bugs());
+        total = ordered.total();
+        return ordered.write();
     }
 
     private void updateExistingValue() {
@@ -176,7 +179,7 @@ public final class ReplicaPut extends WriteStep {
     }
 
     private void onConflict(Record current) {
-        if (write.isTouch() && !current.history().contains(write.touched())) {
+        if (write instanceof TouchMutation touch && !current.history().contains(touch.touched())) {
             // The caller has read the value from a fallback node, and retries after a pause.
             replication.reject(RequestFailures.rejected(
                     params.writeQuorum(shard), "the touch", 1, "the value has not reached the replicas yet"));
@@ -229,7 +232,8 @@ public final class ReplicaPut extends WriteStep {
         if (reports == null) {
             return Optional.empty();
         }
-        Optional<RemovalTarget> target = write.isTouch() ? copyToWithdraw() : valuesToReplace();
+        Optional<RemovalTarget> target =
+                write instanceof TouchMutation touch ? copyToWithdraw(touch) : valuesToReplace();
         LocalWriteResult stored = written.orElseThrow();
         WriteResult result = new WriteResult(stored.history(), timestamp);
         return target.flatMap(removed -> Removal.after(this, removed, stored.dot(), result));
@@ -255,12 +259,12 @@ public final class ReplicaPut extends WriteStep {
      * <p>If the key has other values, the removal has to carry them. Where that is impossible, the copy stays as their
      * sibling.
      */
-    private Optional<RemovalTarget> copyToWithdraw() {
+    private Optional<RemovalTarget> copyToWithdraw(TouchMutation touch) {
         PlantedBugs bugs = shard.bugs();
         if (bugs.has(PlantedBug.TOUCH_NOT_WITHDRAWN)) {
             return Optional.empty();
         }
-        Optional<Record> report = reports.showingRemoved(write.touched(), timestamp);
+        Optional<Record> report = reports.showingRemoved(touch.touched(), timestamp);
         if (report.isEmpty()) {
             return Optional.empty();
         }
@@ -269,7 +273,7 @@ public final class ReplicaPut extends WriteStep {
             return Optional.empty();
         }
         LocalWriteResult copy = written.orElseThrow();
-        DotSet otherValues = write.read().minus(DotSet.of(write.touched()));
+        DotSet otherValues = touch.read().minus(DotSet.of(touch.touched()));
         return Optional.of(new RemovalTarget(copy.history(), Collections.singleton(timestamp), otherValues, successor));
     }
 

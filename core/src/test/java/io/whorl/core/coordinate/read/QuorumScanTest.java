@@ -92,7 +92,7 @@ class QuorumScanTest {
             if (i % 4 == 0) {
                 dropWritesTo(nodes.get((i + 1) % 3));
                 // Without a context, the delete might wait for the node that misses it, which would catch up meanwhile.
-                Mutation delete = new Mutation(null, put.result.history(), 0);
+                Mutation delete = Mutation.delete(put.result.history());
                 RecordingCallback<WriteResult> deleted = nodes.get((i + 2) % 3).write(bucket, "k" + i, delete, 0);
                 world.until(deleted::isDone);
                 assertThat(deleted.failure).isNull();

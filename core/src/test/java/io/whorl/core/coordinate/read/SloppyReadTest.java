@@ -270,7 +270,7 @@ class SloppyReadTest {
 
     /** Writes with a quorum of one. */
     private RecordingCallback<WriteResult> write(WorldNode node) {
-        RecordingCallback<WriteResult> answer = node.write(bucket, "k", new Mutation(WorldNode.bytes("v"), null, 0), 1);
+        RecordingCallback<WriteResult> answer = node.write(bucket, "k", Mutation.put(WorldNode.bytes("v"), 0), 1);
         world.until(answer::isDone);
         return answer;
     }

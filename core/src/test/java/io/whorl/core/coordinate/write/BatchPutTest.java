@@ -56,8 +56,8 @@ class BatchPutTest {
     private static List<KeyedMutation> writes(String value, String... keys) {
         List<KeyedMutation> writes = new ArrayList<>();
         for (String key : keys) {
-            writes.add(
-                    new KeyedMutation(key(key), new Mutation(value == null ? null : WorldNode.bytes(value), null, 0)));
+            writes.add(new KeyedMutation(
+                    key(key), Mutation.putOrDelete(value == null ? null : WorldNode.bytes(value), null, 0)));
         }
         return writes;
     }

@@ -96,7 +96,7 @@ class DeleteQuorumTest {
     void a_caller_that_asks_for_one_acknowledgement_needs_one_replica() {
         start(3);
         isolateReplicas(2);
-        assertThat(delete(fallbacks.get(0), new Mutation(null, null, 0), 1)).isNull();
+        assertThat(delete(fallbacks.get(0), Mutation.delete(), 1)).isNull();
         assertThat(valuesAfterHealing()).isEmpty();
     }
 
@@ -104,7 +104,7 @@ class DeleteQuorumTest {
     void fallback_nodes_accept_a_delete_with_a_trusted_context() {
         start(3);
         isolateReplicas(3);
-        assertThat(delete(fallbacks.get(0), new Mutation(null, context, 0), 0)).isNull();
+        assertThat(delete(fallbacks.get(0), Mutation.delete(context), 0)).isNull();
         assertThat(valuesAfterHealing()).isEmpty();
     }
 
@@ -112,6 +112,6 @@ class DeleteQuorumTest {
     void fallback_nodes_reject_a_delete_whose_context_they_cannot_verify() {
         start(3);
         isolateReplicas(3);
-        assertRejected(delete(fallbacks.get(0), new Mutation(null, context, 0, null, true), 0));
+        assertRejected(delete(fallbacks.get(0), new Mutation.DeleteMutation(context, true), 0));
     }
 }

@@ -75,7 +75,7 @@ class FallbackCoordinationTest {
         WorldNode caller = fallbacks.get(0);
         WriteResult first = caller.put(bucket, "k", "1").result;
         RecordingCallback<WriteResult> second = write(
-                fallbacks.get(2), new Mutation(WorldNode.bytes("2"), first.history(), 0), 2, Quorums.SLOPPY, TIMEOUT);
+                fallbacks.get(2), Mutation.put(WorldNode.bytes("2"), first.history(), 0), 2, Quorums.SLOPPY, TIMEOUT);
         world.until(second::isDone);
         assertThat(second.failure).isNull();
         assertThat(second.result.timestamp()).isPositive();
@@ -222,7 +222,7 @@ class FallbackCoordinationTest {
         world.run(3_000);
         cutOffReplicaNodes();
         assertThat(caller.put(bucket, "k", "123456").failure).isNull();
-        Mutation blind = new Mutation(WorldNode.bytes("123456"), io.whorl.core.version.DotSet.empty(), 0);
+        Mutation blind = Mutation.put(WorldNode.bytes("123456"), io.whorl.core.version.DotSet.empty(), 0);
         RecordingCallback<WriteResult> second = write(caller, blind, 1, Quorums.SLOPPY, TIMEOUT);
         world.until(second::isDone);
         assertThat(second.failure.kind()).isEqualTo(FailureType.VALUE_TOO_LARGE);

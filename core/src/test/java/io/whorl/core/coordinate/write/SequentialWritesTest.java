@@ -56,7 +56,7 @@ class SequentialWritesTest {
         release();
         assertEverywhere(bucket, "new");
 
-        Mutation next = new Mutation(WorldNode.bytes("next"), put.result.history(), 0);
+        Mutation next = Mutation.put(WorldNode.bytes("next"), put.result.history(), 0);
         RecordingCallback<WriteResult> replaced = nodes.get(0).write(bucket, "k", next, 3);
         world.until(replaced::isDone);
         assertEverywhere(bucket, "next");
@@ -70,9 +70,9 @@ class SequentialWritesTest {
             nodes.get(1).clockOffset = world.random().nextInt(3) - 1;
             world.jitter = 2 * TestWorld.MILLISECOND;
             RecordingCallback<WriteResult> a =
-                    nodes.get(0).write(bucket, key, new Mutation(WorldNode.bytes("a"), null, 0), 0);
+                    nodes.get(0).write(bucket, key, Mutation.put(WorldNode.bytes("a"), 0), 0);
             RecordingCallback<WriteResult> b =
-                    nodes.get(1).write(bucket, key, new Mutation(WorldNode.bytes("b"), null, 0), 0);
+                    nodes.get(1).write(bucket, key, Mutation.put(WorldNode.bytes("b"), 0), 0);
             world.until(() -> a.isDone() && b.isDone());
             assertThat(nodes.get(2).values(bucket, key, 3)).as(key).isNotEmpty();
         }
@@ -115,7 +115,7 @@ class SequentialWritesTest {
         world.holds = sent -> isBetween(sent, 0, 2)
                 || (sent.envelope().message() instanceof ReplicaMessage.Acknowledge acknowledge
                         && acknowledge.record() != null);
-        RecordingCallback<WriteResult> delete = nodes.get(2).write(bucket, "k", new Mutation(null, null, 0), 2);
+        RecordingCallback<WriteResult> delete = nodes.get(2).write(bucket, "k", Mutation.delete(), 2);
         world.run(5);
         TestWorld.SentMessage withReport = world.held.stream()
                 .filter(sent -> sent.is(ReplicaMessage.Acknowledge.class))

@@ -119,7 +119,7 @@ class SloppyWriteTest {
         assertThat(replicaNodes.get(0).put(bucket, "k", "v").failure).isNull();
         world.run(3_000);
         WriteForwarderTest.corruptRecords(replicaNodes.get(1));
-        RecordingCallback<WriteResult> delete = replicaNodes.get(0).write(bucket, "k", new Mutation(null, null, 0), 3);
+        RecordingCallback<WriteResult> delete = replicaNodes.get(0).write(bucket, "k", Mutation.delete(), 3);
         world.run(20);
         assertThat(delete.result).isNotNull();
         assertThat(hintMessages().stream().map(SentMessage::to)).containsExactly(fallbacks.get(0));
@@ -131,7 +131,7 @@ class SloppyWriteTest {
         world.run(3_000);
         WriteForwarderTest.corruptRecords(replicaNodes.get(1));
         RecordingCallback<WriteResult> put =
-                replicaNodes.get(0).write(bucket, "k", new Mutation(WorldNode.bytes("new"), null, 0), 3);
+                replicaNodes.get(0).write(bucket, "k", Mutation.put(WorldNode.bytes("new"), 0), 3);
         world.run(20);
         assertThat(put.result).isNotNull();
         assertThat(hintMessages()).isEmpty();
@@ -292,10 +292,7 @@ class SloppyWriteTest {
         RecordingCallback<WriteResult> answer = new RecordingCallback<>();
         CoordinatorOptions options = new CoordinatorOptions(quorum, Optional.of(quorums), TIMEOUT);
         node.node.submit(
-                bucket,
-                new WriteRequest(WorldNode.bytes("k"), new Mutation(WorldNode.bytes("v"), null, 0)),
-                options,
-                answer);
+                bucket, new WriteRequest(WorldNode.bytes("k"), Mutation.put(WorldNode.bytes("v"), 0)), options, answer);
         return answer;
     }
 

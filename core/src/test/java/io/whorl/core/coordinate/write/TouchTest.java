@@ -115,7 +115,7 @@ class TouchTest {
         start(3, Conflicts.SIBLINGS);
         RecordingCallback<WriteResult> touch = touchInFlight();
         world.holds = message -> message.from() == second && message.is(ReplicaMessage.Replicate.class);
-        second.write(sessions, "k", new Mutation(WorldNode.bytes("new"), null, 0), 0);
+        second.write(sessions, "k", Mutation.put(WorldNode.bytes("new"), 0), 0);
         world.run(5);
         world.held.stream()
                 .filter(message -> isTouch(message) && message.to() == second)
@@ -177,7 +177,7 @@ class TouchTest {
                     answers.add(touch(first, seen));
                 }
                 if (step == round % 6) {
-                    answers.add(second.write(sessions, "k", new Mutation(null, null, 0), 0));
+                    answers.add(second.write(sessions, "k", Mutation.delete(), 0));
                 }
                 world.run(3);
             }

@@ -148,7 +148,7 @@ class UntrustedContextTest {
 
     private RecordingCallback<WriteResult> write(WorldNode node, String value, DotSet context, boolean untrusted) {
         RecordingCallback<WriteResult> answer =
-                node.write(bucket, "k", new Mutation(WorldNode.bytes(value), context, 0, null, untrusted), 0);
+                node.write(bucket, "k", new Mutation.PutMutation(WorldNode.bytes(value), context, untrusted, 0), 0);
         world.until(answer::isDone);
         return answer;
     }

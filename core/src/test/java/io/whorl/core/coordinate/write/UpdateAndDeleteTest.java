@@ -32,7 +32,7 @@ class UpdateAndDeleteTest {
 
     private static final String KEY = "k";
 
-    private static final Mutation DELETE = new Mutation(null, null, 0);
+    private static final Mutation DELETE = Mutation.delete();
 
     private final TestWorld world = new TestWorld(41);
     private BucketDefinition carts;
@@ -66,7 +66,7 @@ class UpdateAndDeleteTest {
 
     private RecordingCallback<WriteResult> update(String value, ReadResult seen) {
         DotSet read = DotSet.of(seen.siblings().stream().map(Sibling::dot).toList());
-        return first.write(carts, KEY, new Mutation(WorldNode.bytes(value), seen.history(), 0, read, false), 0);
+        return first.write(carts, KEY, Mutation.update(WorldNode.bytes(value), seen.history(), read, 0), 0);
     }
 
     private static boolean isWrite(SentMessage sent) {
@@ -136,7 +136,7 @@ class UpdateAndDeleteTest {
         start(BucketOptions.builder());
         DotSet context = read(second, 2).history();
         RecordingCallback<WriteResult> update = updateInFlight();
-        release(List.of(update, second.write(carts, KEY, new Mutation(null, context, 0), 0)));
+        release(List.of(update, second.write(carts, KEY, Mutation.delete(context), 0)));
         assertValues("book+pen");
     }
 
@@ -145,7 +145,7 @@ class UpdateAndDeleteTest {
     void a_value_that_reaches_the_first_replica_during_its_own_delete_cannot_be_updated(boolean inBatch) {
         start(BucketOptions.builder());
         world.holds = message -> message.to() == first && isWrite(message);
-        await(second.write(carts, KEY, new Mutation(WorldNode.bytes("lamp"), null, 0), 0));
+        await(second.write(carts, KEY, Mutation.put(WorldNode.bytes("lamp"), 0), 0));
         ReadResult seen = read(second, 1);
         world.holds = message -> (message.from() == first || message.to() == first) && isWrite(message);
         RecordingCallback<WriteResult> delete = inBatch ? deleteInBatch(first) : first.write(carts, KEY, DELETE, 0);

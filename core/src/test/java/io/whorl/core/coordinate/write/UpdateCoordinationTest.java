@@ -109,8 +109,8 @@ class UpdateCoordinationTest {
     @Test
     void an_update_that_has_read_all_siblings_replaces_them() {
         BucketDefinition bucket = bucket(Conflicts.SIBLINGS);
-        nodes.get(0).write(bucket, "k", new Mutation(WorldNode.bytes("a"), DotSet.empty(), 0), 3);
-        nodes.get(1).write(bucket, "k", new Mutation(WorldNode.bytes("b"), DotSet.empty(), 0), 3);
+        nodes.get(0).write(bucket, "k", Mutation.put(WorldNode.bytes("a"), DotSet.empty(), 0), 3);
+        nodes.get(1).write(bucket, "k", Mutation.put(WorldNode.bytes("b"), DotSet.empty(), 0), 3);
         world.run(100);
         ReadResult both = read(nodes.get(2), bucket);
         assertThat(both.siblings()).hasSize(2);
@@ -245,7 +245,7 @@ class UpdateCoordinationTest {
 
     private static Mutation write(String value, ReadResult seen) {
         DotSet read = DotSet.of(seen.siblings().stream().map(Sibling::dot).toList());
-        return new Mutation(WorldNode.bytes(value), seen.history(), 0, read, false);
+        return Mutation.update(WorldNode.bytes(value), seen.history(), read, 0);
     }
 
     private static List<String> values(List<Sibling> siblings) {

@@ -249,7 +249,7 @@ public final class AppendingClients {
             allIds.add(id);
             byte[] value = String.join(SEPARATOR, allIds).getBytes(StandardCharsets.UTF_8);
             ClientRequest request = begin(ClientRequestType.PUT, value, current.history());
-            Mutation write = new Mutation(value, current.history(), 0, read.build(), false);
+            Mutation write = Mutation.update(value, current.history(), read.build(), 0);
             kernel.causedBy(
                     request.number,
                     () -> host.node().submit(bucket, new WriteRequest(key, write), request.options(), new Callback<>() {

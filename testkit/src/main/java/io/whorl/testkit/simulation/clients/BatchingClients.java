@@ -155,7 +155,7 @@ public final class BatchingClients {
             request.batch = requests;
             // Exempts the write from ReplacementCheck: for batches, only the newest values are checked.
             request.siblingReportMissing = true;
-            writes.add(new KeyedMutation(request.key, new Mutation(value, null, 0)));
+            writes.add(new KeyedMutation(request.key, Mutation.put(value, 0)));
         }
         ClientRequest first = requests.get(0);
         kernel.causedBy(

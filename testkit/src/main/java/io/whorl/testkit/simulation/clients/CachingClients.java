@@ -83,6 +83,6 @@ public final class CachingClients {
             return;
         }
         String value = "page" + ++lastValue + ".".repeat(clientRandom.below(MAX_PADDING));
-        calls.write(host, buckets.get(0), key, new Mutation(value.getBytes(StandardCharsets.UTF_8), DotSet.empty(), 0));
+        calls.write(host, buckets.get(0), key, Mutation.put(value.getBytes(StandardCharsets.UTF_8), DotSet.empty(), 0));
     }
 }

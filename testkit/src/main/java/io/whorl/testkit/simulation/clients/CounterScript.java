@@ -71,7 +71,7 @@ final class CounterScript {
     }
 
     private void delete(SimulatedHost host) {
-        ClientRequest delete = calls.write(host, new Mutation(null, null, 0), false);
+        ClientRequest delete = calls.write(host, Mutation.delete(), false);
         calls.await(List.of(delete), () -> {
             if (delete.acknowledged) {
                 minimum = 0;

@@ -4,6 +4,7 @@ import io.whorl.api.BucketOptions;
 import io.whorl.api.Conflicts;
 import io.whorl.api.Outcome;
 import io.whorl.core.message.Mutation;
+import io.whorl.core.message.Mutation.AddMutation;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.Subtotal;
@@ -171,7 +172,7 @@ public final class CountingClients {
             return;
         }
         long delta = 1 + clientRandom.below(MAX_DELTA);
-        Mutation plain = Mutation.addition(delta, 0);
+        AddMutation plain = Mutation.addition(delta, 0);
         Mutation add = clientRandom.chance(TOTAL_PROBABILITY) ? plain.returningTotal() : plain;
         additions.add(new CounterAddition(calls.write(host, bucket, key, add), delta));
     }

@@ -123,7 +123,7 @@ public final class ExpiringClients {
         long expiry = deletes || clientRandom.chance(NO_EXPIRY_PROBABILITY)
                 ? 0
                 : host.node().clock().upper() + ttlMillis;
-        calls.write(host, bucket, key, new Mutation(value, context, expiry));
+        calls.write(host, bucket, key, Mutation.putOrDelete(value, context, expiry));
     }
 
     private void startRace() {

@@ -238,7 +238,7 @@ public final class SimulatedClients {
                     SimulatedClients.this.begin(kind, target, bucket, key, value, sentContext, drawOptions(bucket));
             request.untrusted = forged;
             resumeIfNodeDies(request, this::scheduleNext);
-            Mutation write = new Mutation(value, sentContext, 0, null, forged);
+            Mutation write = Mutation.putOrDelete(value, sentContext, 0).withContext(sentContext, forged);
             kernel.causedBy(
                     request.number,
                     () -> target.node()

@@ -51,7 +51,7 @@ final class TouchRace {
 
     void begin(SimulatedHost host, long latency) {
         window = 3 * latency + 1;
-        original = calls.write(host, new Mutation(OLD, null, expiry(host)), true);
+        original = calls.write(host, Mutation.put(OLD, expiry(host)), true);
         calls.await(List.of(original), () -> {
             if (original.acknowledged) {
                 race();
@@ -79,7 +79,7 @@ final class TouchRace {
         int kind = random.below(6);
         if (kind > 0) {
             start(host -> {
-                Mutation write = kind == 1 ? new Mutation(NEW, null, expiry(host)) : new Mutation(null, null, 0);
+                Mutation write = kind == 1 ? Mutation.put(NEW, expiry(host)) : Mutation.delete();
                 rival = calls.write(host, write, kind == 1);
                 calls.await(List.of(rival), this::onRequestCompleted);
             });

@@ -38,7 +38,7 @@ final class UpdateRace {
     }
 
     void begin(SimulatedHost host, long latency) {
-        ClientRequest original = calls.write(host, new Mutation(value(0), null, 0), true);
+        ClientRequest original = calls.write(host, Mutation.put(value(0), 0), true);
         calls.await(List.of(original), () -> race(WINDOW_LATENCIES * latency + 1));
     }
 
@@ -60,13 +60,13 @@ final class UpdateRace {
             if (!read.siblings().isEmpty()) {
                 DotSet dots =
                         DotSet.of(read.siblings().stream().map(Sibling::dot).toList());
-                requests.add(calls.write(host, new Mutation(value, read.history(), 0, dots, false), true));
+                requests.add(calls.write(host, Mutation.update(value, read.history(), dots, 0), true));
             }
         }));
     }
 
     private void delete(SimulatedHost host) {
-        delete = calls.write(host, new Mutation(null, null, 0), true);
+        delete = calls.write(host, Mutation.delete(), true);
         requests.add(delete);
     }
 

@@ -164,7 +164,7 @@ final class FollowerScenario {
 
     /** Starts a put, or a delete if the value is null. The host stores it whether or not a quorum follows. */
     ClientRequest startWrite(SimulatedHost host, String key, String value) {
-        Mutation write = new Mutation(value == null ? null : value.getBytes(UTF_8), null, 0);
+        Mutation write = Mutation.putOrDelete(value == null ? null : value.getBytes(UTF_8), null, 0);
         return calls.write(host, bucket, key.getBytes(UTF_8), write);
     }
 

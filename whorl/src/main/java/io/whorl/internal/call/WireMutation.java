@@ -1,0 +1,89 @@
+package io.whorl.internal.call;
+
+import io.whorl.core.message.Mutation;
+import io.whorl.core.message.Mutation.AddMutation;
+import io.whorl.core.message.Mutation.ConditionalDelete;
+import io.whorl.core.message.Mutation.DeleteMutation;
+import io.whorl.core.message.Mutation.PutMutation;
+import io.whorl.core.message.Mutation.TouchMutation;
+import io.whorl.core.message.Mutation.UpdateMutation;
+import io.whorl.core.replica.ClusterClock;
+import io.whorl.core.version.Dot;
+import io.whorl.core.version.DotSet;
+
+/**
+ * A {@link Mutation} as a client sends it: the components of all kinds, in the order of the wire format. A component
+ * that the write's kind does not have is null, 0 or false. The member rejects other combinations ({@link
+ * CallValidator#validateWrite}).
+ *
+ * @param expiry a time to live in milliseconds, because the client's clock is meaningless on the member, unless it is a
+ *     {@linkplain Mutation#hasStoredExpiry stored expiry}
+ * @param untrusted ignored, because a member trusts no context from a client
+ */
+public record WireMutation(
+        byte[] value,
+        DotSet context,
+        long expiry,
+        DotSet read,
+        boolean untrusted,
+        boolean adds,
+        Dot touched,
+        boolean keepsExpiry,
+        boolean returnsTotal) {
+
+    /**
+     * Returns the wire form of a write.
+     *
+     * @param clock the client's clock, by which the write's expiry time was computed
+     */
+    public static WireMutation of(Mutation write, ClusterClock clock) {
+        boolean isRelative = write.expiry() != 0 && !write.hasStoredExpiry();
+        return new WireMutation(
+                write.value(),
+                write.context(),
+                isRelative ? Math.max(1, write.expiry() - clock.upper()) : write.expiry(),
+                write.read(),
+                write.untrusted(),
+                write.adds(),
+                write instanceof TouchMutation touch ? touch.touched() : null,
+                write instanceof AddMutation add ? add.keepsExpiry() : write.hasStoredExpiry(),
+                write instanceof AddMutation add && add.returnsTotal());
+    }
+
+    /**
+     * Returns the write that these validated components describe.
+     *
+     * @param clock the member's clock, by which the time to live becomes an expiry time
+     */
+    Mutation toMutation(ClusterClock clock) {
+        long expiryTime = expiry == 0 || hasStoredExpiry() ? expiry : clock.upper() + expiry;
+        if (adds) {
+            return new AddMutation(value, expiryTime, keepsExpiry, returnsTotal);
+        } else if (isTouch()) {
+            return new TouchMutation(value, context, true, read, expiryTime, touched);
+        } else if (read != null) {
+            return isDelete()
+                    ? new ConditionalDelete(context, true, read)
+                    : new UpdateMutation(value, context, true, read, expiryTime, keepsExpiry);
+        }
+        return isDelete()
+                ? new DeleteMutation(context, context != null)
+                : new PutMutation(value, context, context != null, expiryTime);
+    }
+
+    /** Returns true if the write is a delete. */
+    public boolean isDelete() {
+        return value == null;
+    }
+
+    boolean isTouch() {
+        return touched != null;
+    }
+
+    boolean hasStoredExpiry() {
+        return keepsExpiry && !adds;
+    }
+
+    /** One write of a batch. */
+    public record KeyedWireMutation(byte[] key, WireMutation write) {}
+}
