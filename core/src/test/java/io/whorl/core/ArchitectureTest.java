@@ -11,6 +11,7 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.whorl.core.node.Node;
+import io.whorl.core.store.layout.ReplicaKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -107,6 +108,17 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage(CORE + "coordinate.write")
+                .check(CLASSES);
+    }
+
+    @Test
+    void only_the_store_knows_the_layout_of_its_keys() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage(CORE + "store..")
+                .should()
+                .dependOnClassesThat()
+                .belongToAnyOf(ReplicaKeys.class)
                 .check(CLASSES);
     }
 

@@ -10,7 +10,7 @@ import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.QuarantinedException;
 import io.whorl.core.spi.StorageEngine;
-import io.whorl.core.store.ReplicaHealth;
+import io.whorl.core.store.layout.ReplicaHealth;
 import io.whorl.core.version.Actor;
 import io.whorl.core.version.ActorRole;
 import io.whorl.core.version.RetiredIncarnations;

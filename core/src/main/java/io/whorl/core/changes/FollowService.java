@@ -13,7 +13,7 @@ import io.whorl.core.replica.ReplicaRegistry;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.StorageFailure;
-import io.whorl.core.store.ReplicaHealth;
+import io.whorl.core.store.layout.ReplicaHealth;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.LinkedHashSet;

@@ -3,7 +3,7 @@ package io.whorl.core.coordinate;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.ring.ReplicaId;
-import io.whorl.core.store.ByteKey;
+import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.Sibling;

@@ -11,7 +11,7 @@ import io.whorl.core.replica.RecordExcerpt;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.ring.KeyHash;
 import io.whorl.core.ring.ReplicaId;
-import io.whorl.core.store.ByteKey;
+import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.Sibling;

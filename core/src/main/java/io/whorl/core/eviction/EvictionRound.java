@@ -1,6 +1,6 @@
 package io.whorl.core.eviction;
 
-import io.whorl.core.store.SizeLedger.ListedKey;
+import io.whorl.core.store.index.SizeLedger.ListedKey;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;

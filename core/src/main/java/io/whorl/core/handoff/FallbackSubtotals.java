@@ -1,7 +1,7 @@
 package io.whorl.core.handoff;
 
 import io.whorl.core.ring.ReplicaId;
-import io.whorl.core.store.ByteKey;
+import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.Dot;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

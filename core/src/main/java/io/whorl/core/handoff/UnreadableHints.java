@@ -5,7 +5,7 @@ import io.whorl.core.meter.Meters;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.QuarantinedException;
-import io.whorl.core.store.ByteKey;
+import io.whorl.core.version.ByteKey;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -9,7 +9,7 @@ import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.ring.ReplicaSlots;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.state.ClusterState;
-import io.whorl.core.store.PowerLossMarker;
+import io.whorl.core.store.health.PowerLossMarker;
 import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;

@@ -9,7 +9,7 @@ import io.whorl.core.message.RegisterMessage.RegisterWriterStatus;
 import io.whorl.core.message.consensus.RegisterAge;
 import io.whorl.core.message.consensus.RegisterRecord;
 import io.whorl.core.register.RecentChanges.CommittedChange;
-import io.whorl.core.store.ByteKey;
+import io.whorl.core.version.ByteKey;
 import java.util.Arrays;
 import java.util.Optional;
 

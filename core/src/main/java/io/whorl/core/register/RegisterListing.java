@@ -3,7 +3,7 @@ package io.whorl.core.register;
 import io.whorl.core.message.RegisterMessage.ListedRegister;
 import io.whorl.core.message.RegisterMessage.RegisterReplicaResponse;
 import io.whorl.core.ring.NodeId;
-import io.whorl.core.store.ByteKey;
+import io.whorl.core.version.ByteKey;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SortedMap;

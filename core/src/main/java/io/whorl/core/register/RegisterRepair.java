@@ -2,7 +2,7 @@ package io.whorl.core.register;
 
 import io.whorl.core.message.RegisterMessage.RegisterReplicaAction;
 import io.whorl.core.message.consensus.RegisterRecord;
-import io.whorl.core.store.ByteKey;
+import io.whorl.core.version.ByteKey;
 
 /**
  * Repairs a register on the replicas that lack it. The writer reads the register from a majority, and stores the newest

@@ -9,7 +9,7 @@ import io.whorl.core.message.consensus.Term;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.StorageFailure;
-import io.whorl.core.store.ByteKey;
+import io.whorl.core.version.ByteKey;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -16,7 +16,7 @@ import io.whorl.core.register.RegisterListing.RegisterCopies;
 import io.whorl.core.register.RegisterPage.ScannedRegister;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
-import io.whorl.core.store.ByteKey;
+import io.whorl.core.version.ByteKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

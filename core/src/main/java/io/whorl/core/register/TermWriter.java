@@ -7,7 +7,7 @@ import io.whorl.core.message.RegisterMessage.RegisterReplicaResponse;
 import io.whorl.core.message.consensus.RegisterRecord;
 import io.whorl.core.message.consensus.Term;
 import io.whorl.core.ring.ReplicaId;
-import io.whorl.core.store.ByteKey;
+import io.whorl.core.version.ByteKey;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

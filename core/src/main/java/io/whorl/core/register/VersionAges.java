@@ -2,7 +2,7 @@ package io.whorl.core.register;
 
 import io.whorl.core.message.consensus.RegisterRecord;
 import io.whorl.core.spi.SkippedTime;
-import io.whorl.core.store.ByteKey;
+import io.whorl.core.version.ByteKey;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;

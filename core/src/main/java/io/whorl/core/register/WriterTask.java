@@ -1,6 +1,6 @@
 package io.whorl.core.register;
 
-import io.whorl.core.store.ByteKey;
+import io.whorl.core.version.ByteKey;
 
 /** A unit of work that the writer performs on one register. The tasks of a register run one at a time. */
 interface WriterTask {

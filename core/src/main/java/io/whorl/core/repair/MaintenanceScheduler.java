@@ -3,7 +3,7 @@ package io.whorl.core.repair;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaContext;
 import io.whorl.core.ring.BucketDefinition;
-import io.whorl.core.store.SizeLedger;
+import io.whorl.core.store.index.SizeLedger;
 import io.whorl.core.version.DotSet;
 import java.util.ArrayList;
 import java.util.Collection;

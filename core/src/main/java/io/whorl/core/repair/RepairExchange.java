@@ -13,7 +13,7 @@ import io.whorl.core.replica.ReplicaContext;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.spi.Transport.SendResult;
-import io.whorl.core.store.UnseenContextPage;
+import io.whorl.core.store.index.UnseenContextPage;
 import io.whorl.core.version.DotSet;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaContext;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.StorageFailure;
-import io.whorl.core.store.ExpiryIndex.DueKey;
+import io.whorl.core.store.index.ExpiryIndex.DueKey;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Map;

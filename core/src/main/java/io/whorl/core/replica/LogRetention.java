@@ -1,6 +1,6 @@
 package io.whorl.core.replica;
 
-import io.whorl.core.store.PruneResult;
+import io.whorl.core.store.seen.PruneResult;
 import io.whorl.core.version.DotSet;
 import java.util.ArrayList;
 import java.util.List;

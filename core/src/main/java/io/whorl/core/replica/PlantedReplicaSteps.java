@@ -1,7 +1,7 @@
 package io.whorl.core.replica;
 
 import io.whorl.core.bugs.PlantedBug;
-import io.whorl.core.store.ByteKey;
+import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.RetiredIncarnations;

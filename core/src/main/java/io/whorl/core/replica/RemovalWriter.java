@@ -1,8 +1,8 @@
 package io.whorl.core.replica;
 
 import io.whorl.core.spi.WriteBatch;
-import io.whorl.core.store.ByteKey;
 import io.whorl.core.store.ReplicaStore;
+import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;

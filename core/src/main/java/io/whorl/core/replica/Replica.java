@@ -14,16 +14,16 @@ import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.StorageEngine;
-import io.whorl.core.store.ByteKey;
-import io.whorl.core.store.HealthTracker;
 import io.whorl.core.store.LockFreeReader;
-import io.whorl.core.store.RecordPage;
-import io.whorl.core.store.RecordRange;
-import io.whorl.core.store.ReplicaHealth;
 import io.whorl.core.store.ReplicaStore;
 import io.whorl.core.store.RetirementRules;
-import io.whorl.core.store.StoredValueCodec.LaneRecordCodec;
+import io.whorl.core.store.health.HealthTracker;
+import io.whorl.core.store.layout.ReplicaHealth;
+import io.whorl.core.store.layout.StoredValueCodec.LaneRecordCodec;
+import io.whorl.core.store.records.RecordPage;
+import io.whorl.core.store.records.RecordRange;
 import io.whorl.core.version.Actor;
+import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.RetiredIncarnations;
@@ -300,7 +300,7 @@ public final class Replica implements SyncScheduler.Participant {
         });
     }
 
-    /** Returns what is needed to decide whether a key exists; see {@link io.whorl.core.store.StoredRecords#presence}. */
+    /** Returns what is needed to decide whether a key exists; see {@link io.whorl.core.store.records.StoredRecords#presence}. */
     public RecordExcerpt presence(byte[] key) {
         return steps.callForRequest(() ->
                 new RecordExcerpt(store.records().presence(key), store.seen().bases()));

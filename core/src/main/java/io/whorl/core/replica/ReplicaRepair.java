@@ -1,14 +1,14 @@
 package io.whorl.core.replica;
 
 import io.whorl.core.ring.NodeId;
-import io.whorl.core.store.HealthTracker;
-import io.whorl.core.store.MissingRecords;
 import io.whorl.core.store.PlantedUnstoredWrite;
-import io.whorl.core.store.RecordPage;
-import io.whorl.core.store.ReplicaHealth;
 import io.whorl.core.store.ReplicaStore;
 import io.whorl.core.store.RetirementHistory;
-import io.whorl.core.store.UnseenContextPage;
+import io.whorl.core.store.health.HealthTracker;
+import io.whorl.core.store.index.UnseenContextPage;
+import io.whorl.core.store.layout.ReplicaHealth;
+import io.whorl.core.store.records.RecordPage;
+import io.whorl.core.store.seen.MissingRecords;
 import io.whorl.core.version.DotSet;
 import java.util.List;
 

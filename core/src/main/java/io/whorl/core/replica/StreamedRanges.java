@@ -1,7 +1,7 @@
 package io.whorl.core.replica;
 
 import io.whorl.core.ring.NodeId;
-import io.whorl.core.store.ByteKey;
+import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.DotSet;
 import java.util.Map;
 import java.util.TreeMap;

@@ -6,7 +6,7 @@ import io.whorl.core.repair.AntiEntropy;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaRegistry;
 import io.whorl.core.ring.ReplicaId;
-import io.whorl.core.store.ReplicaHealth;
+import io.whorl.core.store.layout.ReplicaHealth;
 import io.whorl.core.transfer.DrivenMoveStatus;
 import java.util.List;
 import java.util.SortedMap;

@@ -27,7 +27,7 @@ import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.store.StoredReplicas;
-import io.whorl.core.store.StoredValueCodec.LaneRecordCodec;
+import io.whorl.core.store.layout.StoredValueCodec.LaneRecordCodec;
 import io.whorl.core.version.Actor;
 import io.whorl.core.version.ActorRole;
 import java.util.BitSet;

@@ -34,7 +34,7 @@ import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaRegistry;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.StorageFailure;
-import io.whorl.core.store.ReplicaHealth;
+import io.whorl.core.store.layout.ReplicaHealth;
 import io.whorl.core.version.DotSet;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.whorl.core.store;
 
+import io.whorl.core.store.index.OwnContextIndex;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.RetiredIncarnations;
 import java.util.ArrayList;

@@ -3,6 +3,7 @@ package io.whorl.core.store;
 import io.whorl.core.ring.KeyHash;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.ring.RetirementState;
+import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.ByteWriter;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.DotSetCodec;

@@ -6,6 +6,7 @@ import io.whorl.core.ring.Ring;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.spi.WriteBatch;
+import io.whorl.core.store.layout.ReplicaKeys;
 import java.util.BitSet;
 import java.util.List;
 

@@ -3,6 +3,8 @@ package io.whorl.core.store;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.WriteBatch;
+import io.whorl.core.store.layout.ReplicaKeys;
+import io.whorl.core.store.layout.StoredValueCodec;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.MalformedBytesException;
 import java.nio.ByteBuffer;

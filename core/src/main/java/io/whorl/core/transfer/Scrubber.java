@@ -8,7 +8,7 @@ import io.whorl.core.replica.ReplicaRegistry;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.QuarantinedException;
 import io.whorl.core.spi.StorageFailure;
-import io.whorl.core.store.ReplicaHealth;
+import io.whorl.core.store.layout.ReplicaHealth;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;

@@ -18,7 +18,7 @@ import io.whorl.core.ring.ReplicaSlots;
 import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.state.ClusterChange;
 import io.whorl.core.state.ClusterState;
-import io.whorl.core.store.ReplicaHealth;
+import io.whorl.core.store.layout.ReplicaHealth;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

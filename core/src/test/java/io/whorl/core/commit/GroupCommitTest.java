@@ -15,7 +15,7 @@ import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.QuarantinedException;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageException;
-import io.whorl.core.store.ReplicaHealth;
+import io.whorl.core.store.layout.ReplicaHealth;
 import io.whorl.core.testing.TestStorage;
 import io.whorl.core.version.Actor;
 import io.whorl.core.version.ActorRole;

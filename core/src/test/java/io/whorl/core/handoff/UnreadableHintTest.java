@@ -20,7 +20,7 @@ import io.whorl.core.spi.QuarantinedException;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.StorageErrorType;
-import io.whorl.core.store.ByteKey;
+import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.DotSet;
 import org.junit.jupiter.api.Test;
 

@@ -12,14 +12,14 @@ import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.QuarantinedException;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.WriteBatch;
-import io.whorl.core.store.ByteKey;
-import io.whorl.core.store.MissingRecords;
-import io.whorl.core.store.RecordPage;
 import io.whorl.core.store.StoredReplicas;
-import io.whorl.core.store.StoredValueDecoder;
+import io.whorl.core.store.layout.StoredValueCodec;
+import io.whorl.core.store.records.RecordPage;
+import io.whorl.core.store.seen.MissingRecords;
 import io.whorl.core.testing.TestStorage;
 import io.whorl.core.version.Actor;
 import io.whorl.core.version.ActorRole;
+import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
@@ -518,7 +518,7 @@ class ReplicaTest {
 
     private static List<Record> records(TestStorage storage) {
         return storage.entries(Space.RECORDS).values().stream()
-                .map(StoredValueDecoder::record)
+                .map(StoredValueCodec::openRecord)
                 .toList();
     }
 

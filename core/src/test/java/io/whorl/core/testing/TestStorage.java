@@ -7,7 +7,7 @@ import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.spi.WriteBatch.BatchOperation;
-import io.whorl.core.store.ByteKey;
+import io.whorl.core.version.ByteKey;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.Iterator;

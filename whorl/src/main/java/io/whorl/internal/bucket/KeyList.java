@@ -1,6 +1,6 @@
 package io.whorl.internal.bucket;
 
-import io.whorl.core.store.ByteKey;
+import io.whorl.core.version.ByteKey;
 import io.whorl.internal.request.Encoding;
 import java.util.ArrayList;
 import java.util.Arrays;

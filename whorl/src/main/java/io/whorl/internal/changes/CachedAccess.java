@@ -9,7 +9,7 @@ import io.whorl.core.request.KeyRequest;
 import io.whorl.core.request.KeyRequest.BatchRequest;
 import io.whorl.core.request.KeyRequest.ReadRequest;
 import io.whorl.core.request.KeyRequest.WriteRequest;
-import io.whorl.core.store.ByteKey;
+import io.whorl.core.version.ByteKey;
 import io.whorl.internal.changes.NearCache.CachedRead;
 import io.whorl.internal.changes.NearCache.SharedValue;
 import io.whorl.internal.request.Encoding;

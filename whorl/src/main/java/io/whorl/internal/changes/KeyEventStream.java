@@ -15,7 +15,7 @@ import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.KeyHash;
 import io.whorl.core.spi.Lane;
-import io.whorl.core.store.ByteKey;
+import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.Sibling;
 import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.Encoding;

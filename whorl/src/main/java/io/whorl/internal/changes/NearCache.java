@@ -2,7 +2,7 @@ package io.whorl.internal.changes;
 
 import io.whorl.api.Codec;
 import io.whorl.core.coordinate.ReadResult;
-import io.whorl.core.store.ByteKey;
+import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Sibling;
 import java.util.Iterator;

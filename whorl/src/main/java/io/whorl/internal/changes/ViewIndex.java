@@ -1,6 +1,6 @@
 package io.whorl.internal.changes;
 
-import io.whorl.core.store.ByteKey;
+import io.whorl.core.version.ByteKey;
 import io.whorl.internal.platform.Platform;
 import java.util.Collections;
 import java.util.HashMap;

@@ -2,7 +2,7 @@ package io.whorl.internal.changes;
 
 import io.whorl.api.CodecException;
 import io.whorl.api.KeyTooLargeException;
-import io.whorl.core.store.ByteKey;
+import io.whorl.core.version.ByteKey;
 import io.whorl.internal.request.Encoding;
 import java.util.Map;
 

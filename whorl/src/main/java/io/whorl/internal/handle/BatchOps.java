@@ -4,7 +4,7 @@ import io.whorl.api.Batch;
 import io.whorl.api.RequestKind;
 import io.whorl.core.message.KeyedMutation;
 import io.whorl.core.request.KeyRequest.BatchRequest;
-import io.whorl.core.store.ByteKey;
+import io.whorl.core.version.ByteKey;
 import io.whorl.internal.bucket.BucketView;
 import io.whorl.internal.bucket.KeyList;
 import io.whorl.internal.request.Op;

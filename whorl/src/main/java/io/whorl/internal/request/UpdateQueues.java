@@ -3,7 +3,7 @@ package io.whorl.internal.request;
 import io.whorl.api.Outcome;
 import io.whorl.api.ReplicasFailedException;
 import io.whorl.api.RequestInterruptedException;
-import io.whorl.core.store.ByteKey;
+import io.whorl.core.version.ByteKey;
 import io.whorl.internal.platform.Platform;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -13,7 +13,7 @@ import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.replica.LocalBatchResult;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.spi.QuarantinedException;
-import io.whorl.core.store.ByteKey;
+import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.DotSet.DotSetBuilder;
 import io.whorl.core.version.Record;

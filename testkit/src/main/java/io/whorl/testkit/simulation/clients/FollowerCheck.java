@@ -1,7 +1,7 @@
 package io.whorl.testkit.simulation.clients;
 
 import io.whorl.core.shard.ReplicaSnapshot;
-import io.whorl.core.store.ByteKey;
+import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.Record;
 import io.whorl.testkit.simulation.Checker;
 import io.whorl.testkit.simulation.world.HostRegistry;

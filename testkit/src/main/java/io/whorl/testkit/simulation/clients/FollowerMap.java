@@ -11,7 +11,7 @@ import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.message.Failure;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.KeyHash;
-import io.whorl.core.store.ByteKey;
+import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.Sibling;
 import io.whorl.testkit.simulation.Checker;

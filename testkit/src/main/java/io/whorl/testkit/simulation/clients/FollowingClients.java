@@ -9,7 +9,7 @@ import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.state.ClusterState;
-import io.whorl.core.store.ByteKey;
+import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.Record;
 import io.whorl.testkit.simulation.SimulationOptions;
 import io.whorl.testkit.simulation.checks.History;

@@ -1,4 +1,4 @@
-package io.whorl.core.store;
+package io.whorl.core.version;
 
 import java.util.Arrays;
 

@@ -1,9 +1,10 @@
-package io.whorl.core.store;
+package io.whorl.core.store.index;
 
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.WriteBatch;
+import io.whorl.core.store.layout.ReplicaKeys;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.Sibling;
 import java.util.ArrayList;
@@ -28,7 +29,7 @@ public final class ExpiryIndex {
      */
     public record DueKey(int minute, byte[] key) {}
 
-    ExpiryIndex(ReplicaId id, StorageEngine storage) {
+    public ExpiryIndex(ReplicaId id, StorageEngine storage) {
         this.id = id;
         this.storage = storage;
     }
@@ -37,7 +38,7 @@ public final class ExpiryIndex {
      * Adds an entry to the batch for each expiring value that the key did not have before, and returns their earliest
      * expiry.
      */
-    long add(byte[] key, Record before, Record after, WriteBatch batch) {
+    public long add(byte[] key, Record before, Record after, WriteBatch batch) {
         long earliest = Long.MAX_VALUE;
         for (int i = 0; i < after.siblings().size(); i++) {
             Sibling sibling = after.siblings().get(i);
@@ -53,7 +54,7 @@ public final class ExpiryIndex {
      * Adds to the batch the removal of the entries of values that a write replaces. Otherwise those stay until they are
      * due, which for a key that is overwritten all the time takes more space than its record.
      */
-    void removeReplaced(byte[] key, Record before, Record after, WriteBatch batch) {
+    public void removeReplaced(byte[] key, Record before, Record after, WriteBatch batch) {
         for (int i = 0; i < before.siblings().size(); i++) {
             Sibling sibling = before.siblings().get(i);
             int minute = minuteAfter(sibling.expiry());
@@ -118,7 +119,7 @@ public final class ExpiryIndex {
      * Returns a time before which no stored value expires, in wall milliseconds, or {@code Long.MAX_VALUE} if none
      * expires.
      */
-    long earliest() {
+    public long earliest() {
         byte[] prefix = ReplicaKeys.expiries(id);
         try (StorageEngine.Cursor cursor = storage.scan(Space.META, prefix, ReplicaKeys.end(prefix))) {
             return cursor.next() ? (ReplicaKeys.minuteOfExpiry(cursor.key()) - 2) * MINUTE_MILLIS : Long.MAX_VALUE;

@@ -1,4 +1,4 @@
-package io.whorl.core.store;
+package io.whorl.core.store.index;
 
 import io.whorl.core.message.ReplicaMessage;
 import java.util.List;

@@ -1,6 +1,9 @@
-package io.whorl.core.store;
+package io.whorl.core.store.index;
 
-import io.whorl.core.store.RecordPage.StoredRecord;
+import io.whorl.core.store.records.RecordPage;
+import io.whorl.core.store.records.RecordPage.StoredRecord;
+import io.whorl.core.store.records.StoredRecords;
+import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.Sibling;
 import java.util.ArrayList;
@@ -87,7 +90,7 @@ public final class SizeLedger {
      * @param expiresAsWholeRecord whether a record expires with its newest value, and not with the last one
      * @param empty true if the replica is known to have no records
      */
-    SizeLedger(StoredRecords records, SizeAccount account, boolean expiresAsWholeRecord, boolean empty) {
+    public SizeLedger(StoredRecords records, SizeAccount account, boolean expiresAsWholeRecord, boolean empty) {
         this.records = records;
         this.account = account;
         this.expiresAsWholeRecord = expiresAsWholeRecord;
@@ -191,7 +194,7 @@ public final class SizeLedger {
      *
      * @param stored what the writer knows of the stored record; it may be empty or lack values if it was not read
      */
-    void onStore(byte[] key, Record stored, Record next) {
+    public void onStore(byte[] key, Record stored, Record next) {
         boolean surveyed = !surveying || (surveyedUpTo != null && Arrays.compareUnsigned(key, surveyedUpTo) <= 0);
         if (!counted && !surveyed) {
             return;
@@ -214,12 +217,12 @@ public final class SizeLedger {
     }
 
     /** Called when the changes so far are stored. */
-    void committed() {
+    public void committed() {
         staged.clear();
     }
 
     /** Reverts the changes since the last commit, which were not stored. */
-    void undo() {
+    public void undo() {
         for (int i = staged.size() - 1; i >= 0; i--) {
             StagedChange change = staged.get(i);
             count(change.bytesAfter, change.bytesBefore);
@@ -231,13 +234,13 @@ public final class SizeLedger {
     }
 
     /** Takes the replica out of the account. */
-    void close() {
+    public void close() {
         account.onKeysChanged(-keys);
         account.onCorrected(-bytes);
     }
 
     /** Forgets everything. The next survey counts the records again. */
-    void reset() {
+    public void reset() {
         close();
         byAge.clear();
         byExpiry.clear();

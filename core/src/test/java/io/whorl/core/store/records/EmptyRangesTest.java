@@ -1,4 +1,4 @@
-package io.whorl.core.store;
+package io.whorl.core.store.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

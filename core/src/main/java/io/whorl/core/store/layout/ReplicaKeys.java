@@ -1,4 +1,4 @@
-package io.whorl.core.store;
+package io.whorl.core.store.layout;
 
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.ring.Ring;
@@ -36,11 +36,11 @@ import java.util.TreeSet;
  * c, u8 copy      the retirement mark, twice (copies 0 and 1): varint retirement number of the seen-set (0: none),
  *                 varint newest freeze that the replica has reported for
  * n               i64, the origin of the replica's counter subtotals; removed if a subtotal may have been lost
- * p               the promise of a register replica, see {@link StoredRegisters}
- * w, key          a register, see {@link StoredRegisters}
+ * p               the promise of a register replica, see {@code StoredRegisters}
+ * w, key          a register, see {@code StoredRegisters}
  * </pre>
  */
-final class ReplicaKeys {
+public final class ReplicaKeys {
     /** Tag of a seen-set checkpoint. Key layout: tag, replica, actor. */
     private static final byte SEEN = 's';
     /** Tag of the second copy of a checkpoint. */
@@ -53,7 +53,7 @@ final class ReplicaKeys {
      */
     private static final byte STREAMED = 't';
 
-    /** Tag of a replica's {@link RetirementMark}. Key layout: tag, replica, copy number. */
+    /** Tag of a replica's {@code RetirementMark}. Key layout: tag, replica, copy number. */
     private static final byte RETIREMENT = 'c';
     /** Tag of the mark of an unhealthy replica. Key layout: tag, replica. */
     private static final byte HEALTH = 'd';
@@ -81,17 +81,17 @@ final class ReplicaKeys {
     private static final int ACTOR_BYTES = Long.BYTES + Integer.BYTES + 1;
 
     /** The length of the key of a dot log entry. */
-    static final int DOT_BYTES = REPLICA_BYTES + ACTOR_BYTES + Long.BYTES;
+    public static final int DOT_BYTES = REPLICA_BYTES + ACTOR_BYTES + Long.BYTES;
 
     private ReplicaKeys() {}
 
-    static byte[] replica(ReplicaId replica) {
+    public static byte[] replica(ReplicaId replica) {
         byte[] bytes = new byte[REPLICA_BYTES];
         put(bytes, 0, replica);
         return bytes;
     }
 
-    static byte[] record(ReplicaId replica, byte[] key) {
+    public static byte[] record(ReplicaId replica, byte[] key) {
         byte[] bytes = new byte[REPLICA_BYTES + key.length];
         put(bytes, 0, replica);
         System.arraycopy(key, 0, bytes, REPLICA_BYTES, key.length);
@@ -99,134 +99,134 @@ final class ReplicaKeys {
     }
 
     /** Extracts the record's key from a storage key of the record space. */
-    static byte[] keyOfRecord(byte[] stored) {
+    public static byte[] keyOfRecord(byte[] stored) {
         return Arrays.copyOfRange(stored, REPLICA_BYTES, stored.length);
     }
 
-    static byte[] dot(ReplicaId replica, Dot dot) {
+    public static byte[] dot(ReplicaId replica, Dot dot) {
         return dot(replica, dot.actor(), dot.counter());
     }
 
-    static byte[] dot(ReplicaId replica, Actor actor, long counter) {
+    public static byte[] dot(ReplicaId replica, Actor actor, long counter) {
         byte[] bytes = new byte[DOT_BYTES];
         putDot(bytes, 0, replica, actor, counter);
         return bytes;
     }
 
     /** Writes the key of a dot log entry into an array. */
-    static void putDot(byte[] bytes, int offset, ReplicaId replica, Actor actor, long counter) {
+    public static void putDot(byte[] bytes, int offset, ReplicaId replica, Actor actor, long counter) {
         put(bytes, offset, replica);
         put(bytes, offset + REPLICA_BYTES, actor);
         LONGS.set(bytes, offset + REPLICA_BYTES + ACTOR_BYTES, counter);
     }
 
     /** Returns the key prefix of an actor's dot log entries. */
-    static byte[] dots(ReplicaId replica, Actor actor) {
+    public static byte[] dots(ReplicaId replica, Actor actor) {
         byte[] bytes = new byte[REPLICA_BYTES + ACTOR_BYTES];
         put(bytes, 0, replica);
         put(bytes, REPLICA_BYTES, actor);
         return bytes;
     }
 
-    static Dot dotOf(byte[] stored) {
+    public static Dot dotOf(byte[] stored) {
         ByteBuffer bytes = ByteBuffer.wrap(stored, REPLICA_BYTES, stored.length - REPLICA_BYTES);
         return new Dot(actor(bytes), bytes.getLong());
     }
 
     /** Returns the key prefix of a replica's checkpoints, or of their second copies. */
-    static byte[] seen(ReplicaId replica, boolean second) {
+    public static byte[] seen(ReplicaId replica, boolean second) {
         return tagged(second ? SEEN_COPY : SEEN, replica, 0);
     }
 
-    static byte[] seen(ReplicaId replica, boolean second, Actor actor) {
+    public static byte[] seen(ReplicaId replica, boolean second, Actor actor) {
         byte[] bytes = tagged(second ? SEEN_COPY : SEEN, replica, ACTOR_BYTES);
         put(bytes, 1 + REPLICA_BYTES, actor);
         return bytes;
     }
 
-    static Actor actorOfSeen(byte[] stored) {
+    public static Actor actorOfSeen(byte[] stored) {
         return actor(ByteBuffer.wrap(stored, 1 + REPLICA_BYTES, ACTOR_BYTES));
     }
 
-    static byte[] streamed(ReplicaId replica) {
+    public static byte[] streamed(ReplicaId replica) {
         return tagged(STREAMED, replica, 0);
     }
 
-    static byte[] retirement(ReplicaId replica, boolean second) {
+    public static byte[] retirement(ReplicaId replica, boolean second) {
         byte[] bytes = tagged(RETIREMENT, replica, 1);
         bytes[1 + REPLICA_BYTES] = (byte) (second ? 1 : 0);
         return bytes;
     }
 
-    static byte[] health(ReplicaId replica) {
+    public static byte[] health(ReplicaId replica) {
         return tagged(HEALTH, replica, 0);
     }
 
-    static byte[] used(ReplicaId replica) {
+    public static byte[] used(ReplicaId replica) {
         return tagged(USED, replica, 0);
     }
 
-    static byte[] ownContext(ReplicaId replica) {
+    public static byte[] ownContext(ReplicaId replica) {
         return tagged(OWN_CONTEXT, replica, 0);
     }
 
-    static byte[] ownContext(ReplicaId replica, byte[] key) {
+    public static byte[] ownContext(ReplicaId replica, byte[] key) {
         byte[] bytes = tagged(OWN_CONTEXT, replica, key.length);
         System.arraycopy(key, 0, bytes, 1 + REPLICA_BYTES, key.length);
         return bytes;
     }
 
-    static byte[] keyOfOwnContext(byte[] stored) {
+    public static byte[] keyOfOwnContext(byte[] stored) {
         return Arrays.copyOfRange(stored, 1 + REPLICA_BYTES, stored.length);
     }
 
     /** Returns the key prefix of a replica's expiry index. */
-    static byte[] expiries(ReplicaId replica) {
+    public static byte[] expiries(ReplicaId replica) {
         return tagged(EXPIRY, replica, 0);
     }
 
-    static byte[] expiry(ReplicaId replica, int minute, byte[] key) {
+    public static byte[] expiry(ReplicaId replica, int minute, byte[] key) {
         byte[] bytes = tagged(EXPIRY, replica, Integer.BYTES + key.length);
         INTS.set(bytes, 1 + REPLICA_BYTES, minute);
         System.arraycopy(key, 0, bytes, 1 + REPLICA_BYTES + Integer.BYTES, key.length);
         return bytes;
     }
 
-    static int minuteOfExpiry(byte[] stored) {
+    public static int minuteOfExpiry(byte[] stored) {
         return (int) INTS.get(stored, 1 + REPLICA_BYTES);
     }
 
-    static byte[] keyOfExpiry(byte[] stored) {
+    public static byte[] keyOfExpiry(byte[] stored) {
         return Arrays.copyOfRange(stored, 1 + REPLICA_BYTES + Integer.BYTES, stored.length);
     }
 
-    static byte[] origin(ReplicaId replica) {
+    public static byte[] origin(ReplicaId replica) {
         return tagged(ORIGIN, replica, 0);
     }
 
-    static byte[] promise(ReplicaId replica) {
+    public static byte[] promise(ReplicaId replica) {
         return tagged(PROMISE, replica, 0);
     }
 
     /** Returns the replicas that have a stored promise. */
-    static List<ReplicaId> promises(StorageEngine storage) {
+    public static List<ReplicaId> promises(StorageEngine storage) {
         TreeSet<ReplicaId> replicas = new TreeSet<>();
         collect(storage, PROMISE, 1 + REPLICA_BYTES, replicas);
         return List.copyOf(replicas);
     }
 
-    static byte[] register(ReplicaId replica, byte[] key) {
+    public static byte[] register(ReplicaId replica, byte[] key) {
         byte[] bytes = tagged(REGISTER, replica, key.length);
         System.arraycopy(key, 0, bytes, 1 + REPLICA_BYTES, key.length);
         return bytes;
     }
 
-    static byte[] keyOfRegister(byte[] stored) {
+    public static byte[] keyOfRegister(byte[] stored) {
         return Arrays.copyOfRange(stored, 1 + REPLICA_BYTES, stored.length);
     }
 
     /** Removes a replica's promise and all of its registers. */
-    static void eraseRegisters(ReplicaId replica, WriteBatch batch) {
+    public static void eraseRegisters(ReplicaId replica, WriteBatch batch) {
         for (byte tag : new byte[] {PROMISE, REGISTER}) {
             byte[] tagged = tagged(tag, replica, 0);
             batch.deleteRange(Space.META, tagged, end(tagged));
@@ -234,13 +234,13 @@ final class ReplicaKeys {
     }
 
     /** Removes the origins of all replicas. */
-    static void eraseOrigins(WriteBatch batch) {
+    public static void eraseOrigins(WriteBatch batch) {
         byte[] prefix = {ORIGIN};
         batch.deleteRange(Space.META, prefix, end(prefix));
     }
 
     /** Removes all data of a replica. */
-    static void erase(ReplicaId replica, WriteBatch batch) {
+    public static void erase(ReplicaId replica, WriteBatch batch) {
         byte[] prefix = replica(replica);
         batch.deleteRange(Space.RECORDS, prefix, end(prefix));
         batch.deleteRange(Space.DOTS, prefix, end(prefix));
@@ -254,7 +254,7 @@ final class ReplicaKeys {
      * Returns all replicas that have had a seen-set, have reported for a freeze (even with an empty seen-set), store
      * registers, or know only of other replicas' deletes.
      */
-    static List<ReplicaId> stored(StorageEngine storage) {
+    public static List<ReplicaId> stored(StorageEngine storage) {
         TreeSet<ReplicaId> stored = new TreeSet<>();
         collectOwnContexts(storage, stored);
         collect(storage, USED, 1 + REPLICA_BYTES, stored);
@@ -264,7 +264,7 @@ final class ReplicaKeys {
     }
 
     /** Returns true if {@link #stored} would include the replica. */
-    static boolean isStored(StorageEngine storage, ReplicaId replica) {
+    public static boolean isStored(StorageEngine storage, ReplicaId replica) {
         return storage.get(Space.META, used(replica)) != null
                 || storage.get(Space.META, promise(replica)) != null
                 || storage.get(Space.META, retirement(replica, false)) != null
@@ -277,7 +277,7 @@ final class ReplicaKeys {
      *
      * @throws StorageException if the storage engine cannot be read
      */
-    static boolean isStored(StorageEngine storage, long bucket) {
+    public static boolean isStored(StorageEngine storage, long bucket) {
         byte[] prefix = ByteBuffer.allocate(Long.BYTES).putLong(bucket).array();
         if (isStored(storage, Space.DOTS, prefix)) {
             return true;
@@ -293,7 +293,7 @@ final class ReplicaKeys {
     }
 
     /** Returns the partitions of a bucket that have data in any key space. */
-    static BitSet storedPartitions(StorageEngine storage, long bucket) {
+    public static BitSet storedPartitions(StorageEngine storage, long bucket) {
         BitSet partitions = new BitSet();
         byte[] usedPrefix =
                 ByteBuffer.allocate(1 + Long.BYTES).put(USED).putLong(bucket).array();
@@ -377,7 +377,7 @@ final class ReplicaKeys {
     }
 
     /** Returns the first key after all keys with the prefix, or null if there is none. */
-    static byte[] end(byte[] prefix) {
+    public static byte[] end(byte[] prefix) {
         for (int i = prefix.length - 1; i >= 0; i--) {
             if (prefix[i] != (byte) 0xff) {
                 byte[] end = Arrays.copyOf(prefix, i + 1);
@@ -389,7 +389,7 @@ final class ReplicaKeys {
     }
 
     /** Returns the immediate successor of a key. */
-    static byte[] after(byte[] key) {
+    public static byte[] after(byte[] key) {
         return Arrays.copyOf(key, key.length + 1);
     }
 

@@ -1,11 +1,14 @@
-package io.whorl.core.store;
+package io.whorl.core.store.seen;
 
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.WriteBatch;
+import io.whorl.core.store.layout.ReplicaKeys;
+import io.whorl.core.store.layout.StoredValueCodec;
 import io.whorl.core.version.Actor;
+import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.ChecksumEnvelope;
 import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotRange;
@@ -114,7 +117,7 @@ public final class DotLog {
         }
     }
 
-    DotLog(ReplicaId replica, StorageEngine storage) {
+    public DotLog(ReplicaId replica, StorageEngine storage) {
         this.replica = replica;
         this.storage = storage;
         this.checkpoints = new SeenSetCheckpoints(replica, storage);
@@ -126,7 +129,7 @@ public final class DotLog {
     }
 
     /** Reads the log and the checkpoint, and returns their union, which is the seen-set. */
-    DotSet recover() {
+    public DotSet recover() {
         DotSetBuilder dots = DotSet.builder();
         byte[] prefix = ReplicaKeys.replica(replica);
         try (StorageEngine.Cursor cursor = storage.scan(Space.DOTS, prefix, ReplicaKeys.end(prefix))) {
@@ -145,23 +148,23 @@ public final class DotLog {
     }
 
     /** Adds an entry for the single dot by which the seen-set grows from {@code before} to {@code after}. */
-    void add(Dot dot, byte[] key, WriteBatch batch, DotSet before, DotSet after) {
+    public void add(Dot dot, byte[] key, WriteBatch batch, DotSet before, DotSet after) {
         logged.addGrowth(before, after);
         batch.add(new DotLogEntry(replica, dot, key));
     }
 
     /** Called when all batches that changed the log are stored. */
-    void committed() {
+    public void committed() {
         stored.copyFrom(logged);
     }
 
     /** Discards the changes since the last commit, which were not stored. */
-    void undo() {
+    public void undo() {
         logged.copyFrom(stored);
     }
 
     /** Checkpoints the seen-set for the actors of the changed dots. */
-    void checkpoint(DotSet changed, DotSet seen, WriteBatch batch) {
+    public void checkpoint(DotSet changed, DotSet seen, WriteBatch batch) {
         checkpoints.write(changed.actors(), seen, batch);
     }
 
@@ -198,7 +201,7 @@ public final class DotLog {
     }
 
     /** Removes entries, and adds their dots to the checkpoint in the same batch. */
-    void remove(DotSet pruned, DotSet seen, WriteBatch batch) {
+    public void remove(DotSet pruned, DotSet seen, WriteBatch batch) {
         checkpoint(pruned, seen, batch);
         for (DotRange range : pruned.ranges()) {
             byte[] from = ReplicaKeys.dot(replica, range.actor(), range.from());
@@ -216,7 +219,7 @@ public final class DotLog {
      * Removes the entries and checkpoints of retired actors. No replica lacks any of their dots, and the retirement's
      * number covers them.
      */
-    void removeRetired(DotSet seen, Predicate<Actor> retired, WriteBatch batch) {
+    public void removeRetired(DotSet seen, Predicate<Actor> retired, WriteBatch batch) {
         DotSet retiredDots = dots().only(retired);
         for (Actor actor : retiredDots.actors()) {
             byte[] prefix = ReplicaKeys.dots(replica, actor);
@@ -336,7 +339,7 @@ public final class DotLog {
     }
 
     /** Returns the approximate size of a record in bytes. */
-    static long bytes(Record record) {
+    public static long bytes(Record record) {
         long bytes = 0;
         for (Sibling sibling : record.siblings()) {
             bytes += sibling.value().length + 32L;

@@ -1,8 +1,10 @@
-package io.whorl.core.store;
+package io.whorl.core.store.layout;
 
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageEngine.ValueDecoder;
+import io.whorl.core.spi.StorageException;
+import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.version.ByteReader;
 import io.whorl.core.version.ByteWriter;
@@ -15,7 +17,7 @@ import io.whorl.core.version.RecordCodec;
 
 /** Encodes a replica's stored values. Each is sealed: it starts with a format version and ends with a checksum. */
 public final class StoredValueCodec {
-    static final byte FORMAT = 1;
+    public static final byte FORMAT = 1;
     private static final ValueDecoder<Record> WITH_VALUES = (bytes, start, end) -> openRecord(bytes, start, end, true);
     private static final ValueDecoder<Record> WITHOUT_VALUES =
             (bytes, start, end) -> openRecord(bytes, start, end, false);
@@ -23,7 +25,7 @@ public final class StoredValueCodec {
     private StoredValueCodec() {}
 
     /** Adds a record to a batch, without copying its last value. */
-    static void putRecord(WriteBatch batch, byte[] storageKey, Record record) {
+    public static void putRecord(WriteBatch batch, byte[] storageKey, Record record) {
         putRecord(new ByteWriter(0), batch, storageKey, record);
     }
 
@@ -35,12 +37,12 @@ public final class StoredValueCodec {
         batch.putSealed(Space.RECORDS, storageKey, head.take(), lastValue);
     }
 
-    static Record openRecord(byte[] stored) {
+    public static Record openRecord(byte[] stored) {
         return openRecord(stored, true);
     }
 
     /** Verifies and decodes a record. Its values are withheld unless {@code withValues} is true. */
-    static Record openRecord(byte[] stored, boolean withValues) {
+    public static Record openRecord(byte[] stored, boolean withValues) {
         return openRecord(stored, 0, stored.length, withValues);
     }
 
@@ -48,7 +50,7 @@ public final class StoredValueCodec {
      * Reads, verifies and decodes a record on any thread; a lane uses a {@link LaneRecordCodec}. Returns the empty
      * record if the key is absent.
      */
-    static Record readRecord(StorageEngine storage, byte[] storageKey, boolean withValues) {
+    public static Record readRecord(StorageEngine storage, byte[] storageKey, boolean withValues) {
         Record record = storage.read(Space.RECORDS, storageKey, withValues ? WITH_VALUES : WITHOUT_VALUES);
         return record == null ? Record.empty() : record;
     }
@@ -68,7 +70,7 @@ public final class StoredValueCodec {
      * Decodes a record without its values from a prefix of what {@link #putRecord} stores. Returns null if the
      * prefix is too short or the record has several siblings. The checksum is not verified.
      */
-    static Record headOfRecord(ByteReader in) {
+    public static Record headOfRecord(ByteReader in) {
         if (in.remaining() == 0 || in.u8() != FORMAT) {
             return null;
         }
@@ -79,44 +81,44 @@ public final class StoredValueCodec {
         }
     }
 
-    static byte[] sealKey(byte[] key) {
+    public static byte[] sealKey(byte[] key) {
         return ChecksumEnvelope.seal(FORMAT, key);
     }
 
-    static byte[] openKey(byte[] stored) {
+    public static byte[] openKey(byte[] stored) {
         return ChecksumEnvelope.open(FORMAT, stored);
     }
 
-    static byte[] sealOrigin(long origin) {
+    public static byte[] sealOrigin(long origin) {
         return ChecksumEnvelope.seal(
                 FORMAT, new ByteWriter(Long.BYTES).i64(origin).toByteArray());
     }
 
-    static long openOrigin(byte[] stored) {
+    public static long openOrigin(byte[] stored) {
         ByteReader in = ChecksumEnvelope.reader(FORMAT, stored);
         long origin = in.i64();
         in.expectEnd();
         return origin;
     }
 
-    static byte[] sealDots(DotSet dots) {
+    public static byte[] sealDots(DotSet dots) {
         ByteWriter out = ChecksumEnvelope.begin(FORMAT, DotSetCodec.size(dots));
         DotSetCodec.write(out, dots);
         return ChecksumEnvelope.finish(out);
     }
 
-    static DotSet openDots(byte[] stored) {
+    public static DotSet openDots(byte[] stored) {
         ByteReader in = ChecksumEnvelope.reader(FORMAT, stored);
         DotSet dots = DotSetCodec.read(in);
         in.expectEnd();
         return dots;
     }
 
-    static byte[] sealHealth(HealthMark mark) {
+    public static byte[] sealHealth(HealthMark mark) {
         return ChecksumEnvelope.seal(FORMAT, mark.encode());
     }
 
-    static HealthMark openHealth(byte[] stored) {
+    public static HealthMark openHealth(byte[] stored) {
         return HealthMark.decode(ChecksumEnvelope.open(FORMAT, stored));
     }
 
@@ -138,19 +140,19 @@ public final class StoredValueCodec {
         private RecordPart part;
 
         /** Adds a record to a batch, without copying its last value. */
-        void put(WriteBatch batch, byte[] storageKey, Record record) {
+        public void put(WriteBatch batch, byte[] storageKey, Record record) {
             putRecord(out, batch, storageKey, record);
         }
 
         /** See {@link StoredValueCodec#openRecord(byte[], boolean)}. Returns the empty record if the key is absent. */
-        Record read(StorageEngine storage, byte[] storageKey, boolean withValues) {
+        public Record read(StorageEngine storage, byte[] storageKey, boolean withValues) {
             part = withValues ? RecordPart.WHOLE : RecordPart.WITHOUT_VALUES;
             Record record = storage.read(Space.RECORDS, storageKey, this);
             return record == null ? Record.empty() : record;
         }
 
         /** See {@link StoredValueCodec#headOfRecord}. Also returns null if no prefix of the record is cached. */
-        Record cachedHead(StorageEngine storage, byte[] storageKey) {
+        public Record cachedHead(StorageEngine storage, byte[] storageKey) {
             part = RecordPart.HEAD;
             return storage.readCachedPrefix(Space.RECORDS, storageKey, this);
         }
@@ -164,6 +166,20 @@ public final class StoredValueCodec {
             } finally {
                 in.clear();
             }
+        }
+    }
+
+    /**
+     * Throws if the failure was caused by the format of a newer version. Such data is not corrupt and must not be
+     * removed.
+     */
+    public static void rejectNewerFormat(MalformedBytesException failure) {
+        if (failure.kind() == MalformedBytesException.MalformationType.UNKNOWN_FORMAT) {
+            throw new StorageException(
+                    StorageErrorType.UNUSABLE,
+                    "a newer version of Whorl wrote what is stored here: " + failure.getMessage()
+                            + ". Use that version, or a newer one",
+                    failure);
         }
     }
 }

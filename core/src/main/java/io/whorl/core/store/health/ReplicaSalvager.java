@@ -1,13 +1,18 @@
-package io.whorl.core.store;
+package io.whorl.core.store.health;
 
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
-import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.spi.WriteBatch;
-import io.whorl.core.store.HealthMark.Stage;
+import io.whorl.core.store.layout.HealthMark;
+import io.whorl.core.store.layout.HealthMark.Stage;
+import io.whorl.core.store.layout.ReplicaKeys;
+import io.whorl.core.store.layout.StoredValueCodec;
+import io.whorl.core.store.records.StoredRecords;
+import io.whorl.core.store.seen.RetirementMark;
+import io.whorl.core.store.seen.SeenSetCheckpoints;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.DotSet.DotSetBuilder;
 import io.whorl.core.version.MalformedBytesException;
@@ -155,7 +160,7 @@ final class ReplicaSalvager {
         try {
             return filter.keep(key, value);
         } catch (MalformedBytesException e) {
-            rejectNewerFormat(e);
+            StoredValueCodec.rejectNewerFormat(e);
             pendingRemovals++;
             return false;
         }
@@ -180,7 +185,7 @@ final class ReplicaSalvager {
     }
 
     private void onUnreadableCheckpoint(MalformedBytesException failure) {
-        rejectNewerFormat(failure);
+        StoredValueCodec.rejectNewerFormat(failure);
         removed++;
     }
 
@@ -189,19 +194,5 @@ final class ReplicaSalvager {
         storage.apply(batch);
         removed += pendingRemovals;
         mark = next;
-    }
-
-    /**
-     * Throws if the failure was caused by the format of a newer version. Such data is not corrupt and must not be
-     * removed.
-     */
-    static void rejectNewerFormat(MalformedBytesException failure) {
-        if (failure.kind() == MalformedBytesException.MalformationType.UNKNOWN_FORMAT) {
-            throw new StorageException(
-                    StorageErrorType.UNUSABLE,
-                    "a newer version of Whorl wrote what is stored here: " + failure.getMessage()
-                            + ". Use that version, or a newer one",
-                    failure);
-        }
     }
 }

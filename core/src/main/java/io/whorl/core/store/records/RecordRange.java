@@ -1,4 +1,4 @@
-package io.whorl.core.store;
+package io.whorl.core.store.records;
 
 /**
  * The records that one page of a scan reads from a replica.

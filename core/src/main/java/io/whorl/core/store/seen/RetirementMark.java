@@ -1,4 +1,4 @@
-package io.whorl.core.store;
+package io.whorl.core.store.seen;
 
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Space;
@@ -6,6 +6,8 @@ import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.spi.WriteBatch;
+import io.whorl.core.store.layout.ReplicaKeys;
+import io.whorl.core.store.layout.StoredValueCodec;
 import io.whorl.core.version.ByteReader;
 import io.whorl.core.version.ByteWriter;
 import io.whorl.core.version.ChecksumEnvelope;
@@ -19,28 +21,28 @@ import java.util.Optional;
  * @param reported the newest freeze for which this replica has reported its seen-set. If that freeze becomes a
  *     retirement, the replica adopts it
  */
-record RetirementMark(long retired, long reported) {
+public record RetirementMark(long retired, long reported) {
     /** The mark of a replica that has not taken part in any retirement. */
-    static final RetirementMark NONE = new RetirementMark(0, 0);
+    public static final RetirementMark NONE = new RetirementMark(0, 0);
 
     private static final byte FORMAT = 1;
 
-    RetirementMark withRetired(long number) {
+    public RetirementMark withRetired(long number) {
         return new RetirementMark(number, reported);
     }
 
-    RetirementMark withReported(long number) {
+    public RetirementMark withReported(long number) {
         return new RetirementMark(retired, number);
     }
 
-    void write(ReplicaId replica, WriteBatch batch) {
+    public void write(ReplicaId replica, WriteBatch batch) {
         byte[] sealed = ChecksumEnvelope.seal(
                 FORMAT, new ByteWriter().varint(retired).varint(reported).toByteArray());
         batch.put(Space.META, ReplicaKeys.retirement(replica, false), sealed);
         batch.put(Space.META, ReplicaKeys.retirement(replica, true), sealed.clone());
     }
 
-    static void remove(ReplicaId replica, WriteBatch batch) {
+    public static void remove(ReplicaId replica, WriteBatch batch) {
         batch.delete(Space.META, ReplicaKeys.retirement(replica, false));
         batch.delete(Space.META, ReplicaKeys.retirement(replica, true));
     }
@@ -50,7 +52,7 @@ record RetirementMark(long retired, long reported) {
      *
      * @throws MalformedBytesException if a mark is stored but neither copy can be read
      */
-    static RetirementMark recover(ReplicaId replica, StorageEngine storage) {
+    public static RetirementMark recover(ReplicaId replica, StorageEngine storage) {
         MalformedBytesException corruption = null;
         Optional<RetirementMark> intact = Optional.empty();
         boolean both = true;
@@ -82,7 +84,7 @@ record RetirementMark(long retired, long reported) {
     /**
      * Loads the mark for a salvage, which discards unreadable data. Returns {@link #NONE} if neither copy can be read.
      */
-    static RetirementMark salvage(ReplicaId replica, StorageEngine storage) {
+    public static RetirementMark salvage(ReplicaId replica, StorageEngine storage) {
         int damaged = 0;
         for (boolean second : new boolean[] {false, true}) {
             try {
@@ -91,7 +93,7 @@ record RetirementMark(long retired, long reported) {
                     return open(stored);
                 }
             } catch (MalformedBytesException e) {
-                ReplicaSalvager.rejectNewerFormat(e);
+                StoredValueCodec.rejectNewerFormat(e);
                 damaged++;
             } catch (StorageException e) {
                 StorageFailure.requireCorruption(e);

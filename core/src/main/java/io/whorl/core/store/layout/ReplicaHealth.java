@@ -1,4 +1,4 @@
-package io.whorl.core.store;
+package io.whorl.core.store.layout;
 
 /** The health of a replica, from best to worst. */
 public enum ReplicaHealth {

@@ -1,4 +1,4 @@
-package io.whorl.core.store;
+package io.whorl.core.store.index;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,7 +9,7 @@ import io.whorl.core.message.Mutation;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ReplicaId;
-import io.whorl.core.store.SizeLedger.ListedKey;
+import io.whorl.core.store.index.SizeLedger.ListedKey;
 import io.whorl.core.testing.TestStorage;
 import io.whorl.core.version.Actor;
 import io.whorl.core.version.ActorRole;

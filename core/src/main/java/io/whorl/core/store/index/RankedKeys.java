@@ -1,6 +1,7 @@
-package io.whorl.core.store;
+package io.whorl.core.store.index;
 
-import io.whorl.core.store.SizeLedger.ListedKey;
+import io.whorl.core.store.index.SizeLedger.ListedKey;
+import io.whorl.core.version.ByteKey;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;

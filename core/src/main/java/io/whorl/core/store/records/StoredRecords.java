@@ -1,4 +1,4 @@
-package io.whorl.core.store;
+package io.whorl.core.store.records;
 
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
@@ -9,9 +9,11 @@ import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.ValuePrefix;
 import io.whorl.core.spi.WriteBatch;
-import io.whorl.core.store.RecordPage.StoredRecord;
-import io.whorl.core.store.RecordRange.RecordDetail;
-import io.whorl.core.store.StoredValueCodec.LaneRecordCodec;
+import io.whorl.core.store.layout.ReplicaKeys;
+import io.whorl.core.store.layout.StoredValueCodec;
+import io.whorl.core.store.layout.StoredValueCodec.LaneRecordCodec;
+import io.whorl.core.store.records.RecordPage.StoredRecord;
+import io.whorl.core.store.records.RecordRange.RecordDetail;
 import io.whorl.core.version.ByteReader;
 import io.whorl.core.version.MalformedBytesException;
 import io.whorl.core.version.Record;
@@ -68,7 +70,7 @@ public final class StoredRecords {
     /** Null unless the lane keeps key indexes. */
     private KeyIndex keyIndex;
 
-    StoredRecords(ReplicaId replica, StorageEngine storage, PlantedBugs bugs) {
+    public StoredRecords(ReplicaId replica, StorageEngine storage, PlantedBugs bugs) {
         this.replica = replica;
         this.storage = storage;
         this.bugs = bugs;
@@ -141,7 +143,7 @@ public final class StoredRecords {
     }
 
     /** Must be called before a record is put into a batch, unless the key is known to have a stored record. */
-    void beforePut(byte[] key) {
+    public void beforePut(byte[] key) {
         if (bugs.has(PlantedBug.PUT_INTO_EMPTY_RANGE)) {
             return;
         }
@@ -151,7 +153,7 @@ public final class StoredRecords {
     }
 
     /** Adds a stripped record to a batch. */
-    void put(byte[] key, Record stripped, WriteBatch batch) {
+    public void put(byte[] key, Record stripped, WriteBatch batch) {
         byte[] storageKey = storageKey(key);
         if (keyIndex != null && keyIndex.covers(storageKey)) {
             keyIndex.onPut(storageKey, RecordCodec.size(stripped));
@@ -160,7 +162,7 @@ public final class StoredRecords {
     }
 
     /** Adds the removal of a key's record to a batch. */
-    void delete(byte[] key, WriteBatch batch) {
+    public void delete(byte[] key, WriteBatch batch) {
         byte[] storageKey = storageKey(key);
         if (keyIndex != null) {
             keyIndex.onDelete(storageKey);
@@ -169,7 +171,7 @@ public final class StoredRecords {
     }
 
     /** Remembers a record that a staged step has written, until the group commit applies it. */
-    void stage(byte[] key, Record stripped) {
+    public void stage(byte[] key, Record stripped) {
         if (stagedKey != null) {
             stagedBefore = new Staged(stagedKey, stagedRecord, stagedBefore);
         }
@@ -190,7 +192,7 @@ public final class StoredRecords {
     }
 
     /** Discards the staged records. */
-    void forgetStaged() {
+    public void forgetStaged() {
         stagedKey = null;
         stagedRecord = null;
         stagedBefore = null;
@@ -236,7 +238,7 @@ public final class StoredRecords {
         return retiredActors;
     }
 
-    Record open(byte[] stored) {
+    public Record open(byte[] stored) {
         return open(stored, true);
     }
 
@@ -260,7 +262,7 @@ public final class StoredRecords {
      * Scans the entries with keys after {@code after} (null: from the first key) and up to {@code upTo} (null: to the
      * last key).
      */
-    StorageEngine.Cursor scan(byte[] after, byte[] upTo) {
+    public StorageEngine.Cursor scan(byte[] after, byte[] upTo) {
         byte[] prefix = ReplicaKeys.replica(replica);
         byte[] from = after == null ? prefix : ReplicaKeys.after(ReplicaKeys.record(replica, after));
         byte[] to = upTo == null ? ReplicaKeys.end(prefix) : ReplicaKeys.after(ReplicaKeys.record(replica, upTo));

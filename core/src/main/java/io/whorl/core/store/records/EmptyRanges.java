@@ -1,7 +1,8 @@
-package io.whorl.core.store;
+package io.whorl.core.store.records;
 
 import io.whorl.core.spi.StorageEngine.Cursor;
 import io.whorl.core.spi.ValuePrefix;
+import io.whorl.core.store.layout.ReplicaKeys;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Map;

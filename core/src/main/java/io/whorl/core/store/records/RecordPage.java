@@ -1,4 +1,4 @@
-package io.whorl.core.store;
+package io.whorl.core.store.records;
 
 import io.whorl.core.version.Record;
 import java.util.List;

@@ -1,10 +1,12 @@
-package io.whorl.core.store;
+package io.whorl.core.store.seen;
 
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.spi.WriteBatch;
+import io.whorl.core.store.layout.ReplicaKeys;
+import io.whorl.core.store.layout.StoredValueCodec;
 import io.whorl.core.version.Actor;
 import io.whorl.core.version.ChecksumEnvelope;
 import io.whorl.core.version.DotSet;
@@ -22,11 +24,11 @@ import java.util.function.Consumer;
  * single corruption. Both copies are written in one batch. A corrupt copy is rewritten from the other, and two copies
  * that are corrupt in different places are spliced together.
  */
-final class SeenSetCheckpoints {
+public final class SeenSetCheckpoints {
     private final ReplicaId replica;
     private final StorageEngine storage;
 
-    SeenSetCheckpoints(ReplicaId replica, StorageEngine storage) {
+    public SeenSetCheckpoints(ReplicaId replica, StorageEngine storage) {
         this.replica = replica;
         this.storage = storage;
     }
@@ -41,7 +43,7 @@ final class SeenSetCheckpoints {
     }
 
     /** Removes the checkpoints of the given actors. */
-    void remove(Iterable<Actor> actors, WriteBatch batch) {
+    public void remove(Iterable<Actor> actors, WriteBatch batch) {
         for (Actor actor : actors) {
             batch.delete(Space.META, ReplicaKeys.seen(replica, false, actor));
             batch.delete(Space.META, ReplicaKeys.seen(replica, true, actor));
@@ -49,7 +51,7 @@ final class SeenSetCheckpoints {
     }
 
     /** Removes all checkpoints. */
-    void remove(WriteBatch batch) {
+    public void remove(WriteBatch batch) {
         for (boolean second : new boolean[] {false, true}) {
             byte[] prefix = ReplicaKeys.seen(replica, second);
             batch.deleteRange(Space.META, prefix, ReplicaKeys.end(prefix));
@@ -95,7 +97,7 @@ final class SeenSetCheckpoints {
      *
      * @param onUnreadable called for each checkpoint of which neither copy can be read
      */
-    DotSet readable(Consumer<MalformedBytesException> onUnreadable) {
+    public DotSet readable(Consumer<MalformedBytesException> onUnreadable) {
         Map<Actor, byte[]> intact = new TreeMap<>();
         Map<Actor, MalformedBytesException> corrupt = new TreeMap<>();
         DotSetBuilder seen = DotSet.builder();

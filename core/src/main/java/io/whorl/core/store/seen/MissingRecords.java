@@ -1,4 +1,4 @@
-package io.whorl.core.store;
+package io.whorl.core.store.seen;
 
 import io.whorl.core.message.ReplicaMessage;
 import java.util.List;

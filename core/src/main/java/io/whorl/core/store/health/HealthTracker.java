@@ -1,4 +1,4 @@
-package io.whorl.core.store;
+package io.whorl.core.store.health;
 
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ReplicaId;
@@ -9,6 +9,11 @@ import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.spi.WriteBatch;
+import io.whorl.core.store.layout.HealthMark;
+import io.whorl.core.store.layout.ReplicaHealth;
+import io.whorl.core.store.layout.ReplicaKeys;
+import io.whorl.core.store.layout.StoredValueCodec;
+import io.whorl.core.store.records.StoredRecords;
 import io.whorl.core.version.MalformedBytesException;
 
 /** Tracks a replica's health in memory and on disk, and drives the salvage of an unreadable replica. */
@@ -26,7 +31,7 @@ public final class HealthTracker {
     private long removed;
     private int failedSalvages;
 
-    HealthTracker(ReplicaId id, BucketDefinition bucket, StorageEngine storage, StoredRecords records) {
+    public HealthTracker(ReplicaId id, BucketDefinition bucket, StorageEngine storage, StoredRecords records) {
         this.id = id;
         this.bucket = bucket;
         this.storage = storage;
@@ -65,9 +70,9 @@ public final class HealthTracker {
      * Quarantines the replica because data is unreadable. The quarantine survives restarts until the replica is
      * rebuilt.
      */
-    QuarantinedException quarantine(RuntimeException cause) {
+    public QuarantinedException quarantine(RuntimeException cause) {
         if (cause instanceof MalformedBytesException malformed) {
-            ReplicaSalvager.rejectNewerFormat(malformed);
+            StoredValueCodec.rejectNewerFormat(malformed);
         }
         removed = removedCount();
         salvage = null;

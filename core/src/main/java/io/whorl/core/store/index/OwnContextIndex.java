@@ -1,10 +1,14 @@
-package io.whorl.core.store;
+package io.whorl.core.store.index;
 
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.WriteBatch;
+import io.whorl.core.store.layout.ReplicaKeys;
+import io.whorl.core.store.layout.StoredValueCodec;
+import io.whorl.core.store.seen.DotLog;
 import io.whorl.core.version.Actor;
+import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.DotRange;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
@@ -26,7 +30,7 @@ import java.util.function.Function;
  * <p>The index is also ordered by age. A record gets a new sequence number whenever its context grows. After pushing
  * all records up to some number to a peer, anti-entropy only needs to check the later ones ({@link #unseenContexts}).
  */
-final class OwnContextIndex {
+public final class OwnContextIndex {
     /** The maximum number of records that one call of {@link #unseenContexts} examines. */
     private static final int MAX_EXAMINED = 1_024;
 
@@ -38,20 +42,20 @@ final class OwnContextIndex {
     /** The keys by the retirement number in their context. They are due when the seen-set reaches that number. */
     private final TreeMap<Long, TreeSet<ByteKey>> byRetirement = new TreeMap<>();
 
-    OwnContextIndex(ReplicaId replica) {
+    public OwnContextIndex(ReplicaId replica) {
         this.replica = replica;
     }
 
-    int size() {
+    public int size() {
         return contexts.size();
     }
 
-    boolean has(byte[] key) {
+    public boolean has(byte[] key) {
         return !contexts.isEmpty() && contexts.containsKey(new ByteKey(key));
     }
 
     /** Clears the index in memory, so that it can be reloaded from disk. */
-    void clear() {
+    public void clear() {
         contexts.clear();
         byNumber.clear();
         byLowest.clear();
@@ -59,7 +63,7 @@ final class OwnContextIndex {
     }
 
     /** Updates the index with a stored record's stripped context, and adds the change of its mark to the batch. */
-    void update(byte[] key, DotSet context, WriteBatch batch) {
+    public void update(byte[] key, DotSet context, WriteBatch batch) {
         if (contexts.isEmpty() && context.isEmpty()) {
             return;
         }
@@ -81,7 +85,7 @@ final class OwnContextIndex {
     }
 
     /** Indexes a record whose mark is already on disk. */
-    void restore(ByteKey entry, DotSet context) {
+    public void restore(ByteKey entry, DotSet context) {
         OwnContext before = remove(entry);
         boolean same = before != null && before.context.containsAll(context);
         index(entry, context, same ? before.number : ++lastNumber);
@@ -91,7 +95,7 @@ final class OwnContextIndex {
      * Adds dots to an indexed record's context without assigning a new sequence number, because no peer needs to learn
      * of them. Does nothing if the record is not indexed.
      */
-    void widen(byte[] key, DotSet dots) {
+    public void widen(byte[] key, DotSet dots) {
         ByteKey entry = new ByteKey(key);
         OwnContext before = remove(entry);
         if (before != null) {
@@ -118,7 +122,7 @@ final class OwnContextIndex {
      * Returns up to {@code maxKeys} keys, other than the excepted ones, whose records still list dots that the bases
      * cover.
      */
-    List<ByteKey> due(DotSet bases, Collection<ByteKey> except, int maxKeys) {
+    public List<ByteKey> due(DotSet bases, Collection<ByteKey> except, int maxKeys) {
         if (byLowest.isEmpty() && byRetirement.isEmpty()) {
             return List.of();
         }
@@ -148,14 +152,14 @@ final class OwnContextIndex {
     }
 
     /** Returns the stripped context of each indexed key. */
-    Map<ByteKey, DotSet> contexts() {
+    public Map<ByteKey, DotSet> contexts() {
         Map<ByteKey, DotSet> byKey = new TreeMap<>();
         contexts.forEach((key, own) -> byKey.put(key, own.context));
         return byKey;
     }
 
     /** Returns the sequence number of the record whose context grew most recently. */
-    long lastNumber() {
+    public long lastNumber() {
         return lastNumber;
     }
 
@@ -163,7 +167,7 @@ final class OwnContextIndex {
      * Returns the next records whose contexts contain dots beyond the seen-set, with sequence numbers above
      * {@code after} and up to {@code upTo}, limited to about {@code maxBytes} bytes.
      */
-    UnseenContextPage unseenContexts(
+    public UnseenContextPage unseenContexts(
             long after, long upTo, int maxBytes, DotSet seen, Function<byte[], Record> records) {
         List<ReplicaMessage.KeyedRecord> entries = new ArrayList<>();
         long bytes = 0;

@@ -1,4 +1,4 @@
-package io.whorl.core.store;
+package io.whorl.core.store.health;
 
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
@@ -6,6 +6,9 @@ import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.WriteBatch;
+import io.whorl.core.store.layout.HealthMark;
+import io.whorl.core.store.layout.ReplicaKeys;
+import io.whorl.core.store.layout.StoredValueCodec;
 import java.util.Collection;
 
 /** Marks a node's replicas when the node starts after a possible power loss. */

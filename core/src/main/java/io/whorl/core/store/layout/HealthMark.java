@@ -1,4 +1,4 @@
-package io.whorl.core.store;
+package io.whorl.core.store.layout;
 
 import io.whorl.core.version.ByteReader;
 import io.whorl.core.version.ByteWriter;
@@ -11,13 +11,13 @@ import io.whorl.core.version.MalformedBytesException;
  * @param reason why the replica needs recovery
  * @param upTo the storage key of the last entry that this stage has processed, or empty at the start of the stage
  */
-record HealthMark(Stage stage, String reason, byte[] upTo) {
+public record HealthMark(Stage stage, String reason, byte[] upTo) {
     private static final byte[] START = new byte[0];
 
     /**
      * The stages of a recovery, in order. A replica that is merely behind has only the first. The ordinals are stored.
      */
-    enum Stage {
+    public enum Stage {
         BEHIND,
         /**
          * The records are being rewritten with their full contexts. The old seen-set is still on disk for that purpose.
@@ -29,28 +29,28 @@ record HealthMark(Stage stage, String reason, byte[] upTo) {
         CATCHING_UP
     }
 
-    static HealthMark behind(String reason) {
+    public static HealthMark behind(String reason) {
         return new HealthMark(Stage.BEHIND, reason, START);
     }
 
     /** Returns the mark that starts the salvage of an unreadable replica. */
-    static HealthMark unreadable(String reason) {
+    public static HealthMark unreadable(String reason) {
         return new HealthMark(Stage.RECORDS, reason, START);
     }
 
-    HealthMark advanceTo(Stage next) {
+    public HealthMark advanceTo(Stage next) {
         return new HealthMark(next, reason, START);
     }
 
-    HealthMark advanceTo(byte[] entry) {
+    public HealthMark advanceTo(byte[] entry) {
         return new HealthMark(stage, reason, entry);
     }
 
-    boolean isAtStart() {
+    public boolean isAtStart() {
         return upTo.length == 0;
     }
 
-    ReplicaHealth health() {
+    public ReplicaHealth health() {
         if (stage == Stage.BEHIND) {
             return ReplicaHealth.BEHIND;
         }
