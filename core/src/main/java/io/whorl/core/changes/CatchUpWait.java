@@ -4,6 +4,7 @@ import io.whorl.api.Outcome;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Failure.GeneralFailure;
 import io.whorl.core.message.FollowMessage.FollowQuery;
 import io.whorl.core.message.FollowMessage.FollowResult;
 import io.whorl.core.message.FollowMessage.FollowResult.FollowStatus;
@@ -58,7 +59,7 @@ final class CatchUpWait {
     void start(long timeoutNanos) {
         timer = lane.schedule(timeoutNanos, () -> {
             onEnd.accept(this);
-            fail(new Failure(
+            fail(new GeneralFailure(
                     FailureType.TIMED_OUT,
                     Outcome.UNKNOWN,
                     partitions - behind.size(),

@@ -9,6 +9,7 @@ import io.whorl.core.message.Callback;
 import io.whorl.core.message.Delivery;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Failure.GeneralFailure;
 import io.whorl.core.message.FollowMessage;
 import io.whorl.core.message.FollowMessage.FollowQuery;
 import io.whorl.core.message.FollowMessage.FollowQuery.FollowMode;
@@ -174,7 +175,7 @@ public final class FollowRouter {
     }
 
     private static Failure noSource(RequestParameters parameters, String lastRejection) {
-        return new Failure(
+        return new GeneralFailure(
                 FailureType.QUORUM_UNAVAILABLE,
                 Outcome.NOT_APPLIED,
                 0,

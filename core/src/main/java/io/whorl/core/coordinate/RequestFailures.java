@@ -3,6 +3,9 @@ package io.whorl.core.coordinate;
 import io.whorl.api.Outcome;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Failure.GeneralFailure;
+import io.whorl.core.message.Failure.OverloadFailure;
+import io.whorl.core.message.Failure.SizeFailure;
 import io.whorl.core.quorum.QuorumVerdict;
 import io.whorl.core.quorum.ReadTally;
 import io.whorl.core.quorum.SlotTally;
@@ -16,7 +19,7 @@ public final class RequestFailures {
     private RequestFailures() {}
 
     public static Failure unavailable(RequestParameters params, int required, int reachable, String subject) {
-        return new Failure(
+        return new GeneralFailure(
                 FailureType.QUORUM_UNAVAILABLE,
                 Outcome.NOT_APPLIED,
                 reachable,
@@ -42,7 +45,7 @@ public final class RequestFailures {
      * key.
      */
     public static Failure noReplicaNode(int required, String reason) {
-        return new Failure(
+        return new GeneralFailure(
                 FailureType.REPLICAS_FAILED,
                 Outcome.NOT_APPLIED,
                 0,
@@ -68,7 +71,7 @@ public final class RequestFailures {
         String progress = acknowledged < required
                 ? " got " + acknowledged + " of the required " + required + " answers"
                 : " reached its quorum of " + required + ", but also needed " + beyondQuorum;
-        return new Failure(
+        return new GeneralFailure(
                 FailureType.REPLICAS_FAILED,
                 outcome,
                 acknowledged,
@@ -82,7 +85,7 @@ public final class RequestFailures {
         String detail = acknowledged < required
                 ? subject + " got " + acknowledged + " of the required " + required + " answers before its deadline"
                 : subject + " reached its quorum of " + required + ", but timed out waiting for " + BEYOND_QUORUM;
-        return new Failure(FailureType.TIMED_OUT, Outcome.UNKNOWN, acknowledged, required, detail);
+        return new GeneralFailure(FailureType.TIMED_OUT, Outcome.UNKNOWN, acknowledged, required, detail);
     }
 
     /** A read can time out although enough nodes have responded; the message then states what was missing. */
@@ -91,7 +94,7 @@ public final class RequestFailures {
             return timedOut(tally.responded(), tally.required(), "the read");
         }
         if (tally.verdict() == QuorumVerdict.SATISFIED) {
-            return new Failure(
+            return new GeneralFailure(
                     FailureType.TIMED_OUT,
                     Outcome.UNKNOWN,
                     tally.responded(),
@@ -99,7 +102,7 @@ public final class RequestFailures {
                     "the read reached its quorum of " + tally.required()
                             + ", but no node that has the value sent it before the deadline");
         }
-        return new Failure(
+        return new GeneralFailure(
                 FailureType.TIMED_OUT,
                 Outcome.UNKNOWN,
                 0,
@@ -111,7 +114,7 @@ public final class RequestFailures {
 
     /** A delete or a touch cannot reach enough replicas, and fallback nodes cannot take their place. */
     public static Failure tooFewReplicas(int required, int reachable) {
-        return new Failure(
+        return new GeneralFailure(
                 FailureType.QUORUM_UNAVAILABLE,
                 Outcome.NOT_APPLIED,
                 reachable,
@@ -125,7 +128,7 @@ public final class RequestFailures {
 
     /** A delete or a touch has been stored, but too few of the acknowledgements came from replicas. */
     public static Failure unconfirmedByReplicas(FailureType kind, int acknowledged, int required) {
-        return new Failure(
+        return new GeneralFailure(
                 kind,
                 Outcome.UNKNOWN,
                 acknowledged,
@@ -136,8 +139,7 @@ public final class RequestFailures {
     }
 
     public static Failure tooLarge(long bytes, long limit) {
-        return new Failure(
-                FailureType.VALUE_TOO_LARGE,
+        return new SizeFailure(
                 Outcome.NOT_APPLIED,
                 bytes,
                 limit,
@@ -148,7 +150,7 @@ public final class RequestFailures {
     /** A write needs a slot that is being added or removed, or a node in a further zone, and cannot reach it. */
     public static Failure mandatorySlotUnavailable(
             RequestParameters params, int required, int reachable, String subject) {
-        return new Failure(
+        return new GeneralFailure(
                 FailureType.QUORUM_UNAVAILABLE,
                 Outcome.NOT_APPLIED,
                 reachable,
@@ -162,19 +164,19 @@ public final class RequestFailures {
 
     /** A node has other options for the bucket than the request assumes, or knows that the bucket was dropped. */
     public static Failure bucketMismatch(String detail) {
-        return new Failure(FailureType.BUCKET_MISMATCH, Outcome.NOT_APPLIED, 0, 0, detail);
+        return Failure.of(FailureType.BUCKET_MISMATCH, Outcome.NOT_APPLIED, detail);
     }
 
     /** The coordinator could not store a write, and has sent nothing. */
     public static Failure notStored(int required, String subject, StorageFailure cause) {
         return cause.isQuarantine()
                 ? rejected(required, subject, 1, cause.message())
-                : new Failure(FailureType.STORAGE_FULL, Outcome.NOT_APPLIED, 0, 0, cause.message());
+                : Failure.of(FailureType.STORAGE_FULL, Outcome.NOT_APPLIED, cause.message());
     }
 
     /** The first step of a write has been acknowledged, but its second step could not be stored. */
     public static Failure unfinished(int required, String subject, String reason) {
-        return new Failure(
+        return new GeneralFailure(
                 FailureType.REPLICAS_FAILED,
                 Outcome.UNKNOWN,
                 0,
@@ -184,11 +186,11 @@ public final class RequestFailures {
 
     /** The node is overloaded, and the caller may retry after the given time. */
     public static Failure overloaded(long retryAfterNanos, String detail) {
-        return new Failure(FailureType.OVERLOADED, Outcome.NOT_APPLIED, retryAfterNanos, 0, detail);
+        return new OverloadFailure(Outcome.NOT_APPLIED, retryAfterNanos, detail);
     }
 
     /** The node is closing or closed. */
     public static Failure closed(Outcome outcome) {
-        return new Failure(FailureType.NODE_CLOSED, outcome, 0, 0, "this node is closing or closed");
+        return Failure.of(FailureType.NODE_CLOSED, outcome, "this node is closing or closed");
     }
 }

@@ -42,11 +42,9 @@ public final class BucketCreation {
     }
 
     private Failure droppedFailure() {
-        return new Failure(
+        return Failure.of(
                 FailureType.CHANGE_REFUSED,
                 Outcome.UNKNOWN,
-                0,
-                0,
                 "bucket '" + change.name()
                         + "' was created, but has been dropped since; create it again if it is still needed");
     }

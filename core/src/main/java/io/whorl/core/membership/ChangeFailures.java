@@ -3,6 +3,8 @@ package io.whorl.core.membership;
 import io.whorl.api.Outcome;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Failure.GeneralFailure;
+import io.whorl.core.message.Failure.OverloadFailure;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.state.ClusterChange;
 import io.whorl.core.state.ClusterChange.ChangeRejected;
@@ -18,7 +20,7 @@ final class ChangeFailures {
             case MISMATCH, INVALID -> FailureType.BUCKET_MISMATCH;
             case NOT_POSSIBLE -> FailureType.CHANGE_REFUSED;
         };
-        return new Failure(kind, Outcome.NOT_APPLIED, 0, 0, rejection.reason());
+        return Failure.of(kind, Outcome.NOT_APPLIED, rejection.reason());
     }
 
     /**
@@ -26,11 +28,16 @@ final class ChangeFailures {
      * replaced as well.
      */
     static Failure withOutcome(Outcome outcome, Failure failure) {
-        FailureType kind = failure.kind();
-        if (outcome == Outcome.UNKNOWN && (kind == FailureType.QUORUM_UNAVAILABLE || kind == FailureType.OVERLOADED)) {
-            kind = FailureType.REPLICAS_FAILED;
+        if (outcome == Outcome.UNKNOWN && failure instanceof OverloadFailure) {
+            return new GeneralFailure(FailureType.REPLICAS_FAILED, outcome, 0, 1, failure.detail());
         }
-        return new Failure(kind, outcome, failure.count(), failure.bound(), failure.detail());
+        if (outcome == Outcome.UNKNOWN
+                && failure instanceof GeneralFailure general
+                && general.kind() == FailureType.QUORUM_UNAVAILABLE) {
+            return new GeneralFailure(
+                    FailureType.REPLICAS_FAILED, outcome, general.responded(), general.required(), general.detail());
+        }
+        return failure.withOutcome(outcome);
     }
 
     /** Returns true if no other voter can give a different response. */
@@ -49,7 +56,7 @@ final class ChangeFailures {
     }
 
     static Failure timedOut(ClusterChange change) {
-        return new Failure(
+        return new GeneralFailure(
                 FailureType.TIMED_OUT,
                 Outcome.UNKNOWN,
                 0,

@@ -5,6 +5,8 @@ import io.whorl.core.agreement.AgreementStore;
 import io.whorl.core.message.ClusterMessage;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Failure.GeneralFailure;
+import io.whorl.core.message.Failure.OverloadFailure;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.RandomSource;
 import io.whorl.core.spi.StorageEngine;
@@ -107,11 +109,9 @@ final class ChangeQueue implements PaxosParticipant.AgreementListener {
         QueuedChange entry = queue.get(key);
         if (entry == null) {
             if (queue.size() >= MAX_QUEUED_CHANGES) {
-                callback.onFailed(new Failure(
-                        FailureType.OVERLOADED,
+                callback.onFailed(new OverloadFailure(
                         Outcome.NOT_APPLIED,
                         attemptTimeout,
-                        0,
                         "voter " + self + " has " + MAX_QUEUED_CHANGES + " pending cluster changes; try again later"));
                 return;
             }
@@ -260,11 +260,11 @@ final class ChangeQueue implements PaxosParticipant.AgreementListener {
         }
     }
 
-    private void reject(QueuedChange entry, FailureType kind, String detail, long count, long bound) {
+    private void reject(QueuedChange entry, FailureType kind, String detail, long responded, long required) {
         if (queue.remove(entry.key) != null) {
             Outcome outcome = entry.proposed ? Outcome.UNKNOWN : Outcome.NOT_APPLIED;
-            entry.callback.onFailed(
-                    ChangeFailures.withOutcome(outcome, new Failure(kind, outcome, count, bound, detail)));
+            entry.callback.onFailed(ChangeFailures.withOutcome(
+                    outcome, new GeneralFailure(kind, outcome, responded, required, detail)));
         }
     }
 }

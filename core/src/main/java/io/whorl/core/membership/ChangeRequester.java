@@ -8,6 +8,7 @@ import io.whorl.core.message.ChangeMessage.ChangeFailed;
 import io.whorl.core.message.ChangeMessage.ChangeRequest;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Failure.GeneralFailure;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.state.ClusterChange;
@@ -141,8 +142,8 @@ public final class ChangeRequester {
     void abort(FailureType kind, String detail) {
         for (Long requestId : List.copyOf(pendingChanges.keySet())) {
             remove(requestId)
-                    .ifPresent(
-                            pending -> pending.callback.onFailure(new Failure(kind, pending.outcome(), 0, 1, detail)));
+                    .ifPresent(pending ->
+                            pending.callback.onFailure(new GeneralFailure(kind, pending.outcome(), 0, 1, detail)));
         }
     }
 
@@ -200,7 +201,7 @@ public final class ChangeRequester {
                 known.voters().stream().filter(voter -> !voter.equals(self)).toList();
         fail(
                 requestId,
-                new Failure(
+                new GeneralFailure(
                         FailureType.QUORUM_UNAVAILABLE,
                         Outcome.NOT_APPLIED,
                         known.voters().contains(self) ? 1 : 0,

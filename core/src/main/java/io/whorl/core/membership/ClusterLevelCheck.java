@@ -46,11 +46,9 @@ final class ClusterLevelCheck {
                 + (disconnected.isEmpty()
                         ? ""
                         : "; start " + disconnected + ", or remove those that are permanently lost");
-        return Optional.of(new Failure(
+        return Optional.of(Failure.of(
                 FailureType.CHANGE_REFUSED,
                 Outcome.NOT_APPLIED,
-                0,
-                0,
                 "every member must run " + ClusterLevel.describeVersion(raise.level()) + " for this" + remedy
                         + ". Nothing was changed"));
     }

@@ -4,6 +4,7 @@ import io.whorl.api.Outcome;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Failure.GeneralFailure;
 import io.whorl.core.message.RecoveryMessage;
 import io.whorl.core.message.RecoveryMessage.ProposeRecovery;
 import io.whorl.core.message.RecoveryMessage.RecoveryAgreed;
@@ -73,7 +74,7 @@ final class ClusterRecovery {
         for (NodeId survivor : survivors) {
             if (!survivor.equals(self)
                     && !context.send(survivor, new ProposeRecovery(started.request, known.lineage(), survivors))) {
-                listener.onFailure(new Failure(
+                listener.onFailure(new GeneralFailure(
                         FailureType.QUORUM_UNAVAILABLE,
                         Outcome.NOT_APPLIED,
                         0,
@@ -88,7 +89,7 @@ final class ClusterRecovery {
             List<NodeId> missing = survivors.stream()
                     .filter(survivor -> !started.agreed.containsKey(survivor))
                     .toList();
-            fail(new Failure(
+            fail(new GeneralFailure(
                     FailureType.TIMED_OUT,
                     Outcome.NOT_APPLIED,
                     started.agreed.size(),
@@ -181,8 +182,7 @@ final class ClusterRecovery {
         }
         ClusterState state = firstState.get();
         if (!currentState.adopt(state, known.lineage())) {
-            fail(new Failure(
-                    FailureType.STORAGE_FULL, Outcome.NOT_APPLIED, 0, 0, "the disk of node " + self + " is full"));
+            fail(Failure.of(FailureType.STORAGE_FULL, Outcome.NOT_APPLIED, "the disk of node " + self + " is full"));
             return;
         }
         attempt = null;
@@ -202,11 +202,9 @@ final class ClusterRecovery {
     }
 
     private static Failure rejection(String reason) {
-        return new Failure(
+        return Failure.of(
                 FailureType.CHANGE_REFUSED,
                 Outcome.NOT_APPLIED,
-                0,
-                0,
                 "the cluster cannot be recovered as requested: " + reason);
     }
 
@@ -221,6 +219,6 @@ final class ClusterRecovery {
 
     /** Fails the current attempt, because the node stops. */
     void abort(FailureType kind, String detail) {
-        fail(new Failure(kind, Outcome.NOT_APPLIED, 0, 0, detail));
+        fail(Failure.of(kind, Outcome.NOT_APPLIED, detail));
     }
 }

@@ -222,8 +222,8 @@ public final class Membership {
     private boolean checkMember(Callback<ClusterState> listener) {
         boolean isMember = !ended && currentState.known() != null;
         if (!isMember) {
-            listener.onFailure(new Failure(
-                    FailureType.NODE_CLOSED, Outcome.NOT_APPLIED, 0, 0, "this node is not a member of a cluster"));
+            listener.onFailure(
+                    Failure.of(FailureType.NODE_CLOSED, Outcome.NOT_APPLIED, "this node is not a member of a cluster"));
         }
         return isMember;
     }

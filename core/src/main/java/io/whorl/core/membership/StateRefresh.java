@@ -3,8 +3,8 @@ package io.whorl.core.membership;
 import io.whorl.api.Outcome;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.ChangeMessage.ChangeRequest;
-import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Failure.GeneralFailure;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.state.ClusterChange;
@@ -129,6 +129,6 @@ final class StateRefresh {
         nextRound.clear();
         List<Callback<ClusterState>> callbacks = List.copyOf(waiting);
         waiting.clear();
-        callbacks.forEach(listener -> listener.onFailure(new Failure(kind, Outcome.NOT_APPLIED, 0, 1, detail)));
+        callbacks.forEach(listener -> listener.onFailure(new GeneralFailure(kind, Outcome.NOT_APPLIED, 0, 1, detail)));
     }
 }

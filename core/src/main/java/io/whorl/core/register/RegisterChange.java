@@ -7,6 +7,7 @@ import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Failure.GeneralFailure;
 import io.whorl.core.message.RegisterMessage;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.message.RegisterMessage.RegisterWriterRequest;
@@ -79,7 +80,7 @@ final class RegisterChange implements RegisterRequestTable.ResponseListener {
         long reachable =
                 slots.replicaNodes().stream().filter(context::isReachable).count();
         int majority = majorityOf(slots);
-        return new Failure(
+        return new GeneralFailure(
                 FailureType.QUORUM_UNAVAILABLE,
                 Outcome.NOT_APPLIED,
                 reachable,
@@ -205,7 +206,7 @@ final class RegisterChange implements RegisterRequestTable.ResponseListener {
             succeed(new RegisterResult(false, 0, null));
         } else if (slotsIfAllUnable.isPresent() && attempts.isEmpty() && !command.maybeSent()) {
             int majority = majorityOf(slotsIfAllUnable.get());
-            fail(new Failure(FailureType.QUORUM_UNAVAILABLE, Outcome.NOT_APPLIED, 0, majority, lastRejection));
+            fail(new GeneralFailure(FailureType.QUORUM_UNAVAILABLE, Outcome.NOT_APPLIED, 0, majority, lastRejection));
         }
     }
 
@@ -221,7 +222,7 @@ final class RegisterChange implements RegisterRequestTable.ResponseListener {
             isCertain = true;
         }
         if (!isCertain) {
-            fail(new Failure(
+            fail(new GeneralFailure(
                     FailureType.REPLICAS_FAILED,
                     Outcome.UNKNOWN,
                     0,

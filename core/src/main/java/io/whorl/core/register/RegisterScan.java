@@ -7,6 +7,7 @@ import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Failure.GeneralFailure;
 import io.whorl.core.message.RegisterMessage;
 import io.whorl.core.message.RegisterMessage.ListedRegister;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
@@ -148,7 +149,7 @@ final class RegisterScan implements RegisterRequestTable.ResponseListener {
 
     private boolean onListed(RegisterPoll poll) {
         if (poll.isMajorityLost()) {
-            fail(new Failure(
+            fail(new GeneralFailure(
                     FailureType.QUORUM_UNAVAILABLE,
                     Outcome.NOT_APPLIED,
                     0,

@@ -201,7 +201,7 @@ public final class RegisterService {
     public void abort(FailureType kind, String detail) {
         List<WaitingOperation<?>> operations = List.copyOf(inFlight);
         operations.forEach(operation -> operation.onFailure(
-                new Failure(kind, operation.isRead ? Outcome.NOT_APPLIED : Outcome.UNKNOWN, 0, 0, detail)));
+                Failure.of(kind, operation.isRead ? Outcome.NOT_APPLIED : Outcome.UNKNOWN, detail)));
     }
 
     /** An operation in flight. Notifies its caller exactly once. */

@@ -10,6 +10,7 @@ import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Failure.OverloadFailure;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.request.KeyRequest.WriteRequest;
 import io.whorl.core.ring.BucketDefinition;
@@ -62,7 +63,8 @@ class AdmissionControllerTest {
         assertThat(callback.isDone()).isTrue();
         assertThat(callback.failure.kind()).isEqualTo(FailureType.OVERLOADED);
         assertThat(callback.failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
-        assertThat(callback.failure.count()).isBetween(TestWorld.MILLISECOND, 10_000 * TestWorld.MILLISECOND);
+        assertThat(callback.failure(OverloadFailure.class).retryAfterNanos())
+                .isBetween(TestWorld.MILLISECOND, 10_000 * TestWorld.MILLISECOND);
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Failure.OverloadFailure;
 import io.whorl.core.message.LivenessMessage;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.ReplicaMessage;
@@ -65,7 +66,8 @@ class OverloadTest {
                         rejectedAtOnce++;
                         assertThat(write.failure.kind()).isEqualTo(FailureType.OVERLOADED);
                         assertThat(write.failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
-                        assertThat(write.failure.count()).isBetween((long) MIN_RETRY_NANOS, 10_000L * MIN_RETRY_NANOS);
+                        assertThat(write.failure(OverloadFailure.class).retryAfterNanos())
+                                .isBetween((long) MIN_RETRY_NANOS, 10_000L * MIN_RETRY_NANOS);
                     }
                     writes.put(key, write);
                     reads.add(node.read(bucket, "key " + world.random().nextInt(writes.size()), 0));

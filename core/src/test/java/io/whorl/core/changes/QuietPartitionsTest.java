@@ -12,6 +12,7 @@ import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Failure.GeneralFailure;
 import io.whorl.core.message.FollowMessage.FollowQuery;
 import io.whorl.core.message.FollowMessage.FollowResult;
 import io.whorl.core.message.Mutation;
@@ -81,7 +82,8 @@ class QuietPartitionsTest {
             CoordinatorOptions options = CoordinatorOptions.of(0, Follower.QUERY_TIMEOUT_NANOS);
             nodes.get(0).node.follow(bucket, partition, wire.apply(query), options, callback);
         } else {
-            Failure timeout = new Failure(FailureType.TIMED_OUT, Outcome.UNKNOWN, 0, 1, "no member responded in time");
+            Failure timeout =
+                    new GeneralFailure(FailureType.TIMED_OUT, Outcome.UNKNOWN, 0, 1, "no member responded in time");
             world.lane().schedule(Follower.QUERY_TIMEOUT_NANOS, () -> callback.onFailure(timeout));
         }
     }

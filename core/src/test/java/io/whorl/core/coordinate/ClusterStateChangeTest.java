@@ -8,6 +8,7 @@ import io.whorl.api.Durability;
 import io.whorl.api.Quorums;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Failure.GeneralFailure;
 import io.whorl.core.message.HintMessage;
 import io.whorl.core.message.HintMessage.StoreHint;
 import io.whorl.core.message.MoveMessage;
@@ -233,6 +234,6 @@ class ClusterStateChangeTest extends MovingSlotFixture {
                 put);
         world.until(put::isDone);
         assertThat(put.failure.kind()).isEqualTo(FailureType.QUORUM_UNAVAILABLE);
-        assertThat(put.failure.bound()).isEqualTo(3);
+        assertThat(put.failure(GeneralFailure.class).required()).isEqualTo(3);
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Quorums;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Failure.GeneralFailure;
 import io.whorl.core.message.HintMessage.StoreHint;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.RejectionReason;
@@ -221,7 +222,7 @@ class MovingSlotTest extends MovingSlotFixture {
         RecordingCallback<WriteResult> all = write(first, 3);
         world.until(all::isDone);
         assertThat(all.failure.kind()).isEqualTo(FailureType.QUORUM_UNAVAILABLE);
-        assertThat(all.failure.count()).isEqualTo(2);
+        assertThat(all.failure(GeneralFailure.class).responded()).isEqualTo(2);
         RecordingCallback<WriteResult> two = write(first, 2);
         world.until(two::isDone);
         assertThat(two.failure).isNull();

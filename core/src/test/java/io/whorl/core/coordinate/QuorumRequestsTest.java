@@ -8,6 +8,8 @@ import io.whorl.api.Durability;
 import io.whorl.api.Outcome;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Failure.GeneralFailure;
+import io.whorl.core.message.Failure.SizeFailure;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.ring.BucketDefinition;
@@ -61,8 +63,8 @@ public class QuorumRequestsTest {
         RecordingCallback<WriteResult> put = nodes.get(0).put(bucket, "k", "new");
         assertThat(put.failure.kind()).isEqualTo(FailureType.QUORUM_UNAVAILABLE);
         assertThat(put.failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
-        assertThat(put.failure.count()).isEqualTo(1);
-        assertThat(put.failure.bound()).isEqualTo(2);
+        assertThat(put.failure(GeneralFailure.class).responded()).isEqualTo(1);
+        assertThat(put.failure(GeneralFailure.class).required()).isEqualTo(2);
         RecordingCallback<ReadResult> get = nodes.get(0).read(bucket, "k", 0);
         world.until(get::isDone);
         assertThat(get.failure.kind()).isEqualTo(FailureType.QUORUM_UNAVAILABLE);
@@ -78,7 +80,9 @@ public class QuorumRequestsTest {
         world.loses = message -> message.is(ReplicaMessage.Replicate.class);
         assertThat(await(nodes.get(0).write(bucket, "k", put("v"), 1)).failure).isNull();
         assertThat(nodes.get(0).values(bucket, "k", 1)).containsExactly("v");
-        assertThat(await(nodes.get(0).write(bucket, "k", put("v"), 99)).failure.bound())
+        assertThat(await(nodes.get(0).write(bucket, "k", put("v"), 99))
+                        .failure(GeneralFailure.class)
+                        .required())
                 .isEqualTo(3);
     }
 
@@ -92,8 +96,8 @@ public class QuorumRequestsTest {
         RecordingCallback<WriteResult> put = nodes.get(0).put(bucket, "k", "v");
         assertThat(put.failure.kind()).isEqualTo(FailureType.TIMED_OUT);
         assertThat(put.failure.outcome()).isEqualTo(Outcome.UNKNOWN);
-        assertThat(put.failure.count()).isEqualTo(1);
-        assertThat(put.failure.bound()).isEqualTo(2);
+        assertThat(put.failure(GeneralFailure.class).responded()).isEqualTo(1);
+        assertThat(put.failure(GeneralFailure.class).required()).isEqualTo(2);
         assertThat(world.now() - startedAt).isEqualTo(5_000 * TestWorld.MILLISECOND);
     }
 
@@ -188,8 +192,8 @@ public class QuorumRequestsTest {
         RecordingCallback<WriteResult> second = await(nodes.get(0).write(bucket, "k", blind, 0));
         assertThat(second.failure.kind()).isEqualTo(FailureType.VALUE_TOO_LARGE);
         assertThat(second.failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
-        assertThat(second.failure.count()).isEqualTo(12);
-        assertThat(second.failure.bound()).isEqualTo(10);
+        assertThat(second.failure(SizeFailure.class).bytes()).isEqualTo(12);
+        assertThat(second.failure(SizeFailure.class).maxBytes()).isEqualTo(10);
         assertThat(nodes.get(0).put(bucket, "k", "1234567890").failure).isNull();
         assertThat(nodes.get(0).delete(bucket, "k").failure).isNull();
     }

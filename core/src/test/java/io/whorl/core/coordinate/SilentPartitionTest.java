@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Failure.GeneralFailure;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.ring.BucketDefinition;
@@ -110,7 +111,8 @@ class SilentPartitionTest {
         world.until(read::isDone);
 
         assertThat(read.failure.kind()).isEqualTo(FailureType.TIMED_OUT);
-        assertThat(read.failure.count()).isLessThan(read.failure.bound());
+        assertThat(read.failure(GeneralFailure.class).responded())
+                .isLessThan(read.failure(GeneralFailure.class).required());
         assertThat(read.failure.detail()).contains("none of the key's replica nodes answered");
     }
 }

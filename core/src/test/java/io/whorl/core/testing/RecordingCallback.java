@@ -45,4 +45,9 @@ public final class RecordingCallback<T> implements Callback<T> {
     public String toString() {
         return failure == null ? "result " + result : failure.toString();
     }
+
+    /** Returns the failure, which must be of the given type. */
+    public <F extends Failure> F failure(Class<F> type) {
+        return type.cast(failure);
+    }
 }

@@ -17,6 +17,7 @@ import io.whorl.core.message.Mutation.PutMutation;
 import io.whorl.core.message.Mutation.TouchMutation;
 import io.whorl.core.message.Mutation.UpdateMutation;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.WireFailure;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
@@ -212,23 +213,25 @@ public final class FieldCodec {
     }
 
     static Wire.Failure failure(Failure failure) {
+        WireFailure fields = WireFailure.of(failure);
         return Wire.Failure.newBuilder()
-                .setKind(FAILURES.encode(failure.kind()))
-                .setOutcome(OUTCOMES.encode(failure.outcome()))
-                .setCount(failure.count())
-                .setBound(failure.bound())
-                .setDetail(failure.detail())
+                .setKind(FAILURES.encode(fields.kind()))
+                .setOutcome(OUTCOMES.encode(fields.outcome()))
+                .setCount(fields.count())
+                .setBound(fields.bound())
+                .setDetail(fields.detail())
                 .build();
     }
 
     static Failure failure(boolean present, Wire.Failure wire) {
         require(present, "failure");
-        return new Failure(
-                FAILURES.decode(wire.getKind()),
-                OUTCOMES.decode(wire.getOutcome()),
-                wire.getCount(),
-                wire.getBound(),
-                wire.getDetail());
+        return new WireFailure(
+                        FAILURES.decode(wire.getKind()),
+                        OUTCOMES.decode(wire.getOutcome()),
+                        wire.getCount(),
+                        wire.getBound(),
+                        wire.getDetail())
+                .toFailure();
     }
 
     static Wire.Member member(Member member) {

@@ -55,6 +55,7 @@ import io.whorl.core.message.RejectionReason;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.RetirementMessage;
+import io.whorl.core.message.WireFailure;
 import io.whorl.core.message.consensus.Acceptance;
 import io.whorl.core.message.consensus.Ballot;
 import io.whorl.core.message.consensus.RegisterAge;
@@ -459,8 +460,13 @@ public final class MessageGenerator {
     }
 
     private Failure failure() {
-        return new Failure(
-                oneOf(FailureType.values()), oneOf(Outcome.values()), random.nextLong(), random.nextLong(), text());
+        return new WireFailure(
+                        oneOf(FailureType.values()),
+                        oneOf(Outcome.values()),
+                        random.nextLong(),
+                        random.nextLong(),
+                        text())
+                .toFailure();
     }
 
     private NodeId node() {

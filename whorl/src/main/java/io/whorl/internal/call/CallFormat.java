@@ -2,6 +2,7 @@ package io.whorl.internal.call;
 
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.message.Failure;
+import io.whorl.core.message.WireFailure;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.version.ByteReader;
 import io.whorl.core.version.ByteWriter;
@@ -135,7 +136,7 @@ public final class CallFormat {
     /** Encodes a failure response. */
     public byte[] encodeFailure(Failure failure) {
         ByteWriter out = new ByteWriter(256).u8(0);
-        records.write(out, Failure.class, failure);
+        records.write(out, WireFailure.class, WireFailure.of(failure));
         return out.toByteArray();
     }
 
@@ -150,6 +151,13 @@ public final class CallFormat {
             return read;
         }
         ByteReader in = new ByteReader(bytes);
-        return records.read(in, in.u8() == 1 ? RESULT_TYPES.get(call.getClass()) : Failure.class);
+        if (in.u8() == 1) {
+            return records.read(in, RESULT_TYPES.get(call.getClass()));
+        }
+        WireFailure failure = (WireFailure) records.read(in, WireFailure.class);
+        if (failure == null) {
+            throw new MalformedBytesException(MalformationType.TOO_SHORT, "no failure", 1, "a failure");
+        }
+        return failure.toFailure();
     }
 }

@@ -375,7 +375,7 @@ public final class ChangeFeed implements AutoCloseable {
     }
 
     private static Failure closed(String detail) {
-        return new Failure(FailureType.NODE_CLOSED, Outcome.NOT_APPLIED, 0, 0, detail);
+        return Failure.of(FailureType.NODE_CLOSED, Outcome.NOT_APPLIED, detail);
     }
 
     private void endAndNotify(Failure failure) {

@@ -7,6 +7,7 @@ import io.whorl.core.message.Callback;
 import io.whorl.core.message.ClientMessage;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Failure.GeneralFailure;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.Transport.SendResult;
@@ -126,7 +127,7 @@ final class OutgoingCall<R> {
         Optional<String> reason = connections.replacement(graceNanos);
         if (reason.isPresent() && finish()) {
             callback.onFailure(
-                    adjustOutcome(new Failure(FailureType.BUCKET_MISMATCH, Outcome.NOT_APPLIED, 0, 0, reason.get())));
+                    adjustOutcome(Failure.of(FailureType.BUCKET_MISMATCH, Outcome.NOT_APPLIED, reason.get())));
         }
         return reason.isPresent();
     }
@@ -258,7 +259,7 @@ final class OutgoingCall<R> {
 
                                 @Override
                                 public void onFailure(Failure failure) {
-                                    fail(failure.kind(), Outcome.UNKNOWN, failure.detail());
+                                    fail(failure.withOutcome(Outcome.UNKNOWN));
                                 }
                             }));
             return;
@@ -288,7 +289,7 @@ final class OutgoingCall<R> {
         if (!mayBeApplied || failure.outcome() != Outcome.NOT_APPLIED || excludesBoth) {
             return failure;
         }
-        return new Failure(
+        return new GeneralFailure(
                 call.isIdempotent() ? FailureType.NODE_CLOSED : FailureType.TIMED_OUT,
                 Outcome.UNKNOWN,
                 0,
@@ -335,8 +336,12 @@ final class OutgoingCall<R> {
     }
 
     private void fail(FailureType kind, Outcome outcome, String detail) {
+        fail(new GeneralFailure(kind, outcome, 0, 1, detail));
+    }
+
+    private void fail(Failure failure) {
         if (finish()) {
-            callback.onFailure(new Failure(kind, outcome, 0, 1, detail));
+            callback.onFailure(failure);
         }
     }
 

@@ -29,7 +29,7 @@ import java.util.function.Predicate;
 /** The gateway of a client. It forwards each request to a member, preferring a connected replica node of the key. */
 final class RemoteGateway implements Gateway {
     private static final Failure NOT_CONNECTED =
-            new Failure(FailureType.NODE_CLOSED, Outcome.NOT_APPLIED, 0, 0, "this client has no cluster state yet");
+            Failure.of(FailureType.NODE_CLOSED, Outcome.NOT_APPLIED, "this client has no cluster state yet");
 
     private final MemberConnections connections;
     private final Lane timer;

@@ -11,6 +11,8 @@ import io.whorl.core.message.ClientMessage;
 import io.whorl.core.message.Envelope;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Failure.GeneralFailure;
+import io.whorl.core.message.Failure.OverloadFailure;
 import io.whorl.core.request.Gateway;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterLevel;
@@ -195,8 +197,8 @@ final class ClientCallServer {
     private <R> void run(NodeCall<R> call, IncomingCall<R> incoming) {
         if (nodeCalls.incrementAndGet() > MAX_NODE_CALLS) {
             nodeCalls.decrementAndGet();
-            incoming.onFailure(notApplied(
-                    FailureType.OVERLOADED, MAX_NODE_CALLS + " admin calls are already in flight on this node"));
+            incoming.onFailure(new OverloadFailure(
+                    Outcome.NOT_APPLIED, 0, MAX_NODE_CALLS + " admin calls are already in flight on this node"));
             return;
         }
         threads.newThread(() -> {
@@ -222,7 +224,7 @@ final class ClientCallServer {
     }
 
     private static Failure notApplied(FailureType kind, String detail) {
-        return new Failure(kind, Outcome.NOT_APPLIED, 0, 1, detail);
+        return new GeneralFailure(kind, Outcome.NOT_APPLIED, 0, 1, detail);
     }
 
     /** Sends a response. While the connection's buffer is full, retries until the client's deadline. */

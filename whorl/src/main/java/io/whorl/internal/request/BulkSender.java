@@ -8,7 +8,7 @@ import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.WhorlException;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
-import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Failure.OverloadFailure;
 import io.whorl.core.request.Gateway;
 import io.whorl.internal.platform.Platform;
 import java.time.Duration;
@@ -302,9 +302,9 @@ public final class BulkSender<T> {
 
         @Override
         public void onFailure(Failure failure) {
-            // The count of an OVERLOADED failure is the suggested retry delay in nanoseconds.
-            if (failure.kind() == FailureType.OVERLOADED && deadline - platform.nanoTime() > failure.count()) {
-                rejected.add(new RejectedKey(index, Math.max(1, failure.count())));
+            if (failure instanceof OverloadFailure overload
+                    && deadline - platform.nanoTime() > overload.retryAfterNanos()) {
+                rejected.add(new RejectedKey(index, Math.max(1, overload.retryAfterNanos())));
             } else {
                 outcomes.compareAndSet(index, null, failure);
             }

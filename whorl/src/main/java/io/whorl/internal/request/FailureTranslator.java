@@ -15,6 +15,9 @@ import io.whorl.api.ValueTooLargeException;
 import io.whorl.api.WhorlException;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Failure.GeneralFailure;
+import io.whorl.core.message.Failure.OverloadFailure;
+import io.whorl.core.message.Failure.SizeFailure;
 import java.time.Duration;
 
 /** Translates between the protocol's failures, which are values, and the exceptions of the API. */
@@ -37,20 +40,25 @@ public final class FailureTranslator {
      */
     public static WhorlException exception(Failure failure) {
         String detail = failure.detail();
-        int count = (int) Math.min(Integer.MAX_VALUE, failure.count());
-        int bound = (int) Math.min(Integer.MAX_VALUE, failure.bound());
+        if (failure instanceof OverloadFailure overload) {
+            return new OverloadedException(Duration.ofNanos(overload.retryAfterNanos()), detail);
+        } else if (failure instanceof SizeFailure size) {
+            return new ValueTooLargeException(size.bytes(), size.maxBytes(), detail);
+        }
+        GeneralFailure general = (GeneralFailure) failure;
+        int responded = (int) Math.min(Integer.MAX_VALUE, general.responded());
+        int required = (int) Math.min(Integer.MAX_VALUE, general.required());
         return switch (failure.kind()) {
-            case QUORUM_UNAVAILABLE -> new QuorumUnavailableException(bound, count, detail);
-            case REPLICAS_FAILED -> new ReplicasFailedException(failure.outcome(), count, bound, detail);
-            case TIMED_OUT -> new RequestTimedOutException(count, bound, detail);
-            case OVERLOADED -> new OverloadedException(Duration.ofNanos(failure.count()), detail);
+            case QUORUM_UNAVAILABLE -> new QuorumUnavailableException(required, responded, detail);
+            case REPLICAS_FAILED -> new ReplicasFailedException(failure.outcome(), responded, required, detail);
+            case TIMED_OUT -> new RequestTimedOutException(responded, required, detail);
             case STORAGE_FULL -> new StorageFullException(detail);
-            case VALUE_TOO_LARGE -> new ValueTooLargeException(failure.count(), failure.bound(), detail);
             case BUCKET_MISMATCH -> new BucketMismatchException(detail);
             case CHANGE_REFUSED, INVALID -> new ChangeRefusedException(detail);
             case NODE_CLOSED -> new NodeClosedException(failure.outcome(), detail);
             case STORAGE_FAILURE -> new StorageFailureException(detail, null);
             case ACCESS_DENIED -> new AccessDeniedException(detail);
+            case OVERLOADED, VALUE_TOO_LARGE -> throw new AssertionError(failure);
         };
     }
 
@@ -63,13 +71,13 @@ public final class FailureTranslator {
                 : isInvalidArgument ? Outcome.NOT_APPLIED : Outcome.UNKNOWN;
         String detail = String.valueOf(thrown.getMessage());
         if (thrown instanceof QuorumUnavailableException e) {
-            return new Failure(FailureType.QUORUM_UNAVAILABLE, outcome, e.reachable(), e.required(), detail);
+            return new GeneralFailure(FailureType.QUORUM_UNAVAILABLE, outcome, e.reachable(), e.required(), detail);
         } else if (thrown instanceof ReplicasFailedException e) {
-            return new Failure(FailureType.REPLICAS_FAILED, outcome, e.acknowledged(), e.required(), detail);
+            return new GeneralFailure(FailureType.REPLICAS_FAILED, outcome, e.acknowledged(), e.required(), detail);
         } else if (thrown instanceof RequestTimedOutException e) {
-            return new Failure(FailureType.TIMED_OUT, outcome, e.acknowledged(), e.required(), detail);
+            return new GeneralFailure(FailureType.TIMED_OUT, outcome, e.acknowledged(), e.required(), detail);
         } else if (thrown instanceof OverloadedException e) {
-            return new Failure(FailureType.OVERLOADED, outcome, e.retryAfter().toNanos(), 0, detail);
+            return new OverloadFailure(outcome, e.retryAfter().toNanos(), detail);
         }
         FailureType kind = FailureType.NODE_CLOSED;
         if (thrown instanceof BucketMismatchException) {
@@ -83,6 +91,6 @@ public final class FailureTranslator {
         } else if (!(thrown instanceof NodeClosedException)) {
             kind = FailureType.STORAGE_FAILURE;
         }
-        return new Failure(kind, outcome, 0, 0, detail);
+        return Failure.of(kind, outcome, detail);
     }
 }

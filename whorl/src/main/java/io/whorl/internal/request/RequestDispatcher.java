@@ -302,8 +302,8 @@ public final class RequestDispatcher {
     }
 
     private static Failure closedFailure() {
-        return new Failure(
-                FailureType.NODE_CLOSED, Outcome.UNKNOWN, 0, 0, "the node was closed while the request was in flight");
+        return Failure.of(
+                FailureType.NODE_CLOSED, Outcome.UNKNOWN, "the node was closed while the request was in flight");
     }
 
     /**
@@ -375,8 +375,8 @@ public final class RequestDispatcher {
         }
 
         private Failure lostInCrash() {
-            return new Failure(
-                    FailureType.NODE_CLOSED, Outcome.UNKNOWN, 0, 0, "the node crashed while the request was in flight");
+            return Failure.of(
+                    FailureType.NODE_CLOSED, Outcome.UNKNOWN, "the node crashed while the request was in flight");
         }
     }
 }

@@ -7,6 +7,7 @@ import io.whorl.api.BucketOptions;
 import io.whorl.api.Outcome;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Failure.GeneralFailure;
 import io.whorl.core.version.ByteWriter;
 import io.whorl.core.version.MalformedBytesException;
 import io.whorl.internal.call.NodeCall.AcceptLossCall;
@@ -45,7 +46,7 @@ class CallFormatTest {
         ClientCall<?> call = new AcceptLossCall("carts", OptionalInt.of(3));
         assertThat(format.decodeCall(format.encode(call))).contains(call);
         assertThat(format.decodeResponse(call, format.encodeResult(call, 7))).isEqualTo(7);
-        Failure failure = new Failure(FailureType.INVALID, Outcome.NOT_APPLIED, -1, 2, "no such bucket");
+        Failure failure = new GeneralFailure(FailureType.INVALID, Outcome.NOT_APPLIED, -1, 2, "no such bucket");
         assertThat(format.decodeResponse(call, format.encodeFailure(failure))).isEqualTo(failure);
         ClientCall<?> options = new ChangeBucketCall(
                 "carts", BucketOptions.builder().expireAfter(Duration.ofDays(1)).build());

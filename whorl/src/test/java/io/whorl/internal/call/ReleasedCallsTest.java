@@ -6,6 +6,7 @@ import io.whorl.api.Latencies;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
+import io.whorl.core.message.WireFailure;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.state.codec.ClusterStateCodec;
 import io.whorl.core.version.ActorRole;
@@ -109,6 +110,8 @@ class ReleasedCallsTest {
     static String describe(Object value) {
         if (value instanceof byte[] bytes) {
             return "0x" + HEX.formatHex(bytes);
+        } else if (value instanceof Failure failure) {
+            return describe(WireFailure.of(failure));
         } else if (value instanceof ClusterState state) {
             return describe(ClusterStateCodec.encode(state));
         } else if (value instanceof Latencies latencies) {

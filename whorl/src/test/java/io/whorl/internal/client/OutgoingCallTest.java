@@ -12,6 +12,7 @@ import io.whorl.core.message.ClientMessage.CallResponse;
 import io.whorl.core.message.Envelope;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.WireFailure;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.version.DotSet;
 import io.whorl.internal.call.ClientCall;
@@ -83,7 +84,7 @@ class OutgoingCallTest {
     }
 
     private void reject(NodeId member, long request, FailureType kind) {
-        Failure rejection = new Failure(kind, Outcome.NOT_APPLIED, 0, 0, "rejected by " + member);
+        Failure rejection = new WireFailure(kind, Outcome.NOT_APPLIED, 0, 0, "rejected by " + member).toFailure();
         respond(member, request, connections.format().encodeFailure(rejection));
     }
 

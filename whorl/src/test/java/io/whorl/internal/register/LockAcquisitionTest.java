@@ -104,7 +104,7 @@ class LockAcquisitionTest {
                     }
                     Callback<?> callback = (Callback<?>) arguments[arguments.length - 1];
                     callback.onFailure(
-                            new Failure(FailureType.NODE_CLOSED, Outcome.NOT_APPLIED, 0, 0, "the member is closing"));
+                            Failure.of(FailureType.NODE_CLOSED, Outcome.NOT_APPLIED, "the member is closing"));
                     return null;
                 });
     }

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.api.Outcome;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
-import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Failure.OverloadFailure;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ImmediateRejectionTest {
-    private static final Failure FAILURE = new Failure(FailureType.OVERLOADED, Outcome.NOT_APPLIED, 1, 0, "full");
+    private static final Failure FAILURE = new OverloadFailure(Outcome.NOT_APPLIED, 1, "full");
 
     private final List<String> direct = new ArrayList<>();
     private final List<String> onExecutor = new ArrayList<>();

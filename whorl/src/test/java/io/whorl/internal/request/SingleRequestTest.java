@@ -18,7 +18,7 @@ class SingleRequestTest {
 
     @Test
     void arguments_that_a_member_rejects_fail_a_blocking_call_and_a_future_in_the_same_way() {
-        Failure invalid = new Failure(FailureType.INVALID, Outcome.NOT_APPLIED, 0, 0, "an invalid quorum");
+        Failure invalid = Failure.of(FailureType.INVALID, Outcome.NOT_APPLIED, "an invalid quorum");
         CombiningLaneGroup lanes = new CombiningLaneGroup(0, Thread::new, 1, thrown -> {});
         try {
             CallbackExecutor callbacks = new CallbackExecutor(

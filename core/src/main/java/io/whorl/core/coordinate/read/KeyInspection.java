@@ -188,7 +188,7 @@ public final class KeyInspection implements InFlightRequest {
 
     @Override
     public void abort(FailureType kind, String detail) {
-        fail(new Failure(kind, Outcome.NOT_APPLIED, 0, 0, detail));
+        fail(Failure.of(kind, Outcome.NOT_APPLIED, detail));
     }
 
     private void fail(Failure failure) {

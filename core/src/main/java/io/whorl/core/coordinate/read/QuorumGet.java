@@ -14,6 +14,7 @@ import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Failure.GeneralFailure;
 import io.whorl.core.message.RejectionReason;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.meter.Counter;
@@ -675,7 +676,7 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
 
     @Override
     public void abort(FailureType kind, String detail) {
-        fail(new Failure(kind, Outcome.NOT_APPLIED, tally.responded(), tally.required(), detail));
+        fail(new GeneralFailure(kind, Outcome.NOT_APPLIED, tally.responded(), tally.required(), detail));
     }
 
     @Override

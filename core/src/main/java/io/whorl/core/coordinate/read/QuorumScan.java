@@ -13,6 +13,7 @@ import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Failure.GeneralFailure;
 import io.whorl.core.message.RejectionReason;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.replica.Replica;
@@ -500,7 +501,7 @@ public final class QuorumScan implements InFlightRequest {
 
     @Override
     public void abort(FailureType kind, String detail) {
-        fail(new Failure(kind, Outcome.NOT_APPLIED, responses.size(), required, detail));
+        fail(new GeneralFailure(kind, Outcome.NOT_APPLIED, responses.size(), required, detail));
     }
 
     private void onDeadline() {

@@ -46,8 +46,7 @@ record PlantedBatchInSteps(ShardContext shard, Replica replica, RequestParameter
 
             @Override
             public void onFailure(Failure failure) {
-                callback.onFailure(new Failure(
-                        failure.kind(), Outcome.UNKNOWN, failure.count(), failure.bound(), failure.detail()));
+                callback.onFailure(failure.withOutcome(Outcome.UNKNOWN));
             }
         });
     }

@@ -9,6 +9,7 @@ import io.whorl.core.coordinate.read.QuorumGet;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Failure.GeneralFailure;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.replica.QuorumRecord;
 import io.whorl.core.ring.NodeId;
@@ -121,13 +122,15 @@ public final class PriorRead implements Callback<Record> {
             callback.onFailure(failure);
         } else if (write.adds()) {
             callback.onSuccess(new QuorumRecord(null, readAt, isClockKnown));
-        } else {
-            callback.onFailure(new Failure(
+        } else if (failure instanceof GeneralFailure general) {
+            callback.onFailure(new GeneralFailure(
                     FailureType.QUORUM_UNAVAILABLE,
                     Outcome.NOT_APPLIED,
-                    failure.count(),
-                    failure.bound(),
+                    general.responded(),
+                    general.required(),
                     "the touch could not check that the value still exists: " + failure.detail()));
+        } else {
+            callback.onFailure(failure);
         }
     }
 }

@@ -14,6 +14,7 @@ import io.whorl.core.coordinate.write.WritePlan.WriteMode;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Failure.GeneralFailure;
 import io.whorl.core.message.HintMessage.StoreHint;
 import io.whorl.core.message.RejectionReason;
 import io.whorl.core.message.ReplicaMessage;
@@ -539,7 +540,7 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
     @Override
     public void abort(FailureType kind, String detail) {
         deregister();
-        completion.fail(new Failure(kind, Outcome.UNKNOWN, tally.acknowledged(), tally.required(), detail));
+        completion.fail(new GeneralFailure(kind, Outcome.UNKNOWN, tally.acknowledged(), tally.required(), detail));
     }
 
     /**

@@ -9,6 +9,7 @@ import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.coordinate.read.QuorumGet;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
+import io.whorl.core.message.Failure.GeneralFailure;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.spi.StorageFailure;
@@ -106,10 +107,12 @@ public final class UntrustedContext implements Callback<ReadResult> {
     public void onFailure(Failure failure) {
         if (QuorumGet.isFatal(failure)) {
             callback.onFailure(failure);
-        } else if (write.isDelete()) {
-            callback.onFailure(RequestFailures.tooFewReplicas((int) failure.bound(), (int) failure.count()));
-        } else {
+        } else if (!write.isDelete()) {
             finish(DotSet.empty());
+        } else if (failure instanceof GeneralFailure general) {
+            callback.onFailure(RequestFailures.tooFewReplicas((int) general.required(), (int) general.responded()));
+        } else {
+            callback.onFailure(failure);
         }
     }
 

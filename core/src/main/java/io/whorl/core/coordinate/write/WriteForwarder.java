@@ -13,6 +13,7 @@ import io.whorl.core.coordinate.write.ForwardedWrite.ForwardedPut;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Failure.GeneralFailure;
 import io.whorl.core.message.KeyedMutation;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.RejectionReason;
@@ -376,11 +377,11 @@ public final class WriteForwarder
 
     @Override
     public void abort(FailureType kind, String detail) {
-        fail(new Failure(kind, Outcome.UNKNOWN, 0, required, detail));
+        fail(new GeneralFailure(kind, Outcome.UNKNOWN, 0, required, detail));
     }
 
     private Failure unknownOutcome(String reason) {
-        return new Failure(
+        return new GeneralFailure(
                 FailureType.REPLICAS_FAILED, Outcome.UNKNOWN, 0, required, "the write was forwarded, but " + reason);
     }
 

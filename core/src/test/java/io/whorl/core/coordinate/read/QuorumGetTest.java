@@ -8,6 +8,7 @@ import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.coordinate.write.WriteForwarderTest;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Failure.GeneralFailure;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.shard.ReplicaSnapshot;
@@ -136,7 +137,7 @@ class QuorumGetTest {
         RecordingCallback<ReadResult> silent = nodes.get(0).read(bucket, "k", 2);
         world.run(6_000);
         assertThat(silent.failure.kind()).isEqualTo(FailureType.TIMED_OUT);
-        assertThat(silent.failure.count()).isEqualTo(1);
+        assertThat(silent.failure(GeneralFailure.class).responded()).isEqualTo(1);
         world.loses = message -> false;
         WriteForwarderTest.corruptRecords(nodes.get(1));
         WriteForwarderTest.corruptRecords(nodes.get(2));

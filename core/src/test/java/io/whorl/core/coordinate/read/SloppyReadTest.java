@@ -12,6 +12,7 @@ import io.whorl.core.coordinate.TestPreferenceList;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.coordinate.write.WriteForwarderTest;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Failure.GeneralFailure;
 import io.whorl.core.message.HintMessage;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.ReplicaMessage;
@@ -112,7 +113,7 @@ class SloppyReadTest {
         world.until(three::isDone);
         assertThat(three.failure.kind()).isEqualTo(FailureType.QUORUM_UNAVAILABLE);
         assertThat(three.failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
-        assertThat(three.failure.count()).isEqualTo(2);
+        assertThat(three.failure(GeneralFailure.class).responded()).isEqualTo(2);
     }
 
     @Test
@@ -222,7 +223,7 @@ class SloppyReadTest {
         RecordingCallback<ReadResult> read = read(caller, 2, Quorums.SLOPPY);
         world.until(read::isDone);
         assertThat(read.failure.kind()).isEqualTo(FailureType.QUORUM_UNAVAILABLE);
-        assertThat(read.failure.count()).isEqualTo(1);
+        assertThat(read.failure(GeneralFailure.class).responded()).isEqualTo(1);
         RecordingCallback<ReadResult> one = read(caller, 1, Quorums.SLOPPY);
         world.until(one::isDone);
         assertThat(one.failure.kind())

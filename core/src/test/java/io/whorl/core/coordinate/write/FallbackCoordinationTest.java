@@ -14,6 +14,7 @@ import io.whorl.core.coordinate.TestPreferenceList;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.handoff.HintOptions;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Failure.GeneralFailure;
 import io.whorl.core.message.HintMessage.StoreHint;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.ReplicaMessage;
@@ -128,7 +129,7 @@ class FallbackCoordinationTest {
         RecordingCallback<WriteResult> put = caller.put(bucket, "k", "v");
         assertThat(put.failure.kind()).isEqualTo(FailureType.QUORUM_UNAVAILABLE);
         assertThat(put.failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
-        assertThat(put.failure.count()).isEqualTo(1);
+        assertThat(put.failure(GeneralFailure.class).responded()).isEqualTo(1);
         assertThat(put.failure.detail()).contains("or fallbacks");
         assertThat(caller.node.monitor().hintBudget().targets()).isEmpty();
         RecordingCallback<WriteResult> one = write(caller, QuorumRequestsTest.put("v"), 1, Quorums.SLOPPY, TIMEOUT);
@@ -152,7 +153,7 @@ class FallbackCoordinationTest {
             assertThat(put.failure == null).isEqualTo(bug.isPresent());
             if (bug.isEmpty()) {
                 assertThat(put.failure.kind()).isEqualTo(FailureType.TIMED_OUT);
-                assertThat(put.failure.count()).isEqualTo(1);
+                assertThat(put.failure(GeneralFailure.class).responded()).isEqualTo(1);
             }
             world.heal();
             world.run(3_000);

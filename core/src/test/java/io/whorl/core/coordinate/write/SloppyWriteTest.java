@@ -12,6 +12,7 @@ import io.whorl.core.coordinate.TestPreferenceList;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.handoff.HintOptions;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Failure.GeneralFailure;
 import io.whorl.core.message.HintMessage.StoreHint;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.RejectionReason;
@@ -107,7 +108,7 @@ class SloppyWriteTest {
         RecordingCallback<WriteResult> put = write(replicaNodes.get(0), 2, Quorums.STRICT);
         world.until(put::isDone);
         assertThat(put.failure.kind()).isEqualTo(FailureType.QUORUM_UNAVAILABLE);
-        assertThat(put.failure.count()).isEqualTo(1);
+        assertThat(put.failure(GeneralFailure.class).responded()).isEqualTo(1);
         assertThat(put.failure.detail()).doesNotContain("or fallbacks").contains("sloppy");
         assertThat(hintMessages()).isEmpty();
         assertThat(replicaNodes.get(0).node.meters().get(Counter.FAILED_QUORUM_UNAVAILABLE))
@@ -208,8 +209,8 @@ class SloppyWriteTest {
         world.run(5);
         assertThat(put.failure.kind()).isEqualTo(FailureType.REPLICAS_FAILED);
         assertThat(put.failure.outcome()).isEqualTo(Outcome.UNKNOWN);
-        assertThat(put.failure.count()).isEqualTo(1);
-        assertThat(put.failure.bound()).isEqualTo(3);
+        assertThat(put.failure(GeneralFailure.class).responded()).isEqualTo(1);
+        assertThat(put.failure(GeneralFailure.class).required()).isEqualTo(3);
     }
 
     @Test

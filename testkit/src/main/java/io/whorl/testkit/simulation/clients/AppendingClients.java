@@ -276,8 +276,7 @@ public final class AppendingClients {
         /** Retries after a concurrent update has won. The checks verify that the failed attempt was not applied. */
         private void onKeyChanged(ClientRequest request, ReadResult current, WriteResult result) {
             outcomes.onKeyChanged(
-                    request,
-                    new Failure(FailureType.REPLICAS_FAILED, Outcome.NOT_APPLIED, 0, 0, "the key had changed"));
+                    request, Failure.of(FailureType.REPLICAS_FAILED, Outcome.NOT_APPLIED, "the key had changed"));
             if (kernel.now() >= deadline) {
                 failed.run();
                 return;

@@ -86,7 +86,7 @@ record CheckedCalls(Kernel kernel, History history, OutcomeCheck outcomes, long 
                 if (result instanceof WriteResult write && write.conflict().isPresent()) {
                     outcomes.onKeyChanged(
                             request,
-                            new Failure(FailureType.REPLICAS_FAILED, Outcome.NOT_APPLIED, 0, 0, "the key had changed"));
+                            Failure.of(FailureType.REPLICAS_FAILED, Outcome.NOT_APPLIED, "the key had changed"));
                     return;
                 }
                 outcomes.onSuccess(request, result);

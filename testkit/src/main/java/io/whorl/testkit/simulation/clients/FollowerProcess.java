@@ -7,6 +7,7 @@ import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Failure.GeneralFailure;
 import io.whorl.core.message.FollowMessage.FollowQuery;
 import io.whorl.core.message.FollowMessage.FollowQuery.FollowMode;
 import io.whorl.core.message.FollowMessage.FollowResult;
@@ -27,7 +28,7 @@ final class FollowerProcess implements Lane, FollowPort {
     private static final double STALL_PROBABILITY = 0.003;
     private static final long MAX_STALL_NANOS = 60 * Kernel.SECOND;
     private static final Failure NO_RESPONSE =
-            new Failure(FailureType.TIMED_OUT, Outcome.UNKNOWN, 0, 1, "no member responded in time");
+            new GeneralFailure(FailureType.TIMED_OUT, Outcome.UNKNOWN, 0, 1, "no member responded in time");
 
     private final Kernel kernel;
     private final HostRegistry hosts;

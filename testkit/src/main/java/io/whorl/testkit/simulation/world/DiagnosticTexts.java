@@ -9,6 +9,7 @@ import io.whorl.core.message.Message;
 import io.whorl.core.message.RecoveryMessage.RecoveryRejected;
 import io.whorl.core.message.RegisterMessage.RegisterWriterResponse;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.WireFailure;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
@@ -80,6 +81,7 @@ final class DiagnosticTexts {
     }
 
     private static Failure strip(Failure failure) {
-        return new Failure(failure.kind(), failure.outcome(), failure.count(), failure.bound(), "");
+        WireFailure sent = WireFailure.of(failure);
+        return new WireFailure(sent.kind(), sent.outcome(), sent.count(), sent.bound(), "").toFailure();
     }
 }

@@ -1,0 +1,42 @@
+package io.whorl.core.message;
+
+import io.whorl.api.Outcome;
+import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Failure.GeneralFailure;
+import io.whorl.core.message.Failure.OverloadFailure;
+import io.whorl.core.message.Failure.SizeFailure;
+
+/**
+ * A {@link Failure} as it is sent to a node or a client, for use by codecs. Both protocols have the same two numbers for
+ * every type of failure, and the client protocol depends on the order of the components.
+ *
+ * @param count the number of responses, the nanoseconds until the next attempt, or the rejected size
+ * @param bound the required number of responses, 0, or the maximum size, respectively
+ */
+public record WireFailure(FailureType kind, Outcome outcome, long count, long bound, String detail) {
+
+    /** Returns the wire form of a failure. */
+    public static WireFailure of(Failure failure) {
+        if (failure instanceof OverloadFailure overload) {
+            return of(failure, overload.retryAfterNanos(), 0);
+        } else if (failure instanceof SizeFailure size) {
+            return of(failure, size.bytes(), size.maxBytes());
+        }
+        GeneralFailure general = (GeneralFailure) failure;
+        return of(failure, general.responded(), general.required());
+    }
+
+    private static WireFailure of(Failure failure, long count, long bound) {
+        return new WireFailure(failure.kind(), failure.outcome(), count, bound, failure.detail());
+    }
+
+    /** Returns the failure that these components describe. */
+    public Failure toFailure() {
+        if (kind == FailureType.OVERLOADED) {
+            return new OverloadFailure(outcome, count, detail);
+        } else if (kind == FailureType.VALUE_TOO_LARGE) {
+            return new SizeFailure(outcome, count, bound, detail);
+        }
+        return new GeneralFailure(kind, outcome, count, bound, detail);
+    }
+}
