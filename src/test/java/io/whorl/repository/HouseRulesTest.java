@@ -27,6 +27,10 @@ class HouseRulesTest {
     private static final Pattern FIXED_CONTACT_POINT =
             Pattern.compile("(contactPoints\\(|contact-points|--at\\b|\"at=)[^;\n]*(127\\.0\\.0\\.1|localhost):\\d");
 
+    /** A test that may block without being interruptible needs the annotation, to run on a thread of its own. */
+    private static final Pattern OWN_LIMIT = Pattern.compile(
+            "org\\.awaitility\\.Awaitility|\\)\\s*\\.atMost\\(|@Time" + "out\\((?![^)]*SEPARATE_THREAD)");
+
     private final List<Path> sources = javaSources(repository());
 
     @Test
@@ -72,6 +76,15 @@ class HouseRulesTest {
     void tests_wait_for_conditions_and_never_sleep() {
         assertThat(offenders(text -> SLEEP.matcher(text).find()))
                 .as("files that sleep: wait for a condition with a deadline")
+                .noneMatch(name -> name.contains("src/test/java/"));
+    }
+
+    /** The Spring Boot example has another parent POM, and therefore lacks {@code Waits}. */
+    @Test
+    void tests_set_no_time_limits_of_their_own() {
+        assertThat(offenders(text -> OWN_LIMIT.matcher(text).find()))
+                .as("tests with a limit of their own: wait with Waits, and rely on the default limit of a test")
+                .filteredOn(name -> !name.startsWith("examples/spring-boot/"))
                 .noneMatch(name -> name.contains("src/test/java/"));
     }
 

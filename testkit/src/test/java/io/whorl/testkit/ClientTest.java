@@ -25,6 +25,7 @@ import io.whorl.api.NodeStatus;
 import io.whorl.api.Registers;
 import io.whorl.api.Sets;
 import io.whorl.api.WriteOptions;
+import io.whorl.support.Waits;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -67,7 +68,8 @@ class ClientTest {
         assertThat(carts().getAll(entries.keySet())).isEqualTo(entries);
         assertThat(carts().scan().stream().count()).isEqualTo(300);
         assertThat(carts().update("key-1", old -> old.orElseThrow() + "!")).isEqualTo("value-1!");
-        assertThat(carts().async().get("key-1").get(20, TimeUnit.SECONDS)).contains("value-1!");
+        assertThat(carts().async().get("key-1").get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS))
+                .contains("value-1!");
         KeyReport report = carts().explain("key-1");
         assertThat(report.copies()).hasSize(3);
 

@@ -1,10 +1,10 @@
 package io.whorl.backup;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.within;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.BucketOperations;
 import io.whorl.Whorl;
@@ -20,6 +20,7 @@ import io.whorl.api.Subscription;
 import io.whorl.api.Versioned;
 import io.whorl.api.View;
 import io.whorl.backup.MirrorStatus.MirrorState;
+import io.whorl.support.Waits;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -32,12 +33,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
-@Timeout(300)
 class MirrorTest {
     private static final Duration LONG = Duration.ofMinutes(2);
 
@@ -68,12 +67,12 @@ class MirrorTest {
 
     private static void catchUp(Mirror mirror, BucketOperations target) {
         try (RunningMirror running = mirror.to(target)) {
-            running.awaitCurrent(LONG);
+            running.awaitCurrent(Waits.LIMIT);
         }
     }
 
     private static void awaitState(RunningMirror mirror, MirrorState state) {
-        await().atMost(LONG).until(() -> mirror.status().get("carts").state() == state);
+        await().until(() -> mirror.status().get("carts").state() == state);
     }
 
     /** Leaves a position from which a later mirror has nothing to copy. */
@@ -115,7 +114,7 @@ class MirrorTest {
             visits(source).expireAfter(Duration.ofHours(3)).add("home", 40);
             visits(source).add("gone", 1);
             source.registers("seats", Codec.utf8(), Codec.utf8()).putIfAbsent("12A", "alice");
-            mirror.awaitCurrent(LONG);
+            mirror.awaitCurrent(Waits.LIMIT);
 
             Versioned<String> both = carts(spare).fetch("both");
             assertThat(both.values()).containsExactly("newer", "older");
@@ -136,7 +135,7 @@ class MirrorTest {
             visits(source).delete("home");
             visits(source).add("home", 42);
             visits(source).delete("gone");
-            mirror.awaitCurrent(LONG);
+            mirror.awaitCurrent(Waits.LIMIT);
         }
 
         assertThat(carts(spare).fetch("both").values()).containsExactly("merged");
@@ -163,7 +162,7 @@ class MirrorTest {
                     }
                 });
         try (subscription) {
-            return state.get(LONG.toSeconds(), TimeUnit.SECONDS);
+            return state.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS);
         }
     }
 
@@ -258,12 +257,11 @@ class MirrorTest {
     void a_problem_names_its_cluster(String failing) {
         carts(source).put("alice", "book");
         try (RunningMirror mirror = Mirror.of(source).bucket("carts").to(spare)) {
-            mirror.awaitCurrent(LONG);
+            mirror.awaitCurrent(Waits.LIMIT);
 
             (failing.equals("source") ? source : spare).close();
 
-            String problem = await().atMost(LONG)
-                    .until(() -> mirror.status().get("carts").problem(), Optional::isPresent)
+            String problem = await().until(() -> mirror.status().get("carts").problem(), Optional::isPresent)
                     .orElseThrow();
             assertThat(problem).startsWith("in the " + failing + ", ");
         }
@@ -312,7 +310,7 @@ class MirrorTest {
         carts(source).put("alice", "book");
         try (RunningMirror mirror =
                 Mirror.of(source).bucket("carts").overwrite().to(spare)) {
-            mirror.awaitCurrent(LONG);
+            mirror.awaitCurrent(Waits.LIMIT);
             source.dropBucket("carts");
             carts(source).put("bob", "pen");
             awaitState(mirror, MirrorState.BLOCKED);

@@ -1,7 +1,7 @@
 package io.whorl.backup;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.whorl.BucketOperations;
 import io.whorl.Whorl;
@@ -18,12 +18,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Exports and backups of a cluster that has lost keys. */
 @Tag("slow")
-@Timeout(600)
 class SourceLossTest {
     private static final Duration LONG = Duration.ofMinutes(2);
     private static final Set<String> KEYS =
@@ -51,11 +49,8 @@ class SourceLossTest {
 
     /** Waits until the other members know that the node has keys, so that they report the loss. */
     private static void loseOneNode(TestCluster source) {
-        await().atMost(LONG)
-                .until(() -> !source.node(0)
-                        .planRemove(source.node(2).nodeId())
-                        .losses()
-                        .isEmpty());
+        await().until(() ->
+                !source.node(0).planRemove(source.node(2).nodeId()).losses().isEmpty());
         source.lose(2);
         source.replace(2);
         source.awaitSettled(LONG);
