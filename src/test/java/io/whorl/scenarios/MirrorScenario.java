@@ -136,7 +136,7 @@ public final class MirrorScenario implements Scenario {
         mirrors = new MirrorMachines(world, source, spare, lastCopies);
         mirrors.add();
         if (disaster != Disaster.NONE) {
-            // The spare must have something to lose, and the members must have told each other their key counts.
+            // The spare must have something to lose, and the members must have exchanged their key counts.
             world.await("the first copy is made", () -> mirrors.isCurrentAsOf(0));
             world.sleep(Duration.ofSeconds(2));
         }

@@ -153,7 +153,7 @@ final class HandoffModel {
         DotSet context = random.nextInt(5) == 0
                 ? node.replica.excerpt(bytes(key)).filled().history()
                 : context(key);
-        LocalWriteResult written = node.replica.write(bytes(key), Mutation.put(bytes(value), context, 0), runs);
+        LocalWriteResult written = node.replica.write(bytes(key), Mutation.putOrDelete(bytes(value), context, 0), runs);
         recordWrite(written.dot(), key, value, context);
         syncIfRequired(node.storage);
         Record filled = written.excerpt().filled();
@@ -179,7 +179,7 @@ final class HandoffModel {
         List<NodeId> targets =
                 replicaNodes.stream().map(replicaNode -> replicaNode.id).toList();
         FallbackWrite write = fallback.hints.write(
-                REPLICA, bytes(key), Mutation.put(bytes(value), context, 0), runs, targets, BUCKET);
+                REPLICA, bytes(key), Mutation.putOrDelete(bytes(value), context, 0), runs, targets, BUCKET);
         recordWrite(((FallbackWriteStored) write).dot(), key, value, context);
         syncIfRequired(fallback.storage);
         replicaNodes.forEach(node -> node.owed.add(((FallbackWriteStored) write).dot()));

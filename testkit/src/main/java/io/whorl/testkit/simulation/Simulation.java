@@ -118,7 +118,7 @@ public final class Simulation {
      * pause in between, until the faults have ended. Further calls of this method add further callers.
      *
      * <p>A caller dies with its process, in the middle of the function and without running {@code finally} blocks. It
-     * starts anew when the process has restarted. A {@link WhorlException} that the function throws counts as
+     * starts again when the process has restarted. A {@link WhorlException} that the function throws counts as
      * a failed request. Any other throwable fails the run.
      *
      * <p>The callers take turns, and change only while one of them waits in a blocking call of Whorl. They can therefore

@@ -144,7 +144,8 @@ public final class MirrorGuard {
         if (resumes || MirroredBucket.open(spare, name, existing).isEmpty()) {
             return sourceId;
         }
-        if (bugs().has(PlantedBug.MIRROR_FOLLOWS_NAMESAKE)) {
+        PlantedBugs bugs = bugs();
+        if (bugs.has(PlantedBug.MIRROR_FOLLOWS_NAMESAKE)) {
             return sourceId;
         }
         if (isOutdated && !isOverwriteDue(name, sourceId, spareId)) {

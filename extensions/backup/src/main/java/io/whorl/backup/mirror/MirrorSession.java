@@ -12,6 +12,7 @@ import io.whorl.backup.mirror.ChangeBuffer.ChangeBatch;
 import io.whorl.backup.mirror.MirrorCheckpoint.DueComparison;
 import io.whorl.backup.mirror.SpareComparison.ComparingSession;
 import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.internal.changes.FeedHealth;
 import io.whorl.internal.changes.KeyEventStream;
 import io.whorl.internal.platform.Platform;
@@ -397,7 +398,8 @@ public final class MirrorSession implements AutoCloseable {
         if (hasLostWrites) {
             comparison.addMissed(key -> true);
         }
-        if (guard.bugs().has(PlantedBug.MIRROR_SKIPS_COMPARISON)) {
+        PlantedBugs bugs = guard.bugs();
+        if (bugs.has(PlantedBug.MIRROR_SKIPS_COMPARISON)) {
             return;
         }
         batch.missed().forEach(comparison::addMissed);

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 
 /**
  * Threads that run the same program, each in the process of a node or on a client machine of its own. A caller dies
- * with its process, and starts anew with the next one.
+ * with its process, and starts again with the next one.
  */
 public final class Callers {
     /** The time after which a program that has failed is started again. */

@@ -79,7 +79,7 @@ public final class SimulatedPlatform implements Platform {
                 && Thread.currentThread() instanceof SimulatedThread thread
                 && thread.platform() != this) {
             throw new IllegalStateException("this handle belongs to another simulated process, or to one that has"
-                    + " crashed; obtain handles anew from the argument of each call, and do not keep them in fields");
+                    + " crashed; obtain handles from the argument of each call, and do not keep them in fields");
         }
         return process.nanoTime();
     }

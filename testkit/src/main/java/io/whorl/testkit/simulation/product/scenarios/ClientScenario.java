@@ -43,7 +43,7 @@ public final class ClientScenario implements Scenario {
         HEALTHY
     }
 
-    /** What the caller of a write was told, and how often the write may therefore have been applied. */
+    /** The outcome that the caller of a write saw, and how often the write may therefore have been applied. */
     private enum Report {
         SUCCEEDED(1, 1),
         NOT_APPLIED(0, 0),
@@ -163,7 +163,7 @@ public final class ClientScenario implements Scenario {
             if (applied < report.min || applied > report.max) {
                 world.fail(
                         applied < report.min ? Checker.LOST_WRITE : Checker.FALSE_OUTCOME,
-                        key + " was applied " + applied + " times, but its client was told " + report
+                        key + " was applied " + applied + " times, but its client saw " + report
                                 + (failures.containsKey(key) ? ": " + failures.get(key) : ""));
             }
         });

@@ -288,7 +288,7 @@ final class FollowerWorkload {
         copies.put(caller.index(), new Registration(caller, copy));
     }
 
-    /** Fails the run if a state has a value that nobody wrote to its key. */
+    /** Fails the run if a state has a value that no caller wrote to its key. */
     void checkWritten(String follower, String key, List<String> state) {
         if (!state.stream().allMatch(value -> writes.isWrittenTo(key, value))) {
             world.fail(Checker.INVENTED_VALUE, follower + " has " + state + " for key " + key);

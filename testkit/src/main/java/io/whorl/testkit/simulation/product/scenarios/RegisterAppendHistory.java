@@ -19,7 +19,7 @@ final class RegisterAppendHistory {
     private final String key;
     private final ViolationLog violations;
 
-    /** The elements that a caller has tried to append, unless it was told that it has failed. */
+    /** The elements that a caller has tried to append, unless the call reported a failure. */
     private final Set<String> possible = new HashSet<>();
 
     private final NavigableMap<Integer, Long> versionByLength = new TreeMap<>();

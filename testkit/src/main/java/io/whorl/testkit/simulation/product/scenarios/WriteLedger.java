@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * Records what callers were told about their writes to one collection, and judges what they read from it. Every write
+ * Records the outcomes of the writes to one collection, and judges what they read from it. Every write
  * adds items that have numbers of their own: keys of a bucket, elements of a set, or addends of a counter.
  *
  * <p>A write is recorded before it is sent, and its outcome is unknown until its call ends. The call of a caller that
