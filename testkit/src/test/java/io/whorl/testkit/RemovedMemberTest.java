@@ -1,36 +1,34 @@
 package io.whorl.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.whorl.api.StartFailedException;
-import java.time.Duration;
-import org.junit.jupiter.api.Tag;
+import io.whorl.internal.node.EmbeddedNode;
+import io.whorl.testkit.simulation.product.SimulatedCluster;
+import io.whorl.testkit.simulation.product.VirtualTime;
+import io.whorl.testkit.simulation.world.Kernel;
+import io.whorl.testkit.simulation.world.SimulatedHost;
 import org.junit.jupiter.api.Test;
 
-@Tag("slow")
+/** Tests the start of a member that was removed while it was down. */
 class RemovedMemberTest {
-    /** A start waits only a second for the voters, so a stall of the machine can spoil an attempt. */
-    private static final int MAX_ATTEMPTS = 5;
+    private static final long DELAY_NANOS = 300 * Kernel.MILLI;
 
     @Test
     void a_member_that_was_removed_while_down_does_not_become_ready() {
-        Throwable failure = null;
-        for (int attempt = 0; attempt < MAX_ATTEMPTS && !(failure instanceof StartFailedException); attempt++) {
-            failure = failureOfRestartAfterRemoval();
-        }
-
-        assertThat(failure).isInstanceOf(StartFailedException.class).hasMessageContaining("is not a member");
-    }
-
-    private static Throwable failureOfRestartAfterRemoval() {
-        try (TestCluster cluster = TestCluster.start(3)) {
+        VirtualTime.run(world -> {
+            SimulatedCluster cluster = world.startCluster();
+            SimulatedHost host = cluster.hosts().get(2);
             cluster.stop(2);
-            cluster.remove(2);
+            cluster.node(0).remove(host.id().toString());
+            host.permitLeaving();
             // The news of the removal then arrives well after the handshakes.
-            cluster.slow(0, 2, Duration.ofMillis(50));
-            cluster.slow(1, 2, Duration.ofMillis(50));
-            return catchThrowable(() -> cluster.restart(2));
-        }
+            cluster.hosts().forEach(peer -> cluster.network().clog(peer, host, world.now() + DELAY_NANOS));
+
+            host.startIfDown();
+            EmbeddedNode restarted = cluster.node(2);
+            world.await("the node has learned of its removal", () -> !host.isInService());
+
+            assertThat(restarted.ready().toCompletableFuture()).isNotCompleted();
+        });
     }
 }

@@ -72,7 +72,7 @@ public abstract class TransportContract {
     }
 
     /** Returns an address that stays this test's after its node has closed, since the peers keep dialing it. */
-    private Address reservedAddress() {
+    protected final Address reservedAddress() {
         Address any = anyAddress();
         if (!any.host().equals("127.0.0.1")) {
             return any;

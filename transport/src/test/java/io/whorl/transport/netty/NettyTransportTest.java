@@ -395,19 +395,22 @@ class NettyTransportTest extends TransportContract {
     @Test
     void opening_and_closing_fifty_pairs_leaks_no_file_descriptor() {
         UnixOperatingSystemMXBean system = (UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
-        openAndClosePair(1);
+        // Each reservation holds a descriptor, so all rounds use the same two.
+        Address first = reservedAddress();
+        Address second = reservedAddress();
+        openAndClosePair(first, second, 1);
         long before = system.getOpenFileDescriptorCount();
         for (int i = 0; i < 50; i++) {
-            openAndClosePair(i);
+            openAndClosePair(first, second, i);
         }
         // Some slack for what the JVM itself opens meanwhile; a leak would leave 50 or more.
         await().untilAsserted(
                         () -> assertThat(system.getOpenFileDescriptorCount()).isLessThanOrEqualTo(before + 5));
     }
 
-    private void openAndClosePair(int round) {
-        RecordingNode a = node(1, 1_000 + round);
-        RecordingNode b = node(2, 2_000 + round).addPeer(a);
+    private void openAndClosePair(Address first, Address second, int round) {
+        RecordingNode a = node(first, "cluster", 1, 1_000 + round, options());
+        RecordingNode b = node(second, "cluster", 2, 2_000 + round, options()).addPeer(a);
         b.sendWhenUp(a, text(round));
         a.awaitMessages(1);
         b.close();
