@@ -5,11 +5,14 @@ import io.whorl.benchmarks.sidebyside.engine.EngineCounters;
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.ring.Address;
+import io.whorl.core.runtime.NodeListener;
+import io.whorl.core.spi.RandomSource;
 import io.whorl.internal.HostOptions;
 import io.whorl.internal.NodeMemory;
 import io.whorl.internal.host.NodeEnvironment;
 import io.whorl.internal.host.NodeResources;
 import io.whorl.internal.node.EmbeddedNode;
+import io.whorl.internal.platform.Platform;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,6 +64,21 @@ final class CountingEnvironment implements NodeEnvironment {
                 resources.lanes(),
                 resources.transport().map(transport -> new CountingTransport(transport, messages)),
                 new CountingStorageEngine(resources.storage(), storageEntries));
+    }
+
+    @Override
+    public Platform platform() {
+        return production.platform();
+    }
+
+    @Override
+    public RandomSource random() {
+        return production.random();
+    }
+
+    @Override
+    public NodeListener listener(NodeListener own) {
+        return production.listener(own);
     }
 
     @Override
