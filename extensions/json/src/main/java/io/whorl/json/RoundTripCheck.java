@@ -10,7 +10,7 @@ import java.util.Optional;
  * type does not tell: a list of an abstract type is readable while it is empty.
  *
  * <p>The check compares the JSON of the value with the JSON of what was read. It thus also accepts whatever the
- * application has told Jackson to ignore. It trusts {@code equals}, which a class may lack or base on an id, only for
+ * application has configured Jackson to ignore. It trusts {@code equals}, which a class may lack or base on an id, only for
  * {@link ValueTypes}.
  */
 record RoundTripCheck<T>(JsonMapping<T> mapping, JsonContent content, boolean hasCompleteEquals) {
