@@ -369,6 +369,9 @@
               <junit.jupiter.execution.timeout.default>${whorl.test.limit}</junit.jupiter.execution.timeout.default>
               <junit.jupiter.execution.timeout.mode>disabled_on_debug</junit.jupiter.execution.timeout.mode>
               <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
+              <!-- A stall of the machine must not fail the requests of a TestCluster or a Spring context. -->
+              <whorl.testkit.requestTimeoutSeconds>60</whorl.testkit.requestTimeoutSeconds>
+              <whorl.request-timeout>60s</whorl.request-timeout>
               <!-- The developer's own files and connection settings must not reach a test. -->
               <user.home>${project.build.directory}</user.home>
             </systemPropertyVariables>
