@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Reads the repository's files. The tests run in {@code src/test}, two directories below the root. */
-final class Repository {
+public final class Repository {
     static final Path ROOT = Path.of("").toAbsolutePath().getParent().getParent();
 
     private Repository() {}
@@ -42,7 +42,7 @@ final class Repository {
                 .toList();
     }
 
-    static List<Path> javaSources() {
+    public static List<Path> javaSources() {
         return files(ROOT, 99, ".java").toList();
     }
 
