@@ -232,7 +232,7 @@ class LogoutTest {
     @Test
     void a_logout_outlives_what_the_other_side_of_a_network_partition_has_written() {
         try (TestCluster five = TestCluster.start(5)) {
-            WhorlSessionRepository small = TestSessions.on(five.node(0));
+            WhorlSessionRepository small = TestSessions.withReplicaOn(Set.of(0, 1), five, 0);
             WhorlSessionRepository large = TestSessions.on(five.node(4));
             String id = login(small, "ann", MONTH);
             five.awaitConvergence();

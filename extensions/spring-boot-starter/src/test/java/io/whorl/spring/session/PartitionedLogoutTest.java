@@ -6,19 +6,18 @@ import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.springframework.session.FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME;
 
-import io.whorl.api.Holder;
 import io.whorl.testkit.TestCluster;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests logouts on one side of a network partition while the other side changes the session's id. */
 class PartitionedLogoutTest {
+    private static final Set<Integer> SMALL_SIDE = Set.of(3, 4);
+
     private enum LogoutStyle {
         INVALIDATE,
         REMOVE_USER,
@@ -48,8 +47,8 @@ class PartitionedLogoutTest {
     @Test
     void the_logout_holds_under_the_new_id_after_the_partition_heals() {
         try (TestCluster cluster = TestCluster.start(5)) {
-            WhorlSessionRepository large = repository(cluster, 0);
-            WhorlSessionRepository small = repository(cluster, 4);
+            WhorlSessionRepository large = TestSessions.withReplicaOn(SMALL_SIDE, cluster, 0);
+            WhorlSessionRepository small = TestSessions.withReplicaOn(SMALL_SIDE, cluster, 4);
             Map<LogoutScenario, String> ids = new LinkedHashMap<>();
             scenarios()
                     .forEach(scenario ->
@@ -57,7 +56,7 @@ class PartitionedLogoutTest {
             String bystander = login(large, "bob", TIMEOUT);
             cluster.awaitConvergence();
 
-            cluster.split(Set.of(0, 1, 2), Set.of(3, 4));
+            cluster.split(Set.of(0, 1, 2), SMALL_SIDE);
             await().ignoreExceptions().until(() -> small.findById(bystander) != null);
             ids.replaceAll((scenario, id) -> {
                 logout(scenario.logoutOnLargeSide() ? large : small, id, scenario.style());
@@ -77,22 +76,6 @@ class PartitionedLogoutTest {
             assertThat(small.findByPrincipalName("ann")).isEmpty();
             assertThat(large.findByPrincipalName("bob")).containsOnlyKeys(bystanderNewId);
         }
-    }
-
-    /** Returns a repository whose ids have a replica on each side, so that both sides can read every session. */
-    private static WhorlSessionRepository repository(TestCluster cluster, int node) {
-        Set<String> smallSide = Set.of(cluster.node(3).nodeId(), cluster.node(4).nodeId());
-        var bucket = TestSessions.raw(cluster.node(node));
-        return new WhorlSessionRepository(
-                cluster.node(node),
-                "sessions",
-                TIMEOUT,
-                TestSessions.STRING_CODEC,
-                () -> Stream.generate(() -> UUID.randomUUID().toString())
-                        .filter(id ->
-                                bucket.holders(id).stream().map(Holder::nodeId).anyMatch(smallSide::contains))
-                        .findFirst()
-                        .orElseThrow());
     }
 
     private static void logout(WhorlSessionRepository sessions, String id, LogoutStyle style) {
