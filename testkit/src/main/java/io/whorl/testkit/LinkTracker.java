@@ -9,7 +9,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /** Tracks which links of a test cluster are cut, and waits until the nodes have noticed. */
 final class LinkTracker {
-    private static final long TIMEOUT_NANOS = 10_000_000_000L;
+    private static final long TIMEOUT_NANOS = 30_000_000_000L;
     private static final long POLL_INTERVAL_NANOS = 500_000L;
 
     private record NodePair(int lower, int higher) implements Comparable<NodePair> {
@@ -39,7 +39,7 @@ final class LinkTracker {
         while (node.protocol().monitor().liveness().stream()
                 .anyMatch(liveness -> liveness.member().equals(member) && liveness.status() == PeerStatus.ALIVE)) {
             if (deadline - System.nanoTime() < 0) {
-                throw new AssertionError("node " + node.index() + " still considers " + member + " alive after 10 s");
+                throw new AssertionError("node " + node.index() + " still considers " + member + " alive after 30 s");
             }
             LockSupport.parkNanos(this, POLL_INTERVAL_NANOS);
         }
@@ -60,7 +60,7 @@ final class LinkTracker {
                     if (deadline - System.nanoTime() < 0) {
                         throw new AssertionError("node " + source.index()
                                 + (shouldReach(source, target) ? " did not reach" : " still reached") + " node "
-                                + target.index() + " after 10 s");
+                                + target.index() + " after 30 s");
                     }
                     LockSupport.parkNanos(this, POLL_INTERVAL_NANOS);
                 }

@@ -19,16 +19,18 @@ final class TcpEnvironment implements TestClusterEnvironment {
 
     private final TemporaryDirectories directories;
     private final TimeSkips skips;
+    private final LoopbackPorts ports;
     private Optional<Address> contactPoint = Optional.empty();
 
-    TcpEnvironment(boolean onDisk, TimeSkips skips) {
+    TcpEnvironment(boolean onDisk, TimeSkips skips, LoopbackPorts ports) {
         this.skips = skips;
+        this.ports = ports;
         directories = new TemporaryDirectories(onDisk);
     }
 
     @Override
     public Address address(int index) {
-        return new Address("127.0.0.1", 0);
+        return ports.address(index);
     }
 
     @Override

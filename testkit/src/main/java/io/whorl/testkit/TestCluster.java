@@ -48,6 +48,7 @@ public class TestCluster implements AutoCloseable {
     private final TestClusterConfig config;
     private final List<TestClusterNode> nodes = new ArrayList<>();
     private final LinkTracker links = new LinkTracker();
+    private final LoopbackPorts ports = new LoopbackPorts();
     private TestClusterEnvironment environment;
     private final List<ConnectedClient> clients = new CopyOnWriteArrayList<>();
     private ConnectedClient client;
@@ -413,13 +414,19 @@ public class TestCluster implements AutoCloseable {
 
     /** Removes all faults, erases all data, and starts the cluster again at its initial size. */
     public void reset() {
-        close();
+        closeNodes();
         open();
     }
 
     /** Closes every node and deletes its data. Repeated calls have no effect. */
     @Override
     public void close() {
+        closeNodes();
+        ports.close();
+    }
+
+    /** Closes every node and deletes its data, but keeps the ports, at which a restored snapshot expects its nodes. */
+    private void closeNodes() {
         closeClient();
         clients.clear();
         nodes.forEach(TestClusterNode::destroy);
@@ -440,7 +447,7 @@ public class TestCluster implements AutoCloseable {
 
     /** Starts every node and waits until all are ready. On failure, closes the nodes that were already started. */
     void open() {
-        environment = config.createEnvironment(new TimeSkips());
+        environment = config.createEnvironment(new TimeSkips(), ports);
         try {
             for (int i = 0; i < config.size(); i++) {
                 TestClusterNode node = new TestClusterNode(
@@ -472,8 +479,8 @@ public class TestCluster implements AutoCloseable {
 
     /** Closes every node, restores the snapshot, and starts the nodes that were running when it was taken. */
     void restore(TestClusterSnapshot snapshot) {
-        close();
-        environment = config.createEnvironment(snapshot.skips().copy());
+        closeNodes();
+        environment = config.createEnvironment(snapshot.skips().copy(), ports);
         try {
             for (TestClusterSnapshot.TestNodeSnapshot nodeSnapshot : snapshot.nodes()) {
                 TestClusterNode node = TestClusterNode.of(nodes.size(), config, nodeSnapshot, environment);

@@ -13,12 +13,14 @@ public final class TestClusterBuilder {
 
     private static final int MAX_NODES = 100;
 
+    private static final String TIMEOUT_PROPERTY = "whorl.testkit.requestTimeoutSeconds";
+
     private final int size;
     private boolean rocksDb;
     private boolean tcp;
     private int partitions = 32;
     private int lanes = 1;
-    private Duration requestTimeout = Duration.ofSeconds(5);
+    private Duration requestTimeout = defaultRequestTimeout();
     private int maxValueSize = 1 << 20;
     private List<String> zones = List.of();
     private List<Integer> weights = List.of();
@@ -29,6 +31,16 @@ public final class TestClusterBuilder {
             throw new IllegalArgumentException("size must be 1 to " + MAX_NODES + " nodes, but was " + size);
         }
         this.size = size;
+    }
+
+    private static Duration defaultRequestTimeout() {
+        String text = System.getProperty(TIMEOUT_PROPERTY, "5");
+        int seconds = text.matches("[0-9]{1,4}") ? Integer.parseInt(text) : 0;
+        if (seconds < 1 || seconds > 3_600) {
+            throw new IllegalArgumentException(
+                    "the system property " + TIMEOUT_PROPERTY + " must be 1 to 3600, but was '" + text + "'");
+        }
+        return Duration.ofSeconds(seconds);
     }
 
     /**
@@ -68,7 +80,11 @@ public final class TestClusterBuilder {
         return this;
     }
 
-    /** Sets the timeout of requests whose handle has no timeout of its own, at most 1 h. The default is 5 s. */
+    /**
+     * Sets the timeout of requests whose handle has no timeout of its own, at most 1 h. The default is 5 s. A build on a
+     * machine that may stall for longer can change the default with the system property
+     * {@code whorl.testkit.requestTimeoutSeconds}.
+     */
     public TestClusterBuilder requestTimeout(Duration timeout) {
         if (timeout.isNegative() || timeout.isZero() || timeout.compareTo(Duration.ofHours(1)) > 0) {
             throw new IllegalArgumentException(

@@ -33,8 +33,8 @@ record TestClusterConfig(
     private static final String CLUSTER_NAME = "test";
     private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
-    TestClusterEnvironment createEnvironment(TimeSkips skips) {
-        return tcp ? new TcpEnvironment(rocksDb, skips) : new InProcessEnvironment(rocksDb, skips);
+    TestClusterEnvironment createEnvironment(TimeSkips skips, LoopbackPorts ports) {
+        return tcp ? new TcpEnvironment(rocksDb, skips, ports) : new InProcessEnvironment(rocksDb, skips);
     }
 
     /** Returns the default membership options of the node with this index: zone, weight and automatic removal. */

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.core.ring.Address;
 import io.whorl.core.state.ClusterState;
 import io.whorl.internal.NodeMemory;
-import java.time.Duration;
+import io.whorl.support.Waits;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -45,13 +45,13 @@ class ConcurrentBootstrapTest {
                 false,
                 8,
                 1,
-                Duration.ofSeconds(5),
+                Waits.LIMIT,
                 1 << 20,
                 List.of(),
                 List.of(),
                 Optional.empty(),
                 new NodeMemory(NODES * (64L << 20), NODES));
-        TestClusterEnvironment environment = config.createEnvironment(new TimeSkips());
+        TestClusterEnvironment environment = config.createEnvironment(new TimeSkips(), new LoopbackPorts());
         List<TestClusterNode> nodes = new ArrayList<>();
         try {
             List<Address> contactPoints =

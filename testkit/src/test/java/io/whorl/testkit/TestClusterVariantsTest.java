@@ -2,22 +2,32 @@ package io.whorl.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
+import io.whorl.core.ring.Address;
 import java.io.File;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Properties;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TestClusterVariantsTest {
     @RegisterExtension
@@ -78,7 +88,8 @@ class TestClusterVariantsTest {
     void links_over_tcp_cannot_be_cut() {
         try (TestCluster cluster = TestCluster.builder(2).overTcp().start()) {
             assertThatExceptionOfType(UnsupportedOperationException.class)
-                    .isThrownBy(() -> cluster.split(Set.of(0), Set.of(1)));
+                    .isThrownBy(() -> cluster.split(Set.of(0), Set.of(1)))
+                    .withMessageContaining("build it without overTcp()");
         }
     }
 
@@ -107,6 +118,40 @@ class TestClusterVariantsTest {
                     (AutoCloseable) type.getMethod("start", int.class).invoke(null, 1)) {
                 assertThat(type.getMethod("size").invoke(cluster)).isEqualTo(1);
             }
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void the_port_of_a_node_that_is_down_stays_reserved() throws IOException {
+        try (TestCluster cluster =
+                TestCluster.builder(1).overTcp().partitions(1).start()) {
+            String address = cluster.node(0).address();
+            int port = Address.parse(address).port();
+            cluster.crash(0);
+
+            try (Socket other = new Socket()) {
+                assertThatExceptionOfType(BindException.class)
+                        .isThrownBy(() -> other.bind(new InetSocketAddress("127.0.0.1", port)))
+                        .withMessageContaining("in use");
+            }
+
+            cluster.reset();
+            assertThat(cluster.node(0).address()).isEqualTo(address);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0", "3601", "60s"})
+    void rejects_an_invalid_default_of_the_request_timeout(String seconds) {
+        Properties before = (Properties) System.getProperties().clone();
+        System.setProperty("whorl.testkit.requestTimeoutSeconds", seconds);
+        try {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> TestCluster.builder(1))
+                    .withMessageEndingWith("requestTimeoutSeconds must be 1 to 3600, but was '" + seconds + "'");
+        } finally {
+            System.setProperties(before);
         }
     }
 }
