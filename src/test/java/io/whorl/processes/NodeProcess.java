@@ -54,7 +54,7 @@ public final class NodeProcess {
         }
         try (Whorl node = builder.start()) {
             createBucket(node);
-            LockOwner owner = new LockOwner(node);
+
             Runnable days =
                     () -> Conversation.send("days " + node.metrics().gauges().get("certificate_days_left"));
             Map<String, Runnable> commands = Map.of(
@@ -63,10 +63,6 @@ public final class NodeProcess {
                     "connections",
                     () -> Conversation.send(
                             "connected " + node.members().stream().allMatch(ClusterMember::reachable)),
-                    "acquire",
-                    owner::acquire,
-                    "use",
-                    owner::use,
                     "certificate",
                     days);
             new Conversation(List.of(node), commands).run();

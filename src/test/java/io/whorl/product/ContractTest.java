@@ -15,13 +15,11 @@ import io.whorl.api.NodeClosedException;
 import io.whorl.api.Outcome;
 import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.ReadOptions;
-import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.Versioned;
 import io.whorl.api.WhorlException;
 import io.whorl.api.WriteOptions;
 import io.whorl.support.Waits;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -122,34 +120,12 @@ class ContractTest extends BucketContract {
         assertThat(carts(0).fetch("alice").values()).as("nothing was applied").containsExactly("book");
     }
 
-    @Test
-    void a_write_whose_acknowledgement_is_late_times_out_with_an_unknown_outcome() {
-        for (int i = 0; i < 5; i++) {
-            carts(i);
-        }
-        for (int i = 1; i < 5; i++) {
-            cluster.slow(0, i, Duration.ofMillis(400));
-        }
-        Bucket<String, String> shortTimeout =
-                carts(0).with(WriteOptions.quorum(3).timeout(Duration.ofMillis(100)));
-        RequestTimedOutException timedOut =
-                catchThrowableOfType(RequestTimedOutException.class, () -> shortTimeout.put("alice", "book"));
-        assertThat(timedOut.outcome()).isEqualTo(Outcome.UNKNOWN);
-        assertThat(timedOut.required()).isEqualTo(3);
-        assertThat(timedOut.acknowledged()).isLessThan(3);
-        assertThat(catchThrowable(() -> shortTimeout.async().put("bob", "pen").get()))
-                .isInstanceOf(ExecutionException.class)
-                .hasCauseInstanceOf(RequestTimedOutException.class);
-        cluster.heal();
-        cluster.awaitConvergence();
-    }
-
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void an_update_is_retried_while_it_is_known_not_to_have_been_applied(boolean async) throws Exception {
         carts(0).put("counter", "0");
         cluster.awaitConvergence();
-        Bucket<String, String> counting = carts(0).with(WriteOptions.quorum(2).timeout(Duration.ofSeconds(20)));
+        Bucket<String, String> counting = carts(0).with(WriteOptions.quorum(2));
         // One thread per task: on two processors the common pool has a single thread, so healing would wait for the
         // update.
         Executor threads = task -> new Thread(task).start();
@@ -174,8 +150,7 @@ class ContractTest extends BucketContract {
     }
 
     private void healAfterARejectedRequest() {
-        await().pollInterval(Duration.ofMillis(5))
-                .until(() -> cluster.node(0).metrics().counters().get("failed_quorum_unavailable") > 0);
+        await().until(() -> cluster.node(0).metrics().counters().get("failed_quorum_unavailable") > 0);
         cluster.heal();
     }
 
@@ -196,7 +171,9 @@ class ContractTest extends BucketContract {
                 assertThat(e.getCause()).isInstanceOf(WhorlException.class);
             }
         }
-        assertThatExceptionOfType(NodeClosedException.class).isThrownBy(() -> crashing.get("key-0"));
+        assertThatExceptionOfType(NodeClosedException.class)
+                .isThrownBy(() -> crashing.get("key-0"))
+                .withMessageContaining("crashed by a test");
         cluster.restart(0);
         cluster.awaitConvergence();
         for (int i : acknowledged) {

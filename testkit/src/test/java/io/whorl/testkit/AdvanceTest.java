@@ -84,7 +84,8 @@ class AdvanceTest {
         cluster.crash(0);
         cluster.advance(LEASE.dividedBy(2));
         assertThatThrownBy(() -> cluster.node(1).locks("locks").acquire("job", LEASE, Duration.ZERO))
-                .isInstanceOf(LockHeldException.class);
+                .isInstanceOf(LockHeldException.class)
+                .hasMessageContaining("is held by another owner");
         cluster.advance(LEASE);
         try (Lock next = cluster.node(1).locks("locks").acquire("job", LEASE, Duration.ZERO)) {
             assertThat(next.token()).isGreaterThan(token);
@@ -100,7 +101,8 @@ class AdvanceTest {
             assertThat(ofClient.isHeld()).isTrue();
             for (String key : new String[] {"a", "b"}) {
                 assertThatThrownBy(() -> cluster.node(1).locks("locks").acquire(key, LEASE, Duration.ZERO))
-                        .isInstanceOf(LockHeldException.class);
+                        .isInstanceOf(LockHeldException.class)
+                        .hasMessageContaining("is held by another owner");
             }
         }
     }
@@ -116,7 +118,9 @@ class AdvanceTest {
         cluster.advance(LEASE);
         assertThat(lock.isHeld()).isFalse();
         assertThat(lock.lost()).succeedsWithin(Waits.LIMIT);
-        cluster.node(1).locks("locks").acquire("job", LEASE, Duration.ZERO).close();
+        try (Lock next = cluster.node(1).locks("locks").acquire("job", LEASE, Duration.ZERO)) {
+            assertThat(next.token()).isGreaterThan(lock.token());
+        }
     }
 
     @Test

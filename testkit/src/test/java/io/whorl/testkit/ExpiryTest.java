@@ -1,6 +1,5 @@
 package io.whorl.testkit;
 
-import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -10,14 +9,12 @@ import io.whorl.api.CausalContext;
 import io.whorl.api.Codec;
 import io.whorl.api.WriteOptions;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
 /** Tests expiry through the public API. */
 class ExpiryTest {
-    private static final Duration SHORT_TTL = Duration.ofMillis(300);
+    private static final Duration SHORT_TTL = Duration.ofMinutes(10);
     private static final Duration LONG_TTL = Duration.ofHours(1);
 
     /** Each node estimates the cluster's time from samples, so the nodes see a value expire at different moments. */
@@ -41,12 +38,12 @@ class ExpiryTest {
     @Test
     void a_value_is_absent_after_it_expires() {
         sessions.with(expiringAfter(SHORT_TTL)).put("a", "v");
-        Optional<Instant> expiry = sessionsOnOtherNode.fetch("a").expiry();
-        if (expiry.isPresent()) {
-            assertThat(expiry.get()).isBefore(Instant.now().plus(LONG_TTL));
-        }
-        await().until(() -> sessionsOnOtherNode.get("a").isEmpty());
-        CLUSTER.advance(MAX_CLOCK_SKEW);
+        assertThat(sessionsOnOtherNode.fetch("a").expiry().orElseThrow())
+                .isBefore(CLUSTER.node(1).clusterTime().plus(LONG_TTL));
+
+        CLUSTER.advance(SHORT_TTL.plus(MAX_CLOCK_SKEW));
+
+        assertThat(sessionsOnOtherNode.get("a")).isEmpty();
         assertThat(sessions.get("a")).isEmpty();
         assertThat(sessions.fetch("a").isAbsent()).isTrue();
     }
@@ -59,8 +56,7 @@ class ExpiryTest {
         assertThat(sessions.get("b")).contains("v");
         assertThat(sessions.fetch("b").expiry()).isPresent();
         assertThat(sessionsOnOtherNode.async().touch("b", SHORT_TTL).join()).isTrue();
-        await().until(() -> sessions.get("b").isEmpty());
-        CLUSTER.advance(MAX_CLOCK_SKEW);
+        CLUSTER.advance(SHORT_TTL.plus(MAX_CLOCK_SKEW));
         assertThat(sessions.touch("b", LONG_TTL)).isFalse();
         assertThat(sessions.async().touch("b", LONG_TTL).join()).isFalse();
         assertThat(sessions.get("b")).isEmpty();

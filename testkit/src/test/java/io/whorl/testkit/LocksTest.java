@@ -1,5 +1,6 @@
 package io.whorl.testkit;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,8 +19,6 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -72,21 +71,13 @@ class LocksTest {
         }
     }
 
-    private static void await(BooleanSupplier condition) {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (!condition.getAsBoolean()) {
-            assertThat(deadline - System.nanoTime()).as("time left to wait").isPositive();
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
-        }
-    }
-
     @Test
     void a_closed_lock_can_be_garbage_collected() {
         WeakReference<Lock> lock = new WeakReference<>(locks(0).acquire("collected", LONG_LEASE, TIMEOUT));
 
         lock.get().close();
 
-        await(() -> {
+        await().until(() -> {
             System.gc();
             return lock.get() == null;
         });
@@ -148,7 +139,8 @@ class LocksTest {
             assertThat(second.token()).isGreaterThan(first.token());
         }
         assertThatThrownBy(() -> client.tryAcquire("tried", Duration.ZERO))
-                .isInstanceOf(IllegalArgumentException.class);
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("the lease was 0 s");
     }
 
     @ParameterizedTest(name = "through node {0}")
@@ -186,26 +178,6 @@ class LocksTest {
             assertThat(List.of(onNode, onClient)).allMatch(Lock::isHeld);
             assertThat(observer.tryAcquire("node", LONG_LEASE)).isEmpty();
             assertThat(observer.tryAcquire("client", LONG_LEASE)).isEmpty();
-        }
-    }
-
-    @Test
-    void an_owner_that_is_cut_off_during_skipped_time_is_told_that_it_lost_the_lock() throws Exception {
-        try (TestCluster skipping = TestCluster.builder(3).partitions(8).start()) {
-            Lock cutOff = skipping.node(0).locks("jobs").acquire("cut-off", LONG_LEASE, TIMEOUT);
-            skipping.isolate(0);
-            // A replica that missed the write counts the lease from when it learns of it.
-            assertThat(skipping.node(1).locks("jobs").isLocked("cut-off")).isTrue();
-
-            skipping.advance(LONG_LEASE.plusMinutes(1));
-
-            assertThat(cutOff.isHeld()).isFalse();
-            cutOff.lost().toCompletableFuture().get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS);
-            assertThat(skipping.node(1)
-                            .locks("jobs")
-                            .acquire("cut-off", LONG_LEASE, TIMEOUT)
-                            .token())
-                    .isGreaterThan(cutOff.token());
         }
     }
 

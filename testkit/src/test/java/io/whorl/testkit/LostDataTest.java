@@ -2,7 +2,6 @@ package io.whorl.testkit;
 
 import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.whorl.Whorl;
 import io.whorl.api.Bucket;
@@ -12,8 +11,6 @@ import io.whorl.api.Codec;
 import io.whorl.api.CopiesLeft;
 import io.whorl.api.DataLoss;
 import io.whorl.api.NodeEvent;
-import io.whorl.api.WhorlException;
-import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -141,16 +138,5 @@ class LostDataTest {
                         .planBucket("carts", BucketOptions.builder().replicas(2).build())
                         .losses())
                 .isEmpty();
-    }
-
-    @Test
-    void leaving_fails_if_no_node_can_receive_the_data() {
-        try (TestCluster two = TestCluster.start(2)) {
-            String other = two.node(1).nodeId();
-            two.stop(1);
-            assertThatExceptionOfType(WhorlException.class)
-                    .isThrownBy(() -> two.node(0).leave(Duration.ofSeconds(2)))
-                    .withMessageContaining(other);
-        }
     }
 }

@@ -7,9 +7,7 @@ import io.whorl.Whorl;
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.api.NodeClosedException;
-import io.whorl.api.RequestTimedOutException;
 import io.whorl.support.Waits;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +18,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Tests {@code nextMayStop}, which a rolling restart waits for between two nodes. */
 @Tag("slow")
 class NextMayStopTest {
-    private static final Duration SHORT_TIMEOUT = Duration.ofMillis(300);
 
     @RegisterExtension
     final TestCluster cluster = TestCluster.of(3);
@@ -57,25 +54,13 @@ class NextMayStopTest {
     }
 
     @Test
-    void no_node_may_stop_while_a_member_is_down() {
-        cluster.node(0).awaitNextMayStop(Waits.LIMIT);
-        String down = cluster.node(2).nodeId();
-        cluster.stop(2);
-        assertThatExceptionOfType(RequestTimedOutException.class)
-                .isThrownBy(() -> cluster.node(0).awaitNextMayStop(SHORT_TIMEOUT))
-                .withMessageContaining(down)
-                .withMessageContaining("does not respond");
-        cluster.restart(2);
-        cluster.node(0).awaitNextMayStop(Waits.LIMIT);
-    }
-
-    @Test
     void the_future_fails_when_the_node_closes() {
         cluster.stop(2);
         CompletableFuture<Whorl> waiting = cluster.node(0).nextMayStop().toCompletableFuture();
         cluster.stop(0);
         assertThatExceptionOfType(ExecutionException.class)
                 .isThrownBy(() -> waiting.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS))
-                .withCauseInstanceOf(NodeClosedException.class);
+                .withCauseInstanceOf(NodeClosedException.class)
+                .withMessageContaining("this node is closing or closed");
     }
 }

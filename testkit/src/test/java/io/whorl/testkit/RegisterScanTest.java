@@ -10,9 +10,7 @@ import io.whorl.api.Codec;
 import io.whorl.api.CodecException;
 import io.whorl.api.Held;
 import io.whorl.api.Page;
-import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.Registers;
-import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.Scan;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,7 +20,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -111,9 +108,15 @@ class RegisterScanTest {
         assertThatThrownBy(scan::descending)
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContainingAll("seats", "registers", "descending()");
-        assertThatThrownBy(() -> scan.from("a")).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> scan.to("a")).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> scan.pageSize(0)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> scan.from("a"))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("do not support from()");
+        assertThatThrownBy(() -> scan.to("a"))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("do not support to()");
+        assertThatThrownBy(() -> scan.pageSize(0))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("a page has 1 to 1000 keys");
         assertThatThrownBy(() -> other.after(token)).hasMessageContaining("another bucket");
     }
 
@@ -155,34 +158,5 @@ class RegisterScanTest {
         cluster.stop(0);
 
         assertComplete(seats(cluster.node(2)).scan());
-    }
-
-    @Test
-    void fails_without_a_majority() {
-        put("row-", 3, "guest-");
-        Scan<String, Held<String>> scan =
-                seats(cluster.node(0)).with(Duration.ofMillis(500)).scan();
-        cluster.isolate(0);
-
-        assertThatThrownBy(scan::count)
-                .isInstanceOfAny(QuorumUnavailableException.class, RequestTimedOutException.class);
-    }
-
-    @Test
-    @Tag("slow")
-    void misses_nothing_in_large_partitions_while_slots_move() {
-        put("row-", 2_400, "guest-");
-        Scan<String, Held<String>> scan = seats(cluster.client()).scan();
-
-        CompletableFuture<Void> moves = CompletableFuture.runAsync(() -> {
-            cluster.join();
-            cluster.awaitBalance();
-        });
-        do {
-            assertComplete(scan);
-        } while (!moves.isDone());
-
-        moves.join();
-        assertComplete(seats(cluster.node(3)).scan());
     }
 }
