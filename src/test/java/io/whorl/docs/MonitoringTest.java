@@ -7,6 +7,7 @@ import io.whorl.api.MemberStatus;
 import io.whorl.api.NodeEvent;
 import io.whorl.api.NodeStatus;
 import io.whorl.api.RequestResult;
+import io.whorl.support.Waits;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -30,7 +31,7 @@ class MonitoringTest {
     void every_metric_is_documented() {
         List<String> counters = new ArrayList<>();
         List<String> gauges = new ArrayList<>();
-        try (Whorl node = Whorl.builder().start()) {
+        try (Whorl node = Whorl.builder().requestTimeout(Waits.LIMIT).start()) {
             node.metrics().counters().keySet().forEach(counters::add);
             node.metrics().gauges().keySet().forEach(name -> gauges.add(name.replaceFirst("lane_\\d+_", "lane_N_")));
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whorl.support.ReservedPorts;
+import io.whorl.support.Waits;
 import io.whorl.transport.wire.Wire;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -17,17 +18,19 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class FaultProxyTest {
     private static final int SHORT_WAIT_MILLIS = 200;
-    private static final int TIMEOUT_MILLIS = 30_000;
+    private static final int TIMEOUT_MILLIS = (int) Waits.LIMIT.toMillis();
+
+    /** One thread per task, because the tasks block on each other. */
+    private static final Executor THREADS = task -> new Thread(task).start();
 
     private final ReservedPorts ports = new ReservedPorts(1);
     private ServerSocket server;
@@ -63,12 +66,14 @@ class FaultProxyTest {
         byte[] request = random(1, 30_000_000);
         byte[] response = random(2, 30_000_000);
         try (SocketPair ends = connect()) {
-            CompletableFuture<byte[]> receivedRequest = CompletableFuture.supplyAsync(() -> readToEnd(ends.accepted()));
-            CompletableFuture<byte[]> receivedResponse = CompletableFuture.supplyAsync(() -> readToEnd(ends.dialer()));
-            CompletableFuture<Void> writing =
-                    CompletableFuture.runAsync(() -> writeAndShutDown(ends.dialer(), request));
-            writeAndShutDown(ends.accepted(), response);
-            writing.join();
+            CompletableFuture<byte[]> receivedRequest =
+                    CompletableFuture.supplyAsync(() -> readToEnd(ends.accepted()), THREADS);
+            CompletableFuture<byte[]> receivedResponse =
+                    CompletableFuture.supplyAsync(() -> readToEnd(ends.dialer()), THREADS);
+            CompletableFuture<Void> writing = CompletableFuture.allOf(
+                    CompletableFuture.runAsync(() -> writeAndShutDown(ends.dialer(), request), THREADS),
+                    CompletableFuture.runAsync(() -> writeAndShutDown(ends.accepted(), response), THREADS));
+            assertThat(writing).succeedsWithin(Waits.LIMIT);
             assertThat(receivedRequest.join()).isEqualTo(request);
             assertThat(receivedResponse.join()).isEqualTo(response);
         }
@@ -124,6 +129,7 @@ class FaultProxyTest {
             proxy.heal();
             server.setSoTimeout(TIMEOUT_MILLIS);
             try (Socket accepted = server.accept()) {
+                accepted.setSoTimeout(TIMEOUT_MILLIS);
                 assertThat(accepted.getInputStream().readNBytes(hello.length)).isEqualTo(hello);
             }
         }
@@ -151,8 +157,12 @@ class FaultProxyTest {
     void a_reset_closes_both_ends_immediately() throws Exception {
         try (SocketPair ends = connect()) {
             proxy.reset(0, 1);
-            assertThatThrownBy(() -> ends.dialer().getInputStream().read()).isInstanceOf(IOException.class);
-            assertThatThrownBy(() -> ends.accepted().getInputStream().read()).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> ends.dialer().getInputStream().read())
+                    .isInstanceOf(IOException.class)
+                    .hasMessageContaining("Connection reset");
+            assertThatThrownBy(() -> ends.accepted().getInputStream().read())
+                    .isInstanceOf(IOException.class)
+                    .hasMessageContaining("Connection reset");
         }
         await().until(() -> proxy.connections() == 0);
     }
@@ -162,7 +172,9 @@ class FaultProxyTest {
         try (SocketPair ends = connect()) {
             ends.dialer().setSoLinger(true, 0);
             ends.dialer().close();
-            assertThatThrownBy(() -> ends.accepted().getInputStream().read()).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> ends.accepted().getInputStream().read())
+                    .isInstanceOf(IOException.class)
+                    .hasMessageContaining("Connection reset");
         }
     }
 
@@ -171,7 +183,9 @@ class FaultProxyTest {
         server.close();
         try (Socket dialer = dial(0)) {
             dialer.getOutputStream().write(helloFrame(proxy.address(1)));
-            assertThatThrownBy(() -> dialer.getInputStream().read()).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> dialer.getInputStream().read())
+                    .isInstanceOf(IOException.class)
+                    .hasMessageContaining("Connection reset");
         }
         server = new ServerSocket(ports.port(0), 50, InetAddress.getLoopbackAddress());
         try (SocketPair ends = connect()) {

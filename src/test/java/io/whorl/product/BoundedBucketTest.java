@@ -4,12 +4,14 @@ import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.Whorl;
+import io.whorl.WhorlBuilder;
 import io.whorl.WhorlClient;
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
 import io.whorl.api.Conflicts;
 import io.whorl.api.ReadOptions;
+import io.whorl.support.Waits;
 import io.whorl.testkit.TestCluster;
 import java.time.Duration;
 import java.util.List;
@@ -28,6 +30,10 @@ class BoundedBucketTest {
 
     /** With a key of 8 bytes and the overhead of 32, an entry with this value counts as 1,000 bytes. */
     private static final byte[] VALUE = new byte[960];
+
+    private static WhorlBuilder builder() {
+        return Whorl.builder().requestTimeout(Waits.LIMIT);
+    }
 
     private static BucketOptions bounded(int entries) {
         return BucketOptions.builder()
@@ -66,7 +72,7 @@ class BoundedBucketTest {
 
     @Test
     void the_oldest_writes_of_all_lanes_go_first_and_an_overwrite_renews_a_key() {
-        try (Whorl node = Whorl.builder().lanes(4).start()) {
+        try (Whorl node = builder().lanes(4).start()) {
             node.createBucket("pages", bounded(5));
             Bucket<Long, byte[]> pages = pages(node);
             fill(pages, 0, 5);
@@ -92,8 +98,8 @@ class BoundedBucketTest {
             Bucket<Long, byte[]> pages = pages(cluster.node(0));
             fill(pages, 0, 5);
             fill(pages.expireAfter(Duration.ofDays(1)), 5, 10);
-            fill(pages.expireAfter(Duration.ofSeconds(1)), 10, 40);
-            cluster.advance(Duration.ofSeconds(2));
+            fill(pages.expireAfter(Duration.ofHours(1)), 10, 40);
+            cluster.advance(Duration.ofHours(2));
             fill(pages, 40, 60);
 
             await().until(() -> evictions(cluster.node(0)) >= 20);
@@ -103,7 +109,7 @@ class BoundedBucketTest {
 
     @Test
     void a_value_above_the_bound_is_evicted_and_displaces_nothing() {
-        try (Whorl node = Whorl.builder().lanes(2).start()) {
+        try (Whorl node = builder().lanes(2).start()) {
             node.createBucket("pages", bounded(5));
             Bucket<Long, byte[]> pages = pages(node);
             fill(pages, 0, 3);
@@ -121,7 +127,7 @@ class BoundedBucketTest {
     void many_writers_never_take_a_node_to_twice_its_bound() {
         ExecutorService threads = Executors.newFixedThreadPool(64);
         // A scan sees the one partition at one instant.
-        try (Whorl node = Whorl.builder().partitions(1).lanes(1).start()) {
+        try (Whorl node = builder().partitions(1).lanes(1).start()) {
             node.createBucket("pages", bounded(10));
             Bucket<Long, byte[]> pages = pages(node);
             CompletableFuture<Void> writers = CompletableFuture.allOf(IntStream.range(0, 64)
@@ -188,7 +194,7 @@ class BoundedBucketTest {
     @Test
     @Tag("slow")
     void a_bucket_with_more_keys_than_are_listed_in_memory_still_evicts_the_oldest() {
-        try (Whorl node = Whorl.builder().start()) {
+        try (Whorl node = builder().start()) {
             // An entry counts as 41 bytes, so the bucket holds 80,000. A node lists 65,536.
             node.createBucket(
                     "pages", BucketOptions.builder().maxBytes(41L * 80_000).build());
@@ -203,7 +209,7 @@ class BoundedBucketTest {
 
     @Test
     void the_examples_of_the_manual_create_and_lower_a_bound() {
-        try (Whorl node = Whorl.builder().start()) {
+        try (Whorl node = builder().start()) {
             BucketOptions options = BucketOptions.builder()
                     .conflicts(Conflicts.LAST_WRITE_WINS)
                     .maxBytes(64L << 20)

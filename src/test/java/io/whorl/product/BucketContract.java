@@ -129,13 +129,21 @@ abstract class BucketContract {
             assertThat(catchThrowable(() -> CausalContext.fromBytes(flipped)))
                     .isInstanceOf(IllegalArgumentException.class);
         }
-        assertThatIllegalArgumentException().isThrownBy(() -> CausalContext.parse("not a token!"));
-        assertThatIllegalArgumentException().isThrownBy(() -> carts(0).put("bob", "x", context));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> CausalContext.parse("not a token!"))
+                .withMessageContaining("not a causal context");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> carts(0).put("bob", "x", context))
+                .withMessageContaining("belongs to another key");
         Bucket<String, String> other = entryPoint(0).bucket("other", Codec.utf8(), Codec.utf8());
-        assertThatIllegalArgumentException().isThrownBy(() -> other.put("alice", "x", context));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> other.put("alice", "x", context))
+                .withMessageContaining("belongs to another bucket");
         try (TestCluster second = TestCluster.start(1)) {
             Bucket<String, String> otherCluster = second.node(0).bucket("carts", Codec.utf8(), Codec.utf8());
-            assertThatIllegalArgumentException().isThrownBy(() -> otherCluster.put("alice", "x", context));
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> otherCluster.put("alice", "x", context))
+                    .withMessageContaining("belongs to another cluster");
         }
         assertThat(carts(1).fetch("alice").values()).containsExactly("book");
     }

@@ -14,6 +14,7 @@ import io.whorl.api.Locks;
 import io.whorl.api.Registers;
 import io.whorl.api.Sets;
 import io.whorl.api.StorageFullException;
+import io.whorl.support.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +50,11 @@ class FullMemoryTest {
     @ValueSource(ints = {1, 10_000})
     @Tag("slow")
     void a_full_node_rejects_puts_serves_reads_and_deletes_and_resumes(int valueSize) {
-        try (Whorl node = Whorl.builder().partitions(8).maxInMemoryBytes(LIMIT).start()) {
+        try (Whorl node = Whorl.builder()
+                .requestTimeout(Waits.LIMIT)
+                .partitions(8)
+                .maxInMemoryBytes(LIMIT)
+                .start()) {
             Bucket<Long, byte[]> bucket = node.bucket("pages", Codec.int64(), Codec.bytes());
             long keys = fill(bucket, valueSize);
             assertThat(keys * (valueSize + 100)).isBetween(LIMIT / 4L, (long) LIMIT);
@@ -68,7 +73,11 @@ class FullMemoryTest {
     @Test
     @Tag("slow")
     void a_full_node_rejects_new_registers_and_locks_and_lets_an_owner_keep_its_lock() {
-        try (Whorl node = Whorl.builder().partitions(8).maxInMemoryBytes(LIMIT).start()) {
+        try (Whorl node = Whorl.builder()
+                .requestTimeout(Waits.LIMIT)
+                .partitions(8)
+                .maxInMemoryBytes(LIMIT)
+                .start()) {
             Registers<String, byte[]> seats = node.registers("seats", Codec.utf8(), Codec.bytes());
             long version =
                     seats.putIfAbsent("1A", new byte[1]).current().orElseThrow().version();
@@ -79,15 +88,18 @@ class FullMemoryTest {
             long lockVersion = storedLocks.get("held").orElseThrow().version();
 
             assertThatThrownBy(() -> seats.putIfAbsent("1B", new byte[LARGE_VALUE_BYTES]))
-                    .isInstanceOf(StorageFullException.class);
+                    .isInstanceOf(StorageFullException.class)
+                    .hasMessageContaining("its limit is 2097152");
             assertThatThrownBy(() -> seats.replace("1A", version, new byte[LARGE_VALUE_BYTES]))
-                    .isInstanceOf(StorageFullException.class);
+                    .isInstanceOf(StorageFullException.class)
+                    .hasMessageContaining("its limit is 2097152");
             assertThatThrownBy(() -> {
                         for (int i = 0; i < LIMIT; i++) {
                             jobs.tryAcquire("job-" + i, Duration.ofHours(1));
                         }
                     })
-                    .isInstanceOf(StorageFullException.class);
+                    .isInstanceOf(StorageFullException.class)
+                    .hasMessageContaining("its limit is 2097152");
 
             await().until(() -> storedLocks.get("held").orElseThrow().version() > lockVersion);
             assertThat(lock.lost().toCompletableFuture()).isNotDone();

@@ -32,6 +32,7 @@ class MirrorAccessTest {
 
     private static Whorl source(TestAuthority authority) {
         return Whorl.builder()
+                .requestTimeout(Waits.LIMIT)
                 .partitions(4)
                 .listen("127.0.0.1", 0)
                 .tls(tls(authority, "node"))

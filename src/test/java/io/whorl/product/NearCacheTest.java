@@ -10,13 +10,13 @@ import io.whorl.api.CompositeKey;
 import io.whorl.api.NodeClosedException;
 import io.whorl.api.ReadOptions;
 import io.whorl.api.RequestKind;
+import io.whorl.support.Waits;
 import io.whorl.testkit.TestCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -52,13 +52,9 @@ class NearCacheTest {
         return cluster.node(1).metrics().requests(RequestKind.GET).total() - before;
     }
 
-    private static void eventually(Callable<Boolean> condition) {
-        await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(5)).until(condition);
-    }
-
     /** Reads until the value is cached, which a second read shows by returning the same object. */
     private static <K> void warm(Bucket<K, String> cached, K key) {
-        eventually(() -> cached.get(key).orElseThrow() == cached.get(key).orElseThrow());
+        await().until(() -> cached.get(key).orElseThrow() == cached.get(key).orElseThrow());
     }
 
     @ParameterizedTest
@@ -71,11 +67,11 @@ class NearCacheTest {
         assertThat(cached.get("pen")).isEmpty();
 
         on(2).putAll(Map.of("book", "11", "pen", "2"));
-        eventually(() -> cached.getAll(List.of("book", "pen")).equals(Map.of("book", "11", "pen", "2")));
+        await().until(() -> cached.getAll(List.of("book", "pen")).equals(Map.of("book", "11", "pen", "2")));
         warm(cached, "book");
         on(2).delete("book");
 
-        eventually(() -> !cached.containsKey("book"));
+        await().until(() -> !cached.containsKey("book"));
     }
 
     @Test
@@ -86,8 +82,7 @@ class NearCacheTest {
         warm(cached, "book");
 
         assertThat(getsOf(() -> {
-                    assertThat(cached.timeout(Duration.ofSeconds(9)).get("book"))
-                            .contains("10");
+                    assertThat(cached.timeout(Waits.LIMIT).get("book")).contains("10");
                     assertThat(cached.async().get("book").join()).contains("10");
                     assertThat(cached.containsKey("book")).isTrue();
                     assertThat(cached.computeIfAbsent("book", key -> "0")).isEqualTo("10");
@@ -205,7 +200,7 @@ class NearCacheTest {
         files.put(key, new byte[] {7});
         cluster.awaitConvergence();
         Bucket<byte[], byte[]> cached = files.cached(10, DAY);
-        eventually(() -> getsOf(() -> cached.get(key).orElseThrow()[0]++) == 0);
+        await().until(() -> getsOf(() -> cached.get(key).orElseThrow()[0]++) == 0);
         key[0]++;
 
         assertThat(getsOf(() ->
@@ -224,8 +219,12 @@ class NearCacheTest {
 
         cluster.stop(1);
 
-        assertThatThrownBy(() -> cached.get("book")).isInstanceOf(NodeClosedException.class);
-        assertThatThrownBy(() -> cached.cached(1, HOUR)).isInstanceOf(NodeClosedException.class);
+        assertThatThrownBy(() -> cached.get("book"))
+                .isInstanceOf(NodeClosedException.class)
+                .hasMessageContaining("this node is closing or closed");
+        assertThatThrownBy(() -> cached.cached(1, HOUR))
+                .isInstanceOf(NodeClosedException.class)
+                .hasMessageContaining("this node is closing or closed");
     }
 
     @Test

@@ -3,18 +3,17 @@ package io.whorl.product;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.KeyEvent;
+import io.whorl.support.Waits;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** A subscriber that keeps a map of what it has received, and lets a test wait for a condition. */
 final class RecordingSubscriber<K> implements Consumer<KeyEvent<K, String>> {
-    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final Map<K, String> map = new HashMap<>();
     private final List<K> changed = new ArrayList<>();
@@ -35,7 +34,6 @@ final class RecordingSubscriber<K> implements Consumer<KeyEvent<K, String>> {
         } else if (event instanceof KeyEvent.Reached<K, String> reached) {
             tokens.add(reached.token());
         }
-        notifyAll();
     }
 
     synchronized Map<K, String> map() {
@@ -58,24 +56,16 @@ final class RecordingSubscriber<K> implements Consumer<KeyEvent<K, String>> {
         return missed.size();
     }
 
-    synchronized void await(BooleanSupplier condition) throws InterruptedException {
-        long deadline = System.nanoTime() + TIMEOUT_NANOS;
-        while (!condition.getAsBoolean()) {
-            long remaining = deadline - System.nanoTime();
-            assertThat(remaining)
-                    .as("time left; %d keys, %d times Missed", map.size(), missed.size())
-                    .isPositive();
-            TimeUnit.NANOSECONDS.timedWait(this, remaining);
-        }
+    void await(BooleanSupplier condition) {
+        Waits.await().until(condition::getAsBoolean);
     }
 
-    void awaitMap(Map<K, String> expected) throws InterruptedException {
-        await(() -> map.equals(expected));
+    void awaitMap(Map<K, String> expected) {
+        Waits.await().untilAsserted(() -> assertThat(map()).isEqualTo(expected));
     }
 
-    synchronized String nextToken() throws InterruptedException {
-        int before = tokens.size();
-        await(() -> tokens.size() > before);
-        return tokens.get(before);
+    String nextToken() {
+        int before = tokens().size();
+        return Waits.await().until(this::tokens, all -> all.size() > before).get(before);
     }
 }

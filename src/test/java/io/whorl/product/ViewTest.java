@@ -168,7 +168,9 @@ class ViewTest {
     void a_value_that_cannot_be_decoded_or_indexed_affects_only_its_key() {
         Bucket<String, Long> numbers = cluster.node(1).bucket("cities", Codec.utf8(), Codec.int64());
         on(0).put("text", "Oslo");
-        assertThatThrownBy(numbers::view).isInstanceOf(CodecException.class);
+        assertThatThrownBy(numbers::view)
+                .isInstanceOf(CodecException.class)
+                .hasMessageContaining("could not decode a value");
 
         numbers.putAll(Map.of("zero", 0L, "two", 2L));
         View<String, Long> view = numbers.view();
@@ -185,16 +187,24 @@ class ViewTest {
                 .hasMessageContainingAll("'cities'", "1000 bytes", "view(maxBytes)");
 
         View<String, String> view = on(1).changes().view(10_000);
-        assertThatThrownBy(() -> view.indexedBy(city -> city)).isInstanceOf(ViewTooLargeException.class);
+        assertThatThrownBy(() -> view.indexedBy(city -> city))
+                .isInstanceOf(ViewTooLargeException.class)
+                .hasMessageContaining("exceeds its memory bound of 10000 bytes");
         for (int round = 0; round < 3; round++) {
             on(0).putAll(entries("k", 30, "v" + round));
             view.awaitCurrent(Waits.LIMIT);
         }
         on(0).put("large", "v".repeat(10_000));
 
-        assertThatThrownBy(() -> view.awaitCurrent(Waits.LIMIT)).isInstanceOf(ViewTooLargeException.class);
-        assertThatThrownBy(() -> view.asMap().get("k0")).isInstanceOf(ViewTooLargeException.class);
-        assertThatThrownBy(() -> view.asMap().size()).isInstanceOf(ViewTooLargeException.class);
+        assertThatThrownBy(() -> view.awaitCurrent(Waits.LIMIT))
+                .isInstanceOf(ViewTooLargeException.class)
+                .hasMessageContaining("exceeds its memory bound of 10000 bytes");
+        assertThatThrownBy(() -> view.asMap().get("k0"))
+                .isInstanceOf(ViewTooLargeException.class)
+                .hasMessageContaining("exceeds its memory bound of 10000 bytes");
+        assertThatThrownBy(() -> view.asMap().size())
+                .isInstanceOf(ViewTooLargeException.class)
+                .hasMessageContaining("exceeds its memory bound of 10000 bytes");
     }
 
     @Test
@@ -228,9 +238,15 @@ class ViewTest {
         on(0).put("alice", "Rome");
 
         assertThat(closed.asMap()).isEqualTo(stopped.asMap()).isEqualTo(Map.of("alice", "Oslo"));
-        assertThatThrownBy(() -> closed.awaitCurrent(Waits.LIMIT)).isInstanceOf(IllegalStateException.class);
-        assertThatThrownBy(() -> stopped.awaitCurrent(Waits.LIMIT)).isInstanceOf(NodeClosedException.class);
-        assertThatThrownBy(() -> stopped.subscribe(differences::add)).isInstanceOf(NodeClosedException.class);
+        assertThatThrownBy(() -> closed.awaitCurrent(Waits.LIMIT))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("the view of bucket 'cities' is closed");
+        assertThatThrownBy(() -> stopped.awaitCurrent(Waits.LIMIT))
+                .isInstanceOf(NodeClosedException.class)
+                .hasMessageMatching(".* (has stopped|is closing or closed)");
+        assertThatThrownBy(() -> stopped.subscribe(differences::add))
+                .isInstanceOf(NodeClosedException.class)
+                .hasMessageMatching(".* (has stopped|is closing or closed)");
     }
 
     @Test
@@ -244,6 +260,8 @@ class ViewTest {
 
         assertThat(removal.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)).isEqualTo(changed("alice", "Oslo", null));
         assertThat(view.asMap()).isEmpty();
-        assertThatThrownBy(() -> view.awaitCurrent(Waits.LIMIT)).isInstanceOf(BucketMismatchException.class);
+        assertThatThrownBy(() -> view.awaitCurrent(Waits.LIMIT))
+                .isInstanceOf(BucketMismatchException.class)
+                .hasMessageContaining("was dropped");
     }
 }

@@ -27,9 +27,8 @@ class HouseRulesTest {
     private static final Pattern FIXED_CONTACT_POINT =
             Pattern.compile("(contactPoints\\(|contact-points|--at\\b|\"at=)[^;\n]*(127\\.0\\.0\\.1|localhost):\\d");
 
-    /** A test that may block without being interruptible needs the annotation, to run on a thread of its own. */
-    private static final Pattern OWN_LIMIT = Pattern.compile(
-            "org\\.awaitility\\.Awaitility|\\)\\s*\\.atMost\\(|@Time" + "out\\((?![^)]*SEPARATE_THREAD)");
+    private static final Pattern OWN_LIMIT =
+            Pattern.compile("org\\.awaitility\\.Awaitility|\\)\\s*\\.atMost\\(|@Time" + "out\\(");
 
     private final List<Path> sources = javaSources(repository());
 

@@ -27,8 +27,7 @@ class BlockingCallbacksTest {
 
     private static Bucket<String, String> orders(Whorl node) {
         // In a cold JVM, creating the bucket can take longer than a short request timeout.
-        Bucket<String, String> orders = await().pollDelay(Duration.ZERO)
-                .ignoreExceptionsInstanceOf(WhorlException.class)
+        Bucket<String, String> orders = await().ignoreExceptionsInstanceOf(WhorlException.class)
                 .until(() -> node.bucket("orders", Codec.utf8(), Codec.utf8()), Objects::nonNull)
                 .timeout(TIMEOUT);
         orders.put("order", "customer");
@@ -38,7 +37,7 @@ class BlockingCallbacksTest {
 
     @Test
     void futures_that_are_joined_in_callbacks_complete() {
-        try (Whorl node = Whorl.builder().start()) {
+        try (Whorl node = Whorl.builder().requestTimeout(Waits.LIMIT).start()) {
             AsyncBucket<String, String> orders = orders(node).async();
             List<CompletableFuture<String>> names = new ArrayList<>();
             for (int i = 0; i < CHAINS; i++) {
@@ -53,7 +52,7 @@ class BlockingCallbacksTest {
 
     @Test
     void callbacks_may_block_on_a_latch_or_a_blocking_call() {
-        try (Whorl node = Whorl.builder().start()) {
+        try (Whorl node = Whorl.builder().requestTimeout(Waits.LIMIT).start()) {
             Bucket<String, String> orders = orders(node);
             List<CompletableFuture<String>> names = new ArrayList<>();
             for (int i = 0; i < CHAINS; i++) {

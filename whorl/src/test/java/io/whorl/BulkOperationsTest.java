@@ -94,15 +94,22 @@ class BulkOperationsTest {
         entries.put("alice", "book");
         entries.put("bob", "x".repeat((1 << 20) + 1));
         entries.put("carol", "pen");
-        assertThatExceptionOfType(ValueTooLargeException.class).isThrownBy(() -> carts.putAll(entries));
+        assertThatExceptionOfType(ValueTooLargeException.class)
+                .isThrownBy(() -> carts.putAll(entries))
+                .withMessageContaining("the value has 1048577 bytes");
         assertThat(carts.async().putAll(entries))
                 .failsWithin(Waits.LIMIT)
                 .withThrowableThat()
-                .withCauseInstanceOf(ValueTooLargeException.class);
+                .withCauseInstanceOf(ValueTooLargeException.class)
+                .withMessageContaining("the value has 1048577 bytes");
         entries.put("bob", null);
         assertThatNullPointerException().isThrownBy(() -> carts.putAll(entries)).withMessage("value");
-        assertThatNullPointerException().isThrownBy(() -> carts.async().putAll(entries));
-        assertThatNullPointerException().isThrownBy(() -> carts.deleteAll(Arrays.asList("alice", null)));
+        assertThatNullPointerException()
+                .isThrownBy(() -> carts.async().putAll(entries))
+                .withMessage("value");
+        assertThatNullPointerException()
+                .isThrownBy(() -> carts.deleteAll(Arrays.asList("alice", null)))
+                .withMessage("key");
         assertThatNullPointerException().isThrownBy(() -> carts.getAll(null)).withMessage("keys");
         assertThat(carts.getAll(entries.keySet())).isEmpty();
         assertThat(node.metrics().requests(RequestKind.PUT).count(RequestResult.OK))

@@ -1,5 +1,6 @@
 package io.whorl;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -58,9 +59,7 @@ class ConcurrentUpdatesTest {
         CountDownLatch called = new CountDownLatch(2);
         Function<Optional<Long>, Long> whenClosing = old -> {
             called.countDown();
-            while (!isClosing()) {
-                Thread.onSpinWait();
-            }
+            Waits.await().pollInSameThread().until(this::isClosing);
             return old.orElse(0L) + 1;
         };
         Future<Long> blocking = threads.submit(() -> visits.update("home", whenClosing));

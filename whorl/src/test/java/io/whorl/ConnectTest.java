@@ -9,6 +9,7 @@ import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.api.StartFailedException;
 import io.whorl.support.ReservedPorts;
+import io.whorl.support.Waits;
 import java.io.File;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -25,13 +26,14 @@ import org.junit.jupiter.api.Test;
 /** Tests connecting as a client over TCP. */
 class ConnectTest {
 
+    private static WhorlBuilder builder() {
+        return Whorl.builder().requestTimeout(Waits.LIMIT);
+    }
+
     @Test
     void a_client_uses_a_node_over_tcp() {
-        try (Whorl node = Whorl.builder()
-                        .clusterName("shop")
-                        .listen("127.0.0.1", 0)
-                        .start();
-                WhorlClient client = Whorl.builder()
+        try (Whorl node = builder().clusterName("shop").listen("127.0.0.1", 0).start();
+                WhorlClient client = builder()
                         .clusterName("shop")
                         .contactPoints(node.address())
                         .connect()) {
@@ -82,7 +84,7 @@ class ConnectTest {
                 path.add(Path.of(entry).toUri().toURL());
             }
         }
-        try (Whorl node = Whorl.builder().listen("127.0.0.1", 0).start();
+        try (Whorl node = builder().listen("127.0.0.1", 0).start();
                 URLClassLoader without =
                         new URLClassLoader(path.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
             assertThat(catchThrowable(() -> without.loadClass("org.rocksdb.RocksDB")))
@@ -98,26 +100,27 @@ class ConnectTest {
 
     /** Returns the number of members. Called in another class loader. */
     static int connects(String address) {
-        try (WhorlClient client = Whorl.builder().contactPoints(address).connect()) {
+        try (WhorlClient client = builder().contactPoints(address).connect()) {
             return client.members().size();
         }
     }
 
     @Test
     void an_idle_client_finds_the_cluster_again_after_all_members_that_it_knew_have_left() {
-        Duration timeout = Duration.ofMinutes(1);
-        try (Whorl first = Whorl.builder().partitions(2).listen("127.0.0.1", 0).start();
-                WhorlClient client = Whorl.builder()
-                        .contactPoints(first.address())
-                        .requestTimeout(timeout)
-                        .connect()) {
+        try (ReservedPorts ports = new ReservedPorts(2);
+                Whorl first = builder()
+                        .partitions(2)
+                        .listen("127.0.0.1", ports.port(0))
+                        .start();
+                WhorlClient client = builder().contactPoints(first.address()).connect()) {
+
             Bucket<String, String> carts = client.bucket("carts", Codec.utf8(), Codec.utf8());
             carts.put("alice", "book");
-            int port = Integer.parseInt(first.address().substring("127.0.0.1:".length()));
-            try (Whorl second = joining(first, 0)) {
+
+            try (Whorl second = joining(first, ports.port(1))) {
                 first.leave();
                 first.stopped().toCompletableFuture().join();
-                try (Whorl third = joining(second, port)) {
+                try (Whorl third = joining(second, ports.port(0))) {
                     assertThat(carts.get("alice")).contains("book");
                     assertThat(client.members())
                             .extracting(ClusterMember::nodeId)
@@ -128,7 +131,7 @@ class ConnectTest {
     }
 
     private static Whorl joining(Whorl member, int port) {
-        return Whorl.builder()
+        return builder()
                 .partitions(2)
                 .listen("127.0.0.1", port)
                 .contactPoints(member.address())

@@ -54,7 +54,11 @@ class DataDirectoryOwnershipTest {
     }
 
     private static Whorl start(Path directory) {
-        return Whorl.builder().clusterName("shop").dataDirectory(directory).start();
+        return Whorl.builder()
+                .requestTimeout(Waits.LIMIT)
+                .clusterName("shop")
+                .dataDirectory(directory)
+                .start();
     }
 
     private static Bucket<String, String> bucket(Whorl node) {

@@ -7,6 +7,7 @@ import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.api.CodecException;
 import io.whorl.api.CompositeKey;
+import io.whorl.support.Waits;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +40,10 @@ class EncryptedCodecTest {
         for (int i = 0; i < whole.length; i++) {
             byte[] changed = whole.clone();
             changed[i] ^= 1;
-            assertThatThrownBy(() -> codec.decode(changed)).isInstanceOf(IllegalArgumentException.class);
+            assertThatThrownBy(() -> codec.decode(changed))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageMatching(
+                            "the value was (changed|encrypted with secret|not written by an EncryptedCodec).*");
         }
         assertThatThrownBy(() -> codec.decode(new byte[0])).hasMessageContaining("not written by an EncryptedCodec");
     }
@@ -67,7 +71,7 @@ class EncryptedCodecTest {
 
     @Test
     void a_bucket_stores_encrypted_values_and_rejects_encrypted_keys() {
-        try (Whorl node = Whorl.builder().start()) {
+        try (Whorl node = Whorl.builder().requestTimeout(Waits.LIMIT).start()) {
             Codec<String> codec = EncryptedCodec.of(Codec.utf8(), 1, Map.of(1, OLD));
             Bucket<String, String> cards = node.bucket("cards", Codec.utf8(), codec);
             cards.put("alice", "4111");
@@ -87,7 +91,7 @@ class EncryptedCodecTest {
     void the_codec_is_rejected_wherever_its_bytes_would_be_part_of_a_key() {
         Codec<String> plain = Codec.utf8();
         Codec<String> secret = EncryptedCodec.of(plain, 1, Map.of(1, OLD));
-        try (Whorl node = Whorl.builder().start()) {
+        try (Whorl node = Whorl.builder().requestTimeout(Waits.LIMIT).start()) {
             List<ThrowingCallable> uses = List.of(
                     () -> node.sets("a", plain, secret),
                     () -> node.sets("b", secret, plain),

@@ -13,6 +13,7 @@ import io.whorl.api.Counters;
 import io.whorl.api.Registers;
 import io.whorl.api.Scan;
 import io.whorl.api.Sets;
+import io.whorl.support.Waits;
 import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
@@ -22,10 +23,10 @@ import org.junit.jupiter.api.Test;
 class ForeignTokensTest {
     private static final String OTHER_CLUSTER = "another cluster";
 
-    private final Whorl node = Whorl.builder().start();
+    private final Whorl node = Whorl.builder().requestTimeout(Waits.LIMIT).start();
 
     /** Creates the same buckets in the same order, and so gives them the same numbers. */
-    private final Whorl rebuilt = Whorl.builder().start();
+    private final Whorl rebuilt = Whorl.builder().requestTimeout(Waits.LIMIT).start();
 
     @AfterEach
     void close() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.Codec;
 import io.whorl.api.NodeStatus;
+import io.whorl.support.Waits;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -14,7 +15,10 @@ class ManyBucketsTest {
 
     @Test
     void a_node_is_ready_when_all_of_its_replicas_are_open(@TempDir Path directory) {
-        try (Whorl node = Whorl.builder().dataDirectory(directory).start()) {
+        try (Whorl node = Whorl.builder()
+                .requestTimeout(Waits.LIMIT)
+                .dataDirectory(directory)
+                .start()) {
             for (int i = 0; i < BUCKETS; i++) {
                 node.bucket("customer-" + i, Codec.utf8(), Codec.utf8()).put("plan", "basic");
             }

@@ -10,6 +10,7 @@ import io.whorl.api.Codec;
 import io.whorl.api.NodeClosedException;
 import io.whorl.internal.NodeMemory;
 import io.whorl.storage.RocksOptions;
+import io.whorl.support.Waits;
 import io.whorl.transport.TransportOptions;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -87,7 +88,9 @@ class MemoryBudgetTest {
                     .isEqualTo(gauge(first, "storage_memory_bytes"))
                     .isGreaterThan(200_000));
             first.close();
-            assertThatThrownBy(() -> bucket(first).get("key")).isInstanceOf(NodeClosedException.class);
+            assertThatThrownBy(() -> bucket(first).get("key"))
+                    .isInstanceOf(NodeClosedException.class)
+                    .hasMessageContaining("this node is closing or closed");
             assertThat(gauge(first, "storage_memory_bytes")).isZero();
             assertThat(bucket(second).get("key")).contains("y");
             second.close();
@@ -105,6 +108,7 @@ class MemoryBudgetTest {
 
     private Whorl start(String name, MemoryBudget budget) {
         return Whorl.builder()
+                .requestTimeout(Waits.LIMIT)
                 .dataDirectory(directory.resolve(name))
                 .memory(budget)
                 .partitions(4)

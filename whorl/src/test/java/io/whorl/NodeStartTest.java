@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -35,10 +36,11 @@ class NodeStartTest {
     private Path directory;
 
     private final List<Whorl> opened = new ArrayList<>();
-    private final ReservedPorts ports = new ReservedPorts(2);
+    private final ReservedPorts ports = new ReservedPorts(3);
 
     @AfterEach
     void close() {
+        Collections.reverse(opened);
         opened.forEach(node -> node.close(Duration.ZERO));
         ports.close();
         await().untilAsserted(() -> assertThat(whorlThreads()).isEmpty());
@@ -57,7 +59,12 @@ class NodeStartTest {
     }
 
     private static WhorlBuilder listening() {
-        return Whorl.builder().clusterName("shop").listen("127.0.0.1", 0);
+        return Whorl.builder().clusterName("shop").listen("127.0.0.1", 0).requestTimeout(Waits.LIMIT);
+    }
+
+    /** For a node that stops before its peers, which then dial its port again. */
+    private WhorlBuilder listening(int reservedPort) {
+        return listening().listen("127.0.0.1", ports.port(reservedPort));
     }
 
     private static StartFailedException failureOf(WhorlBuilder builder) {
@@ -72,9 +79,9 @@ class NodeStartTest {
         assertThat(first.address()).matches("127\\.0\\.0\\.1:[1-9][0-9]*");
         assertThat(first.members()).isEmpty();
         Whorl second = opened(
-                listening().contactPoints(first.address()).foundingNodes(3).startAsync());
+                listening(1).contactPoints(first.address()).foundingNodes(3).startAsync());
         Whorl third = opened(
-                listening().contactPoints(first.address()).foundingNodes(3).start());
+                listening(2).contactPoints(first.address()).foundingNodes(3).start());
         assertThat(third.members()).hasSize(3).allMatch(ClusterMember::reachable);
         second.ready().toCompletableFuture().get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS);
         first.ready().toCompletableFuture().get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS);
@@ -88,8 +95,8 @@ class NodeStartTest {
         WhorlBuilder builder = listening().foundingNodes(3).maxValueSize(8 << 20);
         Whorl first = opened(builder.startAsync());
         builder.contactPoints(first.address());
-        opened(builder.startAsync());
-        Whorl third = opened(builder.start());
+        opened(builder.listen("127.0.0.1", ports.port(1)).startAsync());
+        Whorl third = opened(builder.listen("127.0.0.1", ports.port(2)).start());
         byte[] value = new byte[8 << 20];
         new SplittableRandom(3).nextBytes(value);
         third.bucket("films", Codec.utf8(), Codec.bytes())
@@ -163,7 +170,7 @@ class NodeStartTest {
     @Test
     void a_bootstrap_that_times_out_reports_what_was_missing() {
         Whorl first = opened(listening().foundingNodes(3).startAsync());
-        StartFailedException failure = failureOf(listening()
+        StartFailedException failure = failureOf(listening(1)
                 .contactPoints(first.address(), ports.address(0))
                 .foundingNodes(3)
                 .startTimeout(Duration.ofMillis(400)));
@@ -187,9 +194,8 @@ class NodeStartTest {
     @Test
     void nodes_of_another_cluster_name_are_not_admitted() {
         Whorl first = opened(listening().foundingNodes(2).startAsync());
-        assertThat(failureOf(Whorl.builder()
+        assertThat(failureOf(listening(1)
                         .clusterName("stall")
-                        .listen("127.0.0.1", 0)
                         .contactPoints(first.address())
                         .foundingNodes(2)
                         .startTimeout(Duration.ofMillis(400))))
@@ -209,13 +215,9 @@ class NodeStartTest {
     @Test
     void a_restarted_node_waits_for_its_peers_but_not_for_dead_ones() {
         Path data = directory.resolve("second");
-        Whorl first = opened(
-                listening().listen("127.0.0.1", ports.port(0)).foundingNodes(2).startAsync());
-        WhorlBuilder builder = listening()
-                .listen("127.0.0.1", ports.port(1))
-                .contactPoints(first.address())
-                .foundingNodes(2)
-                .dataDirectory(data);
+        Whorl first = opened(listening(0).foundingNodes(2).startAsync());
+        WhorlBuilder builder =
+                listening(1).contactPoints(first.address()).foundingNodes(2).dataDirectory(data);
         try (Whorl second = builder.start()) {
             second.bucket("carts", Codec.utf8(), Codec.utf8()).put("alice", "book");
         }

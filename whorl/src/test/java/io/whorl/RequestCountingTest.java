@@ -11,6 +11,7 @@ import io.whorl.api.Metrics;
 import io.whorl.api.RequestKind;
 import io.whorl.api.RequestMetrics;
 import io.whorl.api.RequestResult;
+import io.whorl.support.Waits;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,7 +24,11 @@ class RequestCountingTest {
 
     @BeforeEach
     void start() {
-        node = Whorl.builder().clusterName("shop").maxValueSize(16).start();
+        node = Whorl.builder()
+                .requestTimeout(Waits.LIMIT)
+                .clusterName("shop")
+                .maxValueSize(16)
+                .start();
         carts = node.bucket("carts", Codec.utf8(), Codec.utf8());
     }
 

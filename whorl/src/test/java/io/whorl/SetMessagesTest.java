@@ -8,13 +8,14 @@ import io.whorl.api.CodecException;
 import io.whorl.api.KeyTooLargeException;
 import io.whorl.api.PartialFailureException;
 import io.whorl.api.Sets;
+import io.whorl.support.Waits;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the failures of sets speak of sets and elements, and not of the composite keys that store them. */
 class SetMessagesTest {
-    private final Whorl node = Whorl.builder().start();
+    private final Whorl node = Whorl.builder().requestTimeout(Waits.LIMIT).start();
     private final Sets<String, String> tags = node.sets("tags", Codec.utf8(), Codec.utf8());
 
     @AfterEach

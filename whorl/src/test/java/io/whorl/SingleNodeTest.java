@@ -40,7 +40,7 @@ class SingleNodeTest {
 
     @BeforeEach
     void start() {
-        node = Whorl.builder().clusterName("shop").start();
+        node = Whorl.builder().requestTimeout(Waits.LIMIT).clusterName("shop").start();
         carts = node.bucket("carts", Codec.utf8(), Codec.utf8());
     }
 
@@ -102,7 +102,8 @@ class SingleNodeTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> others.async().put("alice", "x", ofAlice))
                 .withMessageContaining("another bucket");
-        try (Whorl otherCluster = Whorl.builder().clusterName("shop").start()) {
+        try (Whorl otherCluster =
+                Whorl.builder().requestTimeout(Waits.LIMIT).clusterName("shop").start()) {
             Bucket<String, String> elsewhere = otherCluster.bucket("carts", Codec.utf8(), Codec.utf8());
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> elsewhere.put("alice", "x", ofAlice))
@@ -209,9 +210,11 @@ class SingleNodeTest {
                 .satisfies(e -> assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED));
         CompletableFuture<CausalContext> rejected = raw.async().put(key, new byte[(1 << 20) + 1]);
         assertThat(catchThrowable(rejected::get)).hasCauseInstanceOf(ValueTooLargeException.class);
-        assertThatNullPointerException().isThrownBy(() -> raw.put(key, null));
-        assertThatNullPointerException().isThrownBy(() -> raw.async().get(null));
-        assertThatNullPointerException().isThrownBy(() -> raw.put(key, key, (CausalContext) null));
+        assertThatNullPointerException().isThrownBy(() -> raw.put(key, null)).withMessage("value");
+        assertThatNullPointerException().isThrownBy(() -> raw.async().get(null)).withMessage("key");
+        assertThatNullPointerException()
+                .isThrownBy(() -> raw.put(key, key, (CausalContext) null))
+                .withMessage("context");
     }
 
     @Test
@@ -253,7 +256,10 @@ class SingleNodeTest {
             }
             task.run();
         };
-        try (Whorl direct = Whorl.builder().callbackExecutor(onTheLane).start()) {
+        try (Whorl direct = Whorl.builder()
+                .requestTimeout(Waits.LIMIT)
+                .callbackExecutor(onTheLane)
+                .start()) {
             started.set(direct);
             // A write completes on its lane, so this executor runs the callback there.
             direct.bucket("carts", Codec.utf8(), Codec.utf8())
@@ -267,7 +273,8 @@ class SingleNodeTest {
 
     @Test
     void a_page_of_large_values_has_few_entries() {
-        try (Whorl alone = Whorl.builder().partitions(2).start()) {
+        try (Whorl alone =
+                Whorl.builder().requestTimeout(Waits.LIMIT).partitions(2).start()) {
             Bucket<Long, byte[]> pictures = alone.bucket("pictures", Codec.int64(), Codec.bytes());
             for (long key = 0; key < 30; key++) {
                 pictures.put(key, new byte[1 << 20]);

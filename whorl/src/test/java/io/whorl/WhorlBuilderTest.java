@@ -69,9 +69,17 @@ class WhorlBuilderTest {
 
     @Test
     void rejects_null_in_the_setter() {
-        assertThatNullPointerException().isThrownBy(() -> Whorl.builder().clusterName(null));
-        assertThatNullPointerException().isThrownBy(() -> Whorl.builder().dataDirectory(null));
-        assertThatNullPointerException().isThrownBy(() -> Whorl.builder().requestTimeout(null));
-        assertThatNullPointerException().isThrownBy(() -> Whorl.builder().callbackExecutor(null));
+        assertThatNullPointerException()
+                .isThrownBy(() -> Whorl.builder().clusterName(null))
+                .withMessage("clusterName");
+        assertThatNullPointerException()
+                .isThrownBy(() -> Whorl.builder().dataDirectory(null))
+                .withMessage("dataDirectory");
+        assertThatNullPointerException()
+                .isThrownBy(() -> Whorl.builder().requestTimeout(null))
+                .withMessage("requestTimeout");
+        assertThatNullPointerException()
+                .isThrownBy(() -> Whorl.builder().callbackExecutor(null))
+                .withMessage("callbackExecutor");
     }
 }

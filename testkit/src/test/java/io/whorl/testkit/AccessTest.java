@@ -20,6 +20,7 @@ import io.whorl.api.Registers;
 import io.whorl.api.StartFailedException;
 import io.whorl.api.View;
 import io.whorl.support.CapturedLog;
+import io.whorl.support.Waits;
 import io.whorl.transport.tls.TestAuthority;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,11 +41,15 @@ class AccessTest {
     private static TestAuthority authority;
     private static Whorl node;
 
+    private static WhorlBuilder builder() {
+        return Whorl.builder().requestTimeout(Waits.LIMIT);
+    }
+
     @BeforeAll
     static void start() {
         authority = new TestAuthority(directory, "shop");
         Path access = authority.write("access", "report  read           carts owners\nops     watch,operate\n");
-        node = Whorl.builder()
+        node = builder()
                 .listen("127.0.0.1", 0)
                 .tls(Tls.pem(certificate("node")).members("node"))
                 .access(access)
@@ -69,7 +74,7 @@ class AccessTest {
     }
 
     private static WhorlBuilder clientBuilder(String name, Whorl target) {
-        return Whorl.builder()
+        return builder()
                 .contactPoints(target.address())
                 .tls(Tls.pem(certificate(name)).members("node"));
     }
@@ -156,10 +161,7 @@ class AccessTest {
     }
 
     private static WhorlBuilder joiningBuilder(Tls tls) {
-        return Whorl.builder()
-                .listen("127.0.0.1", 0)
-                .contactPoints(node.address())
-                .tls(tls);
+        return builder().listen("127.0.0.1", 0).contactPoints(node.address()).tls(tls);
     }
 
     /** A node that is rejected keeps trying, so the reason is in the log. */
@@ -178,7 +180,7 @@ class AccessTest {
         Path both = authority.write(
                 "both.pem", authority.sign(new TestAuthority.CertificateRequest("CN=x").names("node", "ops")));
         try (WhorlClient client =
-                Whorl.builder().contactPoints(node.address()).tls(Tls.pem(both)).connect()) {
+                builder().contactPoints(node.address()).tls(Tls.pem(both)).connect()) {
             assertThatExceptionOfType(AccessDeniedException.class)
                     .isThrownBy(() ->
                             client.bucket("carts", Codec.utf8(), Codec.utf8()).get("alice"))
@@ -207,7 +209,7 @@ class AccessTest {
     @Test
     void changes_to_the_access_file_apply_to_open_connections() {
         Path access = authority.write("changing", "report  read  carts\nbrief  read  carts\n");
-        try (Whorl other = Whorl.builder()
+        try (Whorl other = builder()
                         .listen("127.0.0.1", 0)
                         .tls(Tls.pem(certificate("node")).members("node"))
                         .access(access)
@@ -233,7 +235,7 @@ class AccessTest {
     @Tag("slow")
     void a_view_receives_nothing_that_is_written_after_its_right_was_withdrawn() {
         Path access = authority.write("withdrawn", "report  read  carts\n");
-        try (Whorl other = Whorl.builder()
+        try (Whorl other = builder()
                         .listen("127.0.0.1", 0)
                         .tls(Tls.pem(certificate("node")).members("node"))
                         .access(access)

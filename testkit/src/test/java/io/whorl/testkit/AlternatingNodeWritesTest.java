@@ -3,19 +3,16 @@ package io.whorl.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.Whorl;
-import io.whorl.WhorlBuilder;
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
 import io.whorl.api.Conflicts;
 import io.whorl.api.ReadOptions;
 import io.whorl.api.WriteOptions;
-import io.whorl.support.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,10 +24,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("slow")
 class AlternatingNodeWritesTest {
-    private static final int KEYS = 10_000;
+    private static final int KEYS = 1_000;
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
-    /** Limits the time spent writing, so a busy machine writes fewer keys. */
-    private static final long MAX_WRITE_NANOS = Duration.ofSeconds(8).toNanos();
 
     @ParameterizedTest
     @EnumSource(Conflicts.class)
@@ -49,23 +44,9 @@ class AlternatingNodeWritesTest {
 
     @ParameterizedTest
     @EnumSource(Conflicts.class)
-    void the_later_write_replaces_the_earlier_one_over_tcp(Conflicts conflicts) throws Exception {
-        List<Whorl> nodes = new ArrayList<>();
-        try {
-            WhorlBuilder builder = Whorl.builder()
-                    .clusterName("in-turn")
-                    .listen("127.0.0.1", 0)
-                    .foundingNodes(3);
-            nodes.add(builder.startAsync());
-            builder.contactPoints(nodes.get(0).address());
-            nodes.add(builder.startAsync());
-            nodes.add(builder.startAsync());
-            for (Whorl node : nodes) {
-                node.ready().toCompletableFuture().get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS);
-            }
-            assertLaterWritesReplace(nodes::get, 3, conflicts);
-        } finally {
-            nodes.forEach(Whorl::close);
+    void the_later_write_replaces_the_earlier_one_over_tcp(Conflicts conflicts) {
+        try (TestCluster cluster = TestCluster.builder(3).overTcp().lanes(2).start()) {
+            assertLaterWritesReplace(cluster::node, 3, conflicts);
         }
     }
 
@@ -80,11 +61,10 @@ class AlternatingNodeWritesTest {
                     .with(WriteOptions.defaults().timeout(TIMEOUT))
                     .with(ReadOptions.defaults().timeout(TIMEOUT)));
         }
-        int keys = write(instances);
-        assertThat(keys).isPositive();
+        write(instances);
         int surviving = 0;
         List<List<String>> unexpected = new ArrayList<>();
-        for (int i = 0; i < keys; i++) {
+        for (int i = 0; i < KEYS; i++) {
             Bucket<String, String> reader = instances.get(i % nodes);
             surviving += reader.fetch("deleted-" + i).values().size();
             List<String> values = reader.fetch("put-" + i).values();
@@ -92,17 +72,15 @@ class AlternatingNodeWritesTest {
                 unexpected.add(values);
             }
         }
-        assertThat(surviving).as("values of %s keys that were deleted", keys).isZero();
+        assertThat(surviving).as("values of %s keys that were deleted", KEYS).isZero();
         assertThat(unexpected)
-                .as("unexpected values after two puts to each of %s keys", keys)
+                .as("unexpected values after two puts to each of %s keys", KEYS)
                 .isEmpty();
     }
 
-    /** Writes half of the keys with blocking calls and half from callbacks, and returns the number of keys. */
-    private static int write(List<Bucket<String, String>> instances) {
-        long start = System.nanoTime();
-        int key = 0;
-        for (; key < KEYS && System.nanoTime() - start < MAX_WRITE_NANOS; key++) {
+    /** Writes half of the keys with blocking calls and half from callbacks. */
+    private static void write(List<Bucket<String, String>> instances) {
+        for (int key = 0; key < KEYS; key++) {
             Bucket<String, String> first = instances.get(key % instances.size());
             Bucket<String, String> next = instances.get((key + 1) % instances.size());
             String deleted = "deleted-" + key;
@@ -123,6 +101,5 @@ class AlternatingNodeWritesTest {
                 deletes.join();
             }
         }
-        return key;
     }
 }

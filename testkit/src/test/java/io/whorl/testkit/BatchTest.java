@@ -141,11 +141,16 @@ class BatchTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> batch.delete(CompositeKey.of("strict")))
                 .withMessageContaining("sort part");
-        assertThatNullPointerException().isThrownBy(() -> batch.put(null, new byte[1]));
-        assertThatNullPointerException().isThrownBy(() -> batch.put(CompositeKey.of("strict", 2L), null));
-        assertThatNullPointerException().isThrownBy(() -> batch.delete(null));
+        assertThatNullPointerException()
+                .isThrownBy(() -> batch.put(null, new byte[1]))
+                .withMessage("key");
+        assertThatNullPointerException()
+                .isThrownBy(() -> batch.put(CompositeKey.of("strict", 2L), null))
+                .withMessage("value");
+        assertThatNullPointerException().isThrownBy(() -> batch.delete(null)).withMessage("key");
         assertThatExceptionOfType(ValueTooLargeException.class)
-                .isThrownBy(() -> batch.put(CompositeKey.of("strict", 2L), new byte[(1 << 20) + 1]));
+                .isThrownBy(() -> batch.put(CompositeKey.of("strict", 2L), new byte[(1 << 20) + 1]))
+                .withMessageContaining("the value has 1048577 bytes");
         batch.commit();
         assertThat(orders.scan().prefix(CompositeKey.of("strict")).count()).isEqualTo(1);
 

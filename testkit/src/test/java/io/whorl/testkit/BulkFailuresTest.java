@@ -108,7 +108,9 @@ class BulkFailuresTest {
             crash(1);
             crash(2);
 
-            assertThatExceptionOfType(QuorumUnavailableException.class).isThrownBy(carts::clear);
+            assertThatExceptionOfType(QuorumUnavailableException.class)
+                    .isThrownBy(carts::clear)
+                    .withMessageContaining("the scan needs 2 of the key's replicas");
 
             cluster.startAll();
             cluster.awaitReady();

@@ -116,8 +116,12 @@ class ChainedOptionsTest {
         cluster.isolate(2);
 
         sloppy.put(key, 1L);
-        assertThatExceptionOfType(QuorumUnavailableException.class).isThrownBy(() -> strict.put(key, 2L));
-        assertThatExceptionOfType(QuorumUnavailableException.class).isThrownBy(() -> strict.get(key));
+        assertThatExceptionOfType(QuorumUnavailableException.class)
+                .isThrownBy(() -> strict.put(key, 2L))
+                .withMessageContaining("the write needs 1 of the key's replicas");
+        assertThatExceptionOfType(QuorumUnavailableException.class)
+                .isThrownBy(() -> strict.get(key))
+                .withMessageContaining("the read needs 1 of the key's replicas");
     }
 
     @Test

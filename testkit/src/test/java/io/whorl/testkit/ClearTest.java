@@ -112,7 +112,9 @@ class ClearTest {
     @Test
     void adds_no_element_if_one_is_invalid() {
         Sets<String, String> tags = cluster.node(0).sets("invalid", Codec.utf8(), Codec.utf8());
-        assertThatNullPointerException().isThrownBy(() -> tags.addAll("alice", Arrays.asList("red", null)));
+        assertThatNullPointerException()
+                .isThrownBy(() -> tags.addAll("alice", Arrays.asList("red", null)))
+                .withMessage("element");
         assertThat(tags.size("alice")).isZero();
     }
 }

@@ -103,7 +103,8 @@ class ClientTest {
             assertThat(lock.isHeld()).isTrue();
             assertThatExceptionOfType(LockHeldException.class)
                     .isThrownBy(() ->
-                            cluster.node(0).locks("jobs").acquire("nightly", Duration.ofSeconds(20), Duration.ZERO));
+                            cluster.node(0).locks("jobs").acquire("nightly", Duration.ofSeconds(20), Duration.ZERO))
+                    .withMessageContaining("lock 'nightly' of 'jobs' is held");
         }
     }
 
@@ -137,12 +138,15 @@ class ClientTest {
         assertThat(remote.status().members()).anyMatch(member -> member.local() && member.weight() == 3);
 
         assertThatExceptionOfType(BucketMismatchException.class)
-                .isThrownBy(() -> cluster.client().createBucket("sessions", BucketOptions.defaults()));
+                .isThrownBy(() -> cluster.client().createBucket("sessions", BucketOptions.defaults()))
+                .withMessageContaining("exists with other options: replicas is 2");
         assertThatExceptionOfType(ChangeRefusedException.class)
                 .isThrownBy(() -> remote.remove(cluster.node(0).nodeId()))
                 .withMessageContaining("responds, so it is not lost");
-        assertThatIllegalArgumentException().isThrownBy(() -> remote.reweigh(0));
-        assertThatIllegalArgumentException().isThrownBy(() -> remote.acceptLoss("nothing", OptionalInt.empty()));
+        assertThatIllegalArgumentException().isThrownBy(() -> remote.reweigh(0)).withMessageContaining("weight was 0");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> remote.acceptLoss("nothing", OptionalInt.empty()))
+                .withMessageContaining("no bucket named 'nothing'");
         remote.dropBucket("sessions");
         assertThat(cluster.client().buckets()).isEmpty();
     }

@@ -158,8 +158,12 @@ class ComputeTest {
         assertThatNullPointerException()
                 .isThrownBy(() -> stock.compute("none", left -> null))
                 .withMessageContaining("Optional.empty()");
-        assertThatNullPointerException().isThrownBy(() -> stock.computeIfAbsent("none", key -> null));
-        assertThatNullPointerException().isThrownBy(() -> stock.async().computeIfAbsent("none", null));
+        assertThatNullPointerException()
+                .isThrownBy(() -> stock.computeIfAbsent("none", key -> null))
+                .withMessageContaining("computeIfAbsent returned null");
+        assertThatNullPointerException()
+                .isThrownBy(() -> stock.async().computeIfAbsent("none", null))
+                .withMessage("function");
         assertThatIllegalStateException()
                 .isThrownBy(() -> stock.computeIfAbsent("none", key -> {
                     throw new IllegalStateException("the database is down");

@@ -103,7 +103,7 @@ class CountersTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> visits.async().add("", 1))
                 .withMessageContaining("the key has no bytes");
-        assertThatNullPointerException().isThrownBy(() -> visits.get(null));
+        assertThatNullPointerException().isThrownBy(() -> visits.get(null)).withMessage("key");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> BucketOptions.builder()
                         .conflicts(Conflicts.LAST_WRITE_WINS)

@@ -100,7 +100,8 @@ class DefineBucketTest {
         cluster.node(0).defineBucket("carts", expiring(10));
         client.defineBucket("carts", expiring(10));
         assertThatExceptionOfType(QuorumUnavailableException.class)
-                .isThrownBy(() -> cluster.node(0).defineBucket("carts", expiring(20)));
+                .isThrownBy(() -> cluster.node(0).defineBucket("carts", expiring(20)))
+                .withMessageContaining("need 2 of its 3 voters");
     }
 
     @Test

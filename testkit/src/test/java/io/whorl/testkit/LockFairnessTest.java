@@ -165,14 +165,17 @@ class LockFairnessTest {
         LockCluster.run(cluster -> {
             cluster.locks(0).acquire(KEY, LEASE, WAIT);
             Locks locks = cluster.locks(1);
-            assertThatExceptionOfType(LockHeldException.class).isThrownBy(() -> locks.acquire(KEY, LEASE, SECOND));
+            assertThatExceptionOfType(LockHeldException.class)
+                    .isThrownBy(() -> locks.acquire(KEY, LEASE, SECOND))
+                    .withMessageContaining("after a wait of 1 s");
             awaitWaiters(cluster, 0);
 
             Thread waiter = startWaiter(cluster, locks);
             awaitWaiters(cluster, 1);
             assertThatExceptionOfType(LockHeldException.class)
                     .as("a thread behind the waiter")
-                    .isThrownBy(() -> locks.acquire(KEY, LEASE, SECOND));
+                    .isThrownBy(() -> locks.acquire(KEY, LEASE, SECOND))
+                    .withMessageContaining("after a wait of 1 s");
             waiter.interrupt();
 
             awaitWaiters(cluster, 0);

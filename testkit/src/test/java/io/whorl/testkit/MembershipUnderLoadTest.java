@@ -271,9 +271,7 @@ class MembershipUnderLoadTest {
                 // Node 2 must receive some of the slots, so node 3 cannot finish leaving while node 2 is down.
                 cluster.stop(2);
                 CompletableFuture<Void> leaving = cluster.node(3).leaveAsync();
-                while (cluster.node(0).status().isAtRest() && !leaving.isDone()) {
-                    Thread.onSpinWait();
-                }
+                await().until(() -> !cluster.node(0).status().isAtRest() || leaving.isDone());
                 cluster.crash(3);
                 assertThat(leaving)
                         .failsWithin(Waits.LIMIT)

@@ -114,7 +114,9 @@ class PlanTest {
                 .isThrownBy(() -> node.planJoin("two words", 1))
                 .withMessageContaining("zone name");
         node.close();
-        assertThatExceptionOfType(NodeClosedException.class).isThrownBy(node::planLeave);
+        assertThatExceptionOfType(NodeClosedException.class)
+                .isThrownBy(node::planLeave)
+                .withMessageContaining("this node is closing or closed");
     }
 
     @Test

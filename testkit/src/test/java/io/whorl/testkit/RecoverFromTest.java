@@ -119,7 +119,8 @@ class RecoverFromTest {
             cluster.crash(3);
             cluster.crash(4);
             assertThatExceptionOfType(QuorumUnavailableException.class)
-                    .isThrownBy(() -> cluster.node(0).recoverFrom(three));
+                    .isThrownBy(() -> cluster.node(0).recoverFrom(three))
+                    .withMessageContaining("a recovery needs every survivor");
             assertThatExceptionOfType(ChangeRefusedException.class)
                     .isThrownBy(() -> cluster.node(0).recoverFrom(Set.of(id(cluster, 1))))
                     .withMessageContaining("not among the survivors");

@@ -162,7 +162,9 @@ class RegistersTest {
                 .isEqualTo("ab");
 
         cluster.isolate(0);
-        assertThatThrownBy(() -> registers.get("seat")).isInstanceOf(QuorumUnavailableException.class);
+        assertThatThrownBy(() -> registers.get("seat"))
+                .isInstanceOf(QuorumUnavailableException.class)
+                .hasMessageContaining("needs a majority of its 3 replicas");
         cluster.heal();
     }
 

@@ -144,7 +144,8 @@ class ScanTest {
             isolated.put("k", "v");
             cluster.split(Set.of(0), Set.of(1, 2));
             assertThatExceptionOfType(QuorumUnavailableException.class)
-                    .isThrownBy(() -> isolated.scan().page());
+                    .isThrownBy(() -> isolated.scan().page())
+                    .withMessageContaining("the scan needs 2 of the key's replicas");
         }
     }
 

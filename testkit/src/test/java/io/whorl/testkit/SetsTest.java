@@ -47,7 +47,9 @@ class SetsTest {
             asyncTags.remove("many", "1000").get();
             assertThat(asyncTags.contains("many", "1000").get()).isFalse();
 
-            assertThatIllegalArgumentException().isThrownBy(() -> tags.add("alice", ""));
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> tags.add("alice", ""))
+                    .withMessageContaining("the element is empty");
             assertThat(tags.with(WriteOptions.defaults().strict()).name()).isEqualTo("tags");
             assertThat(tags.options().partitionKeys()).isTrue();
             assertThatNullPointerException()

@@ -73,7 +73,9 @@ class StrictQuorumTest {
         assertThatExceptionOfType(QuorumUnavailableException.class)
                 .isThrownBy(() -> strict.put(key, "new"))
                 .satisfies(e -> assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED));
-        assertThatExceptionOfType(QuorumUnavailableException.class).isThrownBy(() -> strict.get(key));
+        assertThatExceptionOfType(QuorumUnavailableException.class)
+                .isThrownBy(() -> strict.get(key))
+                .withMessageContaining("the read needs 2 of the key's replicas");
         assertThat(catchThrowable(() -> strict.async().put(key, "new").get()))
                 .isInstanceOf(ExecutionException.class)
                 .hasCauseInstanceOf(QuorumUnavailableException.class);
@@ -98,8 +100,12 @@ class StrictQuorumTest {
         Bucket<String, String> locks = node.bucket("locks", Codec.utf8(), Codec.utf8());
         String key = keyWithOneReplicaLeft(locks);
 
-        assertThatExceptionOfType(QuorumUnavailableException.class).isThrownBy(() -> locks.put(key, "new"));
-        assertThatExceptionOfType(QuorumUnavailableException.class).isThrownBy(() -> locks.get(key));
+        assertThatExceptionOfType(QuorumUnavailableException.class)
+                .isThrownBy(() -> locks.put(key, "new"))
+                .withMessageContaining("the write needs 2 of the key's replicas");
+        assertThatExceptionOfType(QuorumUnavailableException.class)
+                .isThrownBy(() -> locks.get(key))
+                .withMessageContaining("the read needs 2 of the key's replicas");
         Bucket<String, String> sloppy = locks.with(WriteOptions.defaults().sloppy())
                 .with(ReadOptions.defaults().sloppy());
         sloppy.put(key, "new");

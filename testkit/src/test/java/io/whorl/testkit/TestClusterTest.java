@@ -89,7 +89,9 @@ class TestClusterTest {
         cluster.crash(4);
         assertThat(cluster.isRunning(4)).isFalse();
         assertThatIllegalStateException().isThrownBy(() -> cluster.node(4)).withMessageContaining("restart(4)");
-        assertThatExceptionOfType(NodeClosedException.class).isThrownBy(() -> staleHandle.get("key-0"));
+        assertThatExceptionOfType(NodeClosedException.class)
+                .isThrownBy(() -> staleHandle.get("key-0"))
+                .withMessageContaining("crashed by a test");
         for (int i = 0; i < 50; i++) {
             carts(1).put("key-" + i, "while it was away");
         }

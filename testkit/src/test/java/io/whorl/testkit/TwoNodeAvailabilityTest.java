@@ -77,12 +77,14 @@ class TwoNodeAvailabilityTest {
     void strict_requests_require_both_nodes() {
         assertThatThrownBy(
                         () -> carts.with(ReadOptions.defaults().strict()).scan().count())
-                .isInstanceOf(QuorumUnavailableException.class);
+                .isInstanceOf(QuorumUnavailableException.class)
+                .hasMessageContaining("the scan needs 2 of the key's replicas");
         assertThatThrownBy(() -> orders.with(WriteOptions.defaults().strict())
                         .batch()
                         .put(CompositeKey.of("alice", "1"), "sent")
                         .commit())
-                .isInstanceOf(QuorumUnavailableException.class);
+                .isInstanceOf(QuorumUnavailableException.class)
+                .hasMessageContaining("the write needs 2 of the key's replicas");
         assertThat(orders.get(CompositeKey.of("alice", "1"))).contains("paid");
     }
 }

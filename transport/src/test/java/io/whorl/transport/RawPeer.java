@@ -4,6 +4,7 @@ import io.whorl.core.message.handshake.Hello;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.ClusterId;
 import io.whorl.core.ring.NodeId;
+import io.whorl.support.Waits;
 import io.whorl.transport.codec.HandshakeCodec;
 import io.whorl.transport.connection.Handshake;
 import io.whorl.transport.frame.FrameKind;
@@ -27,7 +28,7 @@ public final class RawPeer implements AutoCloseable {
 
     public RawPeer(Address to) throws IOException {
         socket = new Socket(to.host(), to.port());
-        socket.setSoTimeout(20_000);
+        socket.setSoTimeout((int) Waits.LIMIT.toMillis());
         in = new DataInputStream(socket.getInputStream());
         out = new DataOutputStream(socket.getOutputStream());
     }

@@ -1,10 +1,12 @@
 package io.whorl.backup;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whorl.Whorl;
+import io.whorl.WhorlBuilder;
 import io.whorl.WhorlClient;
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketMismatchException;
@@ -15,6 +17,7 @@ import io.whorl.api.CompositeKey;
 import io.whorl.api.Conflicts;
 import io.whorl.api.Quorums;
 import io.whorl.api.WriteOptions;
+import io.whorl.support.Waits;
 import io.whorl.testkit.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,6 +45,10 @@ class BackupTest {
     Path directory;
 
     private Path monday;
+
+    private static WhorlBuilder builder() {
+        return Whorl.builder().requestTimeout(Waits.LIMIT);
+    }
 
     @BeforeEach
     void chooseDirectory() {
@@ -89,12 +96,12 @@ class BackupTest {
     @Test
     void an_oversized_value_is_detected_before_anything_is_restored() {
         Path tuesday = directory.resolve("tuesday");
-        try (Whorl node = Whorl.builder().partitions(4).start()) {
+        try (Whorl node = builder().partitions(4).start()) {
             fill(node);
             Backup.of(node).to(monday);
             Backup.of(node).since(monday).to(tuesday);
         }
-        try (Whorl small = Whorl.builder().partitions(4).maxValueSize(99_999).start()) {
+        try (Whorl small = builder().partitions(4).maxValueSize(99_999).start()) {
             for (Path backup : List.of(monday, tuesday)) {
                 assertThatThrownBy(() -> Restore.from(backup).into(small))
                         .isInstanceOf(BackupException.class)
@@ -127,7 +134,7 @@ class BackupTest {
             cluster.awaitConvergence();
             Backup.of(cluster.node(0)).to(monday);
         }
-        try (Whorl node = Whorl.builder().partitions(4).maxValueSize(length).start()) {
+        try (Whorl node = builder().partitions(4).maxValueSize(length).start()) {
             Restore failing = Restore.from(monday).progress(progress -> {
                 if (progress.bucket().equals("visits")) {
                     throw new IllegalStateException("cancelled after the albums");
@@ -201,15 +208,13 @@ class BackupTest {
                 }
             });
             writer.start();
-            while (acknowledged.size() < 50) {
-                Thread.onSpinWait();
-            }
+            await().until(() -> acknowledged.size() == 50);
             before = Map.copyOf(acknowledged);
             Backup.of(cluster.node(2)).to(monday);
             stopped.set(true);
             writer.join();
         }
-        try (Whorl node = Whorl.builder().start()) {
+        try (Whorl node = builder().start()) {
             Restore.from(monday).into(node);
             Map<String, Long> restored =
                     node.bucket("numbers", Codec.utf8(), Codec.int64()).getAll(before.keySet());
@@ -232,7 +237,7 @@ class BackupTest {
 
     @Test
     void a_restore_replaces_or_keeps_saved_keys_and_leaves_other_keys_unchanged() {
-        try (Whorl node = Whorl.builder().partitions(16).start()) {
+        try (Whorl node = builder().partitions(16).start()) {
             Bucket<String, String> carts = carts(node);
             carts.put("alice", "book");
             carts.put("bob", "pen");
@@ -264,8 +269,8 @@ class BackupTest {
 
     @Test
     void copies_data_from_one_cluster_to_another() {
-        try (Whorl node = Whorl.builder().partitions(4).start();
-                Whorl other = Whorl.builder().partitions(8).start()) {
+        try (Whorl node = builder().partitions(4).start();
+                Whorl other = builder().partitions(8).start()) {
             carts(node).put("alice", "book");
             copy(node, other, monday);
             assertThat(other.buckets()).containsOnlyKeys("carts", "carts-monday");
@@ -275,7 +280,7 @@ class BackupTest {
 
     @Test
     void rejects_a_restore_into_a_bucket_with_a_different_conflict_policy() {
-        try (Whorl node = Whorl.builder().partitions(16).start()) {
+        try (Whorl node = builder().partitions(16).start()) {
             carts(node).put("alice", "book");
             Backup.of(node).to(monday);
             node.createBucket(
@@ -290,7 +295,7 @@ class BackupTest {
 
     @Test
     void an_interrupted_backup_resumes_where_it_stopped() {
-        try (Whorl node = Whorl.builder().partitions(64).start()) {
+        try (Whorl node = builder().partitions(64).start()) {
             fill(node);
             assertThatThrownBy(() -> Backup.of(node)
                             .progress(progress -> {
@@ -301,7 +306,9 @@ class BackupTest {
                             .to(monday))
                     .isInstanceOf(CancellationException.class);
             assertThatThrownBy(() -> Backup.verify(monday)).hasMessageContaining("run the backup again");
-            assertThatThrownBy(() -> Restore.from(monday).into(node)).isInstanceOf(BackupException.class);
+            assertThatThrownBy(() -> Restore.from(monday).into(node))
+                    .isInstanceOf(BackupException.class)
+                    .hasMessageContaining("has no finished backup");
             assertThatThrownBy(() -> Backup.of(node).buckets("carts").to(monday))
                     .hasMessageContaining("other buckets");
             assertThat(Backup.of(node).to(monday).keys()).containsEntry("carts", CARTS + 2L);
@@ -313,7 +320,7 @@ class BackupTest {
 
     @Test
     void any_corrupt_byte_is_detected_before_anything_is_restored() throws IOException {
-        try (Whorl node = Whorl.builder().partitions(2).start()) {
+        try (Whorl node = builder().partitions(2).start()) {
             carts(node).put("alice", "book");
             Backup.of(node).to(monday);
             carts(node).delete("alice");
@@ -326,9 +333,12 @@ class BackupTest {
                     Files.write(file, changed);
                     assertThatExceptionOfType(BackupException.class)
                             .as("byte %d of %s", i, file)
-                            .isThrownBy(() -> Backup.verify(monday));
+                            .isThrownBy(() -> Backup.verify(monday))
+                            .withMessageContaining(file.toString());
                 }
-                assertThatThrownBy(() -> Restore.from(monday).into(node)).isInstanceOf(BackupException.class);
+                assertThatThrownBy(() -> Restore.from(monday).into(node))
+                        .isInstanceOf(BackupException.class)
+                        .hasMessageContaining(file.toString());
                 Files.write(file, original);
             }
             assertThat(carts(node).get("alice")).isEqualTo(Optional.empty());
@@ -340,7 +350,7 @@ class BackupTest {
     @Test
     void a_differential_backup_stores_only_changes_and_restores_everything() throws IOException {
         Path tuesday = directory.resolve("tuesday");
-        try (Whorl node = Whorl.builder().partitions(4).start()) {
+        try (Whorl node = builder().partitions(4).start()) {
             fill(node);
             long full = Backup.of(node).to(monday).bytes();
             carts(node).put("user-7", "another");
@@ -353,7 +363,7 @@ class BackupTest {
             assertThatThrownBy(() -> Backup.of(node).since(tuesday).to(directory.resolve("wednesday")))
                     .hasMessageContaining("specify its full backup, which is in " + monday);
         }
-        try (Whorl node = Whorl.builder().start()) {
+        try (Whorl node = builder().start()) {
             Restore.from(tuesday).into(node);
             assertThat(carts(node).getAll(List.of("user-6", "user-7", "user-8", "new")))
                     .isEqualTo(Map.of("user-6", "cart of 6", "user-7", "another", "new", "first"));
@@ -369,7 +379,7 @@ class BackupTest {
 
     @Test
     void old_backups_are_deleted_unless_another_depends_on_them() throws IOException {
-        try (Whorl node = Whorl.builder().partitions(2).start()) {
+        try (Whorl node = builder().partitions(2).start()) {
             carts(node).put("alice", "book");
             for (String day : List.of("1", "2", "3")) {
                 Backup.of(node).to(directory.resolve(day));
@@ -388,7 +398,7 @@ class BackupTest {
     @Test
     void the_documented_differential_backup_and_prune_calls_work() {
         Path sunday = directory.resolve("sunday");
-        try (Whorl node = Whorl.builder().partitions(2).start()) {
+        try (Whorl node = builder().partitions(2).start()) {
             carts(node).put("alice", "book");
             Backup.of(node).to(sunday);
             Backup.of(node).since(sunday).to(monday); // values that sunday has are not saved again
@@ -399,8 +409,8 @@ class BackupTest {
 
     @Test
     void a_resumed_restore_writes_only_the_remaining_parts() {
-        try (Whorl node = Whorl.builder().partitions(64).start();
-                Whorl other = Whorl.builder().partitions(4).start()) {
+        try (Whorl node = builder().partitions(64).start();
+                Whorl other = builder().partitions(4).start()) {
             fill(node);
             Backup.of(node).to(monday);
             assertThatThrownBy(() -> Restore.from(monday)
@@ -429,7 +439,7 @@ class BackupTest {
     @Test
     void rejects_a_directory_with_other_files_and_leaves_it_unchanged() throws IOException {
         Path file = Files.writeString(directory.resolve("photo.jpg"), "mine");
-        try (Whorl node = Whorl.builder().partitions(2).start()) {
+        try (Whorl node = builder().partitions(2).start()) {
             assertThatThrownBy(() -> Backup.of(node).to(directory)).hasMessageContaining("other files");
             assertThatThrownBy(() -> Backup.of(node).buckets("absent").to(monday))
                     .hasMessageContaining("absent");
@@ -439,25 +449,29 @@ class BackupTest {
 
     @Test
     void a_problem_with_the_last_bucket_is_detected_before_the_first_is_written() throws IOException {
-        try (Whorl node = Whorl.builder().partitions(1).start();
-                Whorl other = Whorl.builder().start()) {
+        try (Whorl node = builder().partitions(1).start();
+                Whorl other = builder().start()) {
             fill(node);
             Backup.of(node).to(monday);
             other.bucket("visits", Codec.utf8(), Codec.utf8());
 
-            assertThatThrownBy(() -> Restore.from(monday).into(other)).isInstanceOf(BucketMismatchException.class);
+            assertThatThrownBy(() -> Restore.from(monday).into(other))
+                    .isInstanceOf(BucketMismatchException.class)
+                    .hasMessageContaining("counters is false, but the backup has true");
             assertThat(other.buckets()).containsOnlyKeys("visits");
 
             Files.delete(BackupManifest.file(monday, 2, 0));
             carts(node).put("user-7", "newer");
-            assertThatThrownBy(() -> Restore.from(monday).into(node)).isInstanceOf(BackupException.class);
+            assertThatThrownBy(() -> Restore.from(monday).into(node))
+                    .isInstanceOf(BackupException.class)
+                    .hasMessageContaining("is missing");
             assertThat(carts(node).get("user-7")).contains("newer");
         }
     }
 
     @Test
     void a_backup_is_restored_after_replicas_quorums_and_expiry_have_changed() {
-        try (Whorl node = Whorl.builder().partitions(4).start()) {
+        try (Whorl node = builder().partitions(4).start()) {
             carts(node).put("alice", "book");
             Backup.of(node).to(monday);
             BucketOptions changed = BucketOptions.builder()

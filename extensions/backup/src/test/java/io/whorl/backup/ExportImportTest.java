@@ -13,6 +13,7 @@ import io.whorl.api.CausalContext;
 import io.whorl.api.Codec;
 import io.whorl.api.CompositeKey;
 import io.whorl.api.WriteOptions;
+import io.whorl.support.Waits;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -54,7 +55,7 @@ class ExportImportTest {
 
     @BeforeAll
     static void start() {
-        node = Whorl.builder().partitions(4).start();
+        node = Whorl.builder().requestTimeout(Waits.LIMIT).partitions(4).start();
     }
 
     @AfterAll

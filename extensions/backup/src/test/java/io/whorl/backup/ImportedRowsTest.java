@@ -8,6 +8,7 @@ import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
 import io.whorl.api.Conflicts;
+import io.whorl.support.Waits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ class ImportedRowsTest {
 
     @BeforeEach
     void start() {
-        node = Whorl.builder().partitions(1).start();
+        node = Whorl.builder().requestTimeout(Waits.LIMIT).partitions(1).start();
         carts = node.bucket("carts", Codec.utf8(), Codec.utf8());
     }
 

@@ -296,8 +296,11 @@ class MirrorTest {
         assertRejected(Mirror.of(source).bucket("visits"), spare, "another kind", "writes to (--to)", "back it up");
         assertRejected(Mirror.of(source).bucket("carts"), spare, "no mirror has written");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> Mirror.of(source).overwrite().to(spare));
-        assertThatExceptionOfType(BackupException.class).isThrownBy(() -> catchUp(Mirror.of(source), spare));
+                .isThrownBy(() -> Mirror.of(source).overwrite().to(spare))
+                .withMessageContaining("name the buckets");
+        assertThatExceptionOfType(BackupException.class)
+                .isThrownBy(() -> catchUp(Mirror.of(source), spare))
+                .withMessageContaining("no mirror has written");
 
         assertThat(spare.buckets()).containsOnlyKeys("carts", "visits");
         assertThat(contents(spare)).isEqualTo(Map.of("bob", "pen"));

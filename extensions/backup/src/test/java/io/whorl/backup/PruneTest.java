@@ -35,7 +35,7 @@ class PruneTest {
     @BeforeEach
     void start() {
         backups = root.resolve("backups");
-        node = Whorl.builder().partitions(1).start();
+        node = Whorl.builder().requestTimeout(Waits.LIMIT).partitions(1).start();
         node.bucket("carts", Codec.utf8(), Codec.utf8()).put("alice", "book");
     }
 
@@ -155,7 +155,8 @@ class PruneTest {
         assertThat(Prune.in(backups).keep(1)).isEmpty();
         assertRestorable(intact);
         assertThatThrownBy(() -> Backup.of(node).since(damaged).to(backups.resolve("4")))
-                .isInstanceOf(BackupException.class);
+                .isInstanceOf(BackupException.class)
+                .hasMessageContaining("is missing");
     }
 
     @Test
@@ -200,7 +201,7 @@ class PruneTest {
 
     private void rebuildCluster() {
         node.close();
-        node = Whorl.builder().partitions(1).start();
+        node = Whorl.builder().requestTimeout(Waits.LIMIT).partitions(1).start();
     }
 
     /** Rewrites the manifest as a release that does not record the cluster writes it. */

@@ -10,6 +10,7 @@ import io.whorl.api.Codec;
 import io.whorl.api.Held;
 import io.whorl.api.Lock;
 import io.whorl.api.Registers;
+import io.whorl.support.Waits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,8 +34,8 @@ class RegisterBackupTest {
     @BeforeEach
     void start() {
         monday = directory.resolve("monday");
-        node = Whorl.builder().partitions(4).start();
-        other = Whorl.builder().partitions(2).start();
+        node = Whorl.builder().requestTimeout(Waits.LIMIT).partitions(4).start();
+        other = Whorl.builder().requestTimeout(Waits.LIMIT).partitions(2).start();
         node.bucket("carts", Codec.utf8(), Codec.utf8()).put("alice", "book");
         for (int i = 0; i < 20; i++) {
             seats(node).asMap().put("12A", "alice");
@@ -134,7 +135,8 @@ class RegisterBackupTest {
                         .withRegisters()
                         .bucketAs("seats", "carts")
                         .into(node))
-                .isInstanceOf(BucketMismatchException.class);
+                .isInstanceOf(BucketMismatchException.class)
+                .hasMessageContaining("linearizable is false, but the backup has true");
     }
 
     @Test

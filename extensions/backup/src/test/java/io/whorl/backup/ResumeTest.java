@@ -7,6 +7,7 @@ import io.whorl.Whorl;
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
+import io.whorl.support.Waits;
 import io.whorl.testkit.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,7 +39,7 @@ class ResumeTest {
     }
 
     private static Whorl filled(String value) {
-        Whorl node = Whorl.builder().partitions(8).start();
+        Whorl node = Whorl.builder().requestTimeout(Waits.LIMIT).partitions(8).start();
         for (int i = 0; i < KEYS; i++) {
             carts(node).put("key" + i, value);
         }
@@ -64,7 +65,8 @@ class ResumeTest {
     }
 
     private void assertRestores(String value) {
-        try (Whorl other = Whorl.builder().partitions(2).start()) {
+        try (Whorl other =
+                Whorl.builder().requestTimeout(Waits.LIMIT).partitions(2).start()) {
             Restore.from(backup).into(other);
             assertThat(carts(other).scan().stream())
                     .hasSize(KEYS)

@@ -9,6 +9,7 @@ import io.whorl.Whorl;
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.api.CompositeKey;
+import io.whorl.support.Waits;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -46,7 +47,7 @@ class TableImportTest {
 
     @BeforeAll
     static void start() {
-        node = Whorl.builder().partitions(1).start();
+        node = Whorl.builder().requestTimeout(Waits.LIMIT).partitions(1).start();
     }
 
     @AfterAll

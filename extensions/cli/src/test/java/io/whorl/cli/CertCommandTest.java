@@ -1,5 +1,6 @@
 package io.whorl.cli;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,12 +11,15 @@ import io.whorl.api.BucketOptions;
 import io.whorl.api.StartFailedException;
 import io.whorl.cli.CommandRunner.Printed;
 import io.whorl.cli.command.ExitCodeHandler;
+import io.whorl.support.ReservedPorts;
+import io.whorl.support.Waits;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -27,7 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Issues certificates, and uses them with a node. */
 class CertCommandTest {
-    private static final int MAX_HANDSHAKE_SECONDS = 32;
 
     private final CommandRunner whorl = CommandRunner.with();
 
@@ -40,6 +43,7 @@ class CertCommandTest {
 
     private WhorlBuilder node(String name) {
         return Whorl.builder()
+                .requestTimeout(Waits.LIMIT)
                 .partitions(4)
                 .listen("127.0.0.1", 0)
                 .tls(Tls.pem(Path.of(certs(), name + ".pem")).members("*.nodes.shop"));
@@ -50,19 +54,13 @@ class CertCommandTest {
         return CommandRunner.with(options).run("status", "--config", config.toString());
     }
 
-    /**
-     * A rejected client keeps trying until its timeout, so a long timeout would make the test slow. The timeout
-     * therefore starts short, and grows for as long as it ends before the node has responded.
-     */
-    private Printed statusAfterHandshake(Whorl node, String... options) throws Exception {
-        for (int seconds = 1; ; seconds *= 2) {
-            List<String> all = new ArrayList<>(List.of(options));
-            all.addAll(List.of("--timeout", Integer.toString(seconds)));
-            Printed printed = status(node, all.toArray(String[]::new));
-            if (printed.code() != ExitCodeHandler.UNAVAILABLE || seconds >= MAX_HANDSHAKE_SECONDS) {
-                return printed;
-            }
-        }
+    /** A rejected client keeps trying until its timeout. That is short, so it may end before the node has responded. */
+    private Printed statusAfterHandshake(Whorl node, String... options) {
+        List<String> all = new ArrayList<>(List.of(options));
+        all.addAll(List.of("--timeout", "1"));
+        return await().until(
+                        () -> status(node, all.toArray(String[]::new)),
+                        printed -> printed.code() != ExitCodeHandler.UNAVAILABLE);
     }
 
     @Test
@@ -124,8 +122,11 @@ class CertCommandTest {
         whorl.out("cert", certs(), "ops.shop", "report.shop", "unlisted.shop", "--client");
         whorl.out("cert", directory.resolve("other").toString(), "ops.shop", "--client");
         Path access = Files.writeString(directory.resolve("access"), "ops.shop watch\nreport.shop read carts\n");
-        Whorl node = node("n1.nodes.shop").access(access).start();
-        try (node) {
+        try (ReservedPorts ports = new ReservedPorts(1);
+                Whorl node = node("n1.nodes.shop")
+                        .listen("127.0.0.1", ports.port(0))
+                        .access(access)
+                        .start()) {
             assertThat(status(node, "--tls", certs() + "/ops.shop.pem", "--timeout", "60")
                             .out())
                     .contains("364 days", "healthy");
@@ -141,12 +142,15 @@ class CertCommandTest {
                     .matches(printed -> printed.code() == 4 && printed.err().contains("with --tls"));
             assertThat(status(node, "--tls", certs() + "/none.pem"))
                     .matches(printed -> printed.code() == 4 && printed.err().startsWith("whorl: --tls: "));
+
+            node.close(Duration.ZERO);
+            assertThat(status(node, "--tls", certs() + "/ops.shop.pem", "--timeout", "1"))
+                    .matches(printed -> printed.code() == 5 && printed.err().startsWith("whorl: no member of cluster"));
         }
-        assertThat(status(node, "--tls", certs() + "/ops.shop.pem", "--timeout", "1"))
-                .matches(printed -> printed.code() == 5 && printed.err().startsWith("whorl: no member of cluster"));
     }
 
     @Test
+    @Tag("slow")
     void a_certificate_near_its_end_is_in_the_status_and_its_exit_code() throws Exception {
         whorl.out("cert", certs(), "n1.nodes.shop", "--days", "3");
         try (Whorl node = node("n1.nodes.shop").start()) {

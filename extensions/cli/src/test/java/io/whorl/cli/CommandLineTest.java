@@ -4,6 +4,7 @@ import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.Codec;
+import io.whorl.cli.CommandRunner.Printed;
 import io.whorl.cli.command.Terminal;
 import io.whorl.testkit.TestCluster;
 import java.io.ByteArrayInputStream;
@@ -13,10 +14,11 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -28,7 +30,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /** Runs every command against three nodes, and checks its output and exit code. */
 class CommandLineTest {
@@ -43,8 +44,6 @@ class CommandLineTest {
     private TestCluster cluster;
     private Path config;
 
-    private record CommandResult(int code, String out, String err) {}
-
     @BeforeEach
     void start() throws Exception {
         cluster = TestCluster.builder(3).overTcp().partitions(16).start();
@@ -58,24 +57,13 @@ class CommandLineTest {
         cluster.close();
     }
 
-    private CommandResult whorl(String... arguments) {
-        StringWriter out = new StringWriter();
-        StringWriter err = new StringWriter();
-        CommandLine line = Main.commandLine(new Terminal(operator), arguments)
-                .setOut(new PrintWriter(out))
-                .setErr(new PrintWriter(err));
-        List<String> allArguments = new ArrayList<>(List.of(arguments));
-        if (!allArguments.contains("help")
-                && !allArguments.contains("--at")
-                && !allArguments.contains("verify")
-                && !allArguments.contains("prune")) {
-            allArguments.addAll(List.of("--config", config.toString()));
-        }
-        int code = line.execute(allArguments.toArray(String[]::new));
-        return new CommandResult(code, out.toString(), err.toString());
+    private Printed whorl(String... arguments) {
+        boolean needsConfig = Collections.disjoint(List.of(arguments), Set.of("help", "--at", "verify", "prune"));
+        List<String> options = needsConfig ? List.of("--config", config.toString()) : List.of();
+        return new CommandRunner(new Terminal(operator), options).run(arguments);
     }
 
-    private static void assertFails(CommandResult result, int code, String reason) {
+    private static void assertFails(Printed result, int code, String reason) {
         assertThat(result.err()).contains(reason);
         assertThat(result.code()).as(result.err()).isEqualTo(code);
     }
@@ -119,7 +107,7 @@ class CommandLineTest {
         }
         // These commands show replicas or members that may still be catching up with the previous command.
         boolean mayLag = List.of("where", "status", "metrics").contains(arguments[0]);
-        CommandResult result = retryUntil(shown -> !mayLag || (shown.err() + shown.out()).matches(expected), arguments);
+        Printed result = retryUntil(shown -> !mayLag || (shown.err() + shown.out()).matches(expected), arguments);
         String printed = result.err() + result.out() + (printsExitCode ? result.code() + "\n" : "");
         assertThat(printed).as(parts[0]).matches(expected);
         assertThat(result.code() == 0 || printsExitCode)
@@ -130,7 +118,7 @@ class CommandLineTest {
     @Test
     void exit_codes_reflect_the_outcome() {
         assertThat(whorl("get", "carts", "alice"))
-                .isEqualTo(new CommandResult(
+                .isEqualTo(new Printed(
                         4, "", "whorl: there is no bucket 'carts'; 'whorl bucket create carts' creates it\n"));
         assertFails(whorl("bucket", "create", "carts", "--replicas", "many"), 2, "is not a whole number");
         assertFails(whorl("bucket", "create", "-"), 2, "bucket name");
@@ -140,7 +128,7 @@ class CommandLineTest {
                 .matches(rejected ->
                         rejected.code() == 4 && rejected.err().startsWith("whorl: no member matches unknown"));
         // On a loaded machine an attempt may time out before the handshake has ended.
-        Predicate<CommandResult> explained = lost -> lost.err().contains("belongs to the cluster named 'other'");
+        Predicate<Printed> explained = lost -> lost.err().contains("belongs to the cluster named 'other'");
         assertThat(retryUntil(explained, "status", "--at", address(0), "--cluster", "other", "--timeout", "1"))
                 .matches(explained.and(lost -> lost.code() == 5));
         assertThat(whorl("help", "put").out()).contains("whorl put carts alice < cart.json");
@@ -161,13 +149,13 @@ class CommandLineTest {
     void destructive_commands_ask_for_confirmation() {
         whorl("bucket", "create", "carts");
         assertThat(whorl("bucket", "drop", "carts"))
-                .isEqualTo(new CommandResult(
+                .isEqualTo(new Printed(
                         2, "", "whorl: All data in bucket 'carts' will be deleted. Add --yes to confirm.\n"));
         operator = Optional.of(prompt -> {
             prompts.add(prompt);
             return prompts.size() == 1 ? "" : "y";
         });
-        assertThat(whorl("bucket", "drop", "carts")).isEqualTo(new CommandResult(4, "", "Nothing was changed.\n"));
+        assertThat(whorl("bucket", "drop", "carts")).isEqualTo(new Printed(4, "", "Nothing was changed.\n"));
         assertThat(whorl("bucket", "list").out()).isEqualTo("carts: 3 replicas, R 2, W 2\n");
         assertThat(whorl("bucket", "drop", "carts").code()).isZero();
         assertThat(prompts).containsOnly("All data in bucket 'carts' will be deleted. Continue? [y/N] ");
@@ -186,7 +174,7 @@ class CommandLineTest {
         cluster.crash(2);
         assertThat(whorl("status").code()).isEqualTo(5);
         assertThat(whorl("plan", "remove", lost).code()).isZero();
-        CommandResult removed = retryUntilSuccess("remove", lost, "--yes");
+        Printed removed = retryUntilSuccess("remove", lost, "--yes");
         assertThat(removed.out()).matches("removed node [0-9a-f]{16}\n");
         cluster.join();
         String second = address(1);
@@ -199,13 +187,13 @@ class CommandLineTest {
     }
 
     /** Retries a command until it succeeds, because the other members must first agree that the lost member is dead. */
-    private CommandResult retryUntilSuccess(String... arguments) {
+    private Printed retryUntilSuccess(String... arguments) {
         return retryUntil(result -> result.code() == 0, arguments);
     }
 
     /** Repeats a command until its result is the expected one, and returns that result. */
-    private CommandResult retryUntil(Predicate<CommandResult> expected, String... arguments) {
-        return await().pollInSameThread().pollDelay(Duration.ZERO).until(() -> whorl(arguments), expected);
+    private Printed retryUntil(Predicate<Printed> expected, String... arguments) {
+        return await().pollInSameThread().until(() -> whorl(arguments), expected);
     }
 
     @Test
@@ -281,7 +269,7 @@ class CommandLineTest {
         assertThat(whorl("restore", backup, "--bucket", "seats", "--as", "old"))
                 .matches(rejected -> rejected.code() == 4 && rejected.err().contains("--registers"));
         assertThat(whorl("restore", backup, "--bucket", "seats", "--as", "old", "--registers"))
-                .isEqualTo(new CommandResult(0, "old: 0 keys restored\n", ""));
+                .isEqualTo(new Printed(0, "old: 0 keys restored\n", ""));
     }
 
     @Test
@@ -303,7 +291,7 @@ class CommandLineTest {
 
         int code = Main.commandLine(new Terminal(Optional.of(prompt -> "y")))
                 .setErr(new PrintWriter(err))
-                .execute("import", "carts", file.toString(), "--config", config.toString());
+                .execute("import", "carts", file.toString(), "--config", config.toString(), "--timeout", "60");
 
         assertThat(code).as(err.toString()).isEqualTo(6);
     }
@@ -317,12 +305,12 @@ class CommandLineTest {
         whorl("bucket", "create", "seats", "--registers");
 
         assertThat(whorl("bucket", "change", "carts", "--replicas", "5"))
-                .isEqualTo(new CommandResult(0, "carts: 5 replicas, R 3, W 3\n", ""));
+                .isEqualTo(new Printed(0, "carts: 5 replicas, R 3, W 3\n", ""));
         assertThat(whorl("bucket", "change", "seats", "--replicas", "5").out())
                 .startsWith("seats: 5 replicas, R 3, W 3");
         assertThat(whorl("bucket", "change", "fast", "--replicas", "5"))
-                .isEqualTo(new CommandResult(0, "fast: 5 replicas, R 1, W 1\n", ""));
-        CommandResult chosen = whorl("bucket", "change", "chosen", "--replicas", "5", "--read", "2");
+                .isEqualTo(new Printed(0, "fast: 5 replicas, R 1, W 1\n", ""));
+        Printed chosen = whorl("bucket", "change", "chosen", "--replicas", "5", "--read", "2");
         assertThat(chosen.out()).isEqualTo("chosen: 5 replicas, R 2, W 2\n");
         assertThat(chosen.err()).contains("warning", "a read can miss an acknowledged write", "set R and W to 3");
     }
@@ -334,7 +322,7 @@ class CommandLineTest {
         whorl("bucket", "create", "chosen", "--replicas", "5", "--read", "1", "--write", "3");
 
         assertThat(whorl("bucket", "change", "carts", "--replicas", "3"))
-                .isEqualTo(new CommandResult(0, "carts: 3 replicas, R 2, W 2\n", ""));
+                .isEqualTo(new Printed(0, "carts: 3 replicas, R 2, W 2\n", ""));
         assertThat(whorl("bucket", "change", "single", "--replicas", "1").out()).contains("R 1, W 1");
         assertThat(whorl("bucket", "change", "chosen", "--replicas", "3").out()).contains("R 1, W 3");
     }

@@ -3,10 +3,10 @@ package io.whorl.cli;
 import static io.whorl.support.Waits.await;
 
 import io.whorl.cli.command.Terminal;
+import io.whorl.support.Waits;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.Writer;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +37,10 @@ record CommandRunner(Terminal terminal, List<String> options) {
     Printed runInto(Writer out, String... arguments) {
         List<String> all = new ArrayList<>(List.of(arguments));
         all.addAll(options);
+        if (all.contains("--config") && !all.contains("--timeout")) {
+            // A stall of the machine can outlast the default.
+            all.addAll(List.of("--timeout", Long.toString(Waits.LIMIT_SECONDS)));
+        }
         StringWriter err = new StringWriter();
         int code = Main.commandLine(terminal, arguments)
                 .setOut(new PrintWriter(out))
@@ -47,7 +51,7 @@ record CommandRunner(Terminal terminal, List<String> options) {
 
     /** Repeats a command until its result is the expected one, and returns that result. */
     Printed runUntil(Predicate<Printed> expected, String... arguments) {
-        return await().pollInSameThread().pollDelay(Duration.ZERO).until(() -> run(arguments), expected);
+        return await().pollInSameThread().until(() -> run(arguments), expected);
     }
 
     /** Runs a command that must succeed, and returns its output. */

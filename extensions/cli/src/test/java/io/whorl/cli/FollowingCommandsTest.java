@@ -31,8 +31,16 @@ class FollowingCommandsTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
-        source = Whorl.builder().listen("127.0.0.1", 0).partitions(4).start();
-        spare = Whorl.builder().listen("127.0.0.1", 0).partitions(4).start();
+        source = Whorl.builder()
+                .requestTimeout(Waits.LIMIT)
+                .listen("127.0.0.1", 0)
+                .partitions(4)
+                .start();
+        spare = Whorl.builder()
+                .requestTimeout(Waits.LIMIT)
+                .listen("127.0.0.1", 0)
+                .partitions(4)
+                .start();
         Path config = Files.writeString(directory.resolve("whorl.properties"), "at=" + source.address());
         whorl = CommandRunner.with("--config", config.toString(), "--timeout", "120");
     }

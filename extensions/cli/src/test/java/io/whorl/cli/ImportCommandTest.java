@@ -32,7 +32,11 @@ class ImportCommandTest {
 
     @BeforeAll
     static void start() throws IOException {
-        node = Whorl.builder().partitions(1).listen("127.0.0.1", 0).start();
+        node = Whorl.builder()
+                .requestTimeout(Waits.LIMIT)
+                .partitions(1)
+                .listen("127.0.0.1", 0)
+                .start();
         users = node.bucket("users", Codec.utf8(), Codec.utf8());
         config = Files.writeString(directory.resolve("whorl.properties"), "at=" + node.address() + "\n");
         whorl = CommandRunner.with("--config", config.toString());

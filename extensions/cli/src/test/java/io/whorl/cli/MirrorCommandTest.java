@@ -28,13 +28,11 @@ class MirrorCommandTest {
                 Whorl spare = node("east")) {
             Path config =
                     Files.writeString(directory.resolve("whorl.properties"), "cluster=shop\nat=" + source.address());
-            CommandRunner whorl = CommandRunner.with("--config", config.toString(), "--timeout", "2");
+            CommandRunner whorl = CommandRunner.with("--config", config.toString(), "--timeout", "1");
 
             // On a stalled machine the short timeout can pass before a member responds.
-            Printed failed;
-            do {
-                failed = whorl.run("mirror", "--to", spare.address(), "--once");
-            } while (!failed.err().contains("'east'") && !Thread.currentThread().isInterrupted());
+            Printed failed = whorl.runUntil(
+                    printed -> printed.err().contains("'east'"), "mirror", "--to", spare.address(), "--once");
 
             assertThat(failed.err()).contains("in the spare, ", "--to-cluster").doesNotContain("--cluster");
             assertThat(failed.code()).isEqualTo(5);

@@ -66,8 +66,7 @@ class ConsoleTest {
 
     /** Waits for a report on the members, which leaves out those that take more than a moment to respond. */
     private void awaitReport(String path, String... expected) {
-        await().pollDelay(Duration.ZERO)
-                .untilAsserted(() -> assertThat(get(path)).contains(expected));
+        await().untilAsserted(() -> assertThat(get(path)).contains(expected));
     }
 
     /** Uses a socket, because the JDK's client does not let its caller set the host header. */

@@ -13,6 +13,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.whorl.Whorl;
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
+import io.whorl.support.Waits;
 import io.whorl.testkit.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -127,7 +128,7 @@ class WhorlMetricsTest {
     @Test
     void a_stopped_node_is_reported_until_its_meters_are_removed() {
         WhorlMetrics metrics;
-        try (Whorl standalone = Whorl.builder().start()) {
+        try (Whorl standalone = Whorl.builder().requestTimeout(Waits.LIMIT).start()) {
             metrics = new WhorlMetrics(standalone, Tags.of("application", "shop"));
             metrics.bindTo(registry);
             assertThat(registry.scrape()).contains("whorl_running{application=\"shop\"} 1.0");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.Whorl;
 import io.whorl.spring.console.WhorlConsoleAutoConfiguration;
+import io.whorl.support.Waits;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -26,7 +27,11 @@ class BuildTimeRunTest {
     void start_the_real_cluster() throws ClassNotFoundException {
         // This class reads the properties once. If it saw them, it would halt the JVM of the tests.
         Class.forName(DefaultLifecycleProcessor.class.getName());
-        cluster = Whorl.builder().partitions(16).listen("127.0.0.1", 0).start();
+        cluster = Whorl.builder()
+                .requestTimeout(Waits.LIMIT)
+                .partitions(16)
+                .listen("127.0.0.1", 0)
+                .start();
         production = new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(WhorlAutoConfiguration.class))
                 .withPropertyValues(

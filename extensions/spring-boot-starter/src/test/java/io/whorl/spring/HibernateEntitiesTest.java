@@ -49,7 +49,9 @@ class HibernateEntitiesTest {
         Product read = roundTrip(new Product(new PersistentSet<>(), List.of(), Map.of()));
 
         assertThat(Hibernate.isInitialized(read.tags())).isFalse();
-        assertThatThrownBy(() -> read.tags().size()).isInstanceOf(LazyInitializationException.class);
+        assertThatThrownBy(() -> read.tags().size())
+                .isInstanceOf(LazyInitializationException.class)
+                .hasMessageContaining("no session");
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.whorl.api.Conflicts;
 import io.whorl.api.Durability;
 import io.whorl.api.StartFailedException;
 import io.whorl.micrometer.WhorlMetrics;
+import io.whorl.support.ReservedPorts;
 import io.whorl.support.Waits;
 import java.io.IOException;
 import java.lang.reflect.Method;
@@ -78,7 +79,7 @@ class WhorlAutoConfigurationTest {
                         "whorl.listen=127.0.0.1:0",
                         "whorl.founding-nodes=1",
                         "whorl.data-directory=" + directory.resolve("data"),
-                        "whorl.request-timeout=3s",
+                        "whorl.request-timeout=90s",
                         "whorl.max-value-size=2MB",
                         "whorl.memory=16MB",
                         "whorl.buckets.carts.replicas=5",
@@ -185,27 +186,31 @@ class WhorlAutoConfigurationTest {
                 "spring.ssl.bundle.jks.shop.truststore.location=file:" + store,
                 "spring.ssl.bundle.jks.shop.truststore.password=secret");
 
-        encrypted.run(first -> encrypted
-                .withPropertyValues(
-                        "whorl.contact-points=" + first.getBean(Whorl.class).address())
-                .run(second -> {
-                    assertThat(second.getBean(Whorl.class).members()).hasSize(2);
+        try (ReservedPorts ports = new ReservedPorts(1)) {
+            encrypted.run(first -> encrypted
+                    .withPropertyValues(
+                            "whorl.listen=" + ports.address(0),
+                            "whorl.contact-points=" + first.getBean(Whorl.class).address())
+                    .run(second -> {
+                        assertThat(second.getBean(Whorl.class).members()).hasSize(2);
 
-                    List<Object> states = new CopyOnWriteArrayList<>();
-                    WhorlEndpoint endpoint = new WhorlEndpoint(
-                            second.getBean(Whorl.class),
-                            event -> states.add(((AvailabilityChangeEvent<?>) event).getState()),
-                            Duration.ZERO);
-                    assertThat(endpoint.status().lines()).hasSizeGreaterThan(2);
-                    endpoint.change("leave");
-                    assertThat(states).containsExactly(ReadinessState.REFUSING_TRAFFIC);
-                    await().untilAsserted(() -> assertThat(endpoint.status().lines())
-                            .first()
-                            .asString()
-                            .contains("stopped, "));
-                    assertThat(first.getBean(Whorl.class).members()).hasSize(1);
-                    assertThatThrownBy(() -> endpoint.change("stay")).hasMessageContaining("\"stay\"; expected leave");
-                }));
+                        List<Object> states = new CopyOnWriteArrayList<>();
+                        WhorlEndpoint endpoint = new WhorlEndpoint(
+                                second.getBean(Whorl.class),
+                                event -> states.add(((AvailabilityChangeEvent<?>) event).getState()),
+                                Duration.ZERO);
+                        assertThat(endpoint.status().lines()).hasSizeGreaterThan(2);
+                        endpoint.change("leave");
+                        assertThat(states).containsExactly(ReadinessState.REFUSING_TRAFFIC);
+                        await().untilAsserted(() -> assertThat(endpoint.status().lines())
+                                .first()
+                                .asString()
+                                .contains("stopped, "));
+                        assertThat(first.getBean(Whorl.class).members()).hasSize(1);
+                        assertThatThrownBy(() -> endpoint.change("stay"))
+                                .hasMessageContaining("\"stay\"; expected leave");
+                    }));
+        }
     }
 
     @Test
@@ -279,7 +284,7 @@ class WhorlAutoConfigurationTest {
 
     @Test
     void a_user_defined_node_replaces_the_auto_configured_one() {
-        try (Whorl own = Whorl.builder().start()) {
+        try (Whorl own = Whorl.builder().requestTimeout(Waits.LIMIT).start()) {
             application
                     .withBean(Whorl.class, () -> own)
                     .run(context -> assertThat(context.getBean(Whorl.class)).isSameAs(own));

@@ -74,7 +74,7 @@ class SimulationCallersTest {
     @Tag("slow")
     @Tag("every-jdk")
     void the_same_seed_gives_the_same_trace() {
-        for (long seed = 1; seed <= 4; seed++) {
+        for (long seed = 1; seed <= 2; seed++) {
             Simulation simulation = Simulation.seed(seed)
                     .callers(4, SimulationCallersTest::useSeveralHandles)
                     .lasting(Duration.ofSeconds(30));

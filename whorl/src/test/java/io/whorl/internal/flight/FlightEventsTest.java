@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.Whorl;
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
+import io.whorl.support.Waits;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,7 +29,7 @@ class FlightEventsTest {
             recording.enable("whorl.Request");
             recording.enable("whorl.NodeEvent");
             recording.start();
-            try (Whorl node = Whorl.builder().start()) {
+            try (Whorl node = Whorl.builder().requestTimeout(Waits.LIMIT).start()) {
                 id = node.nodeId();
                 Bucket<String, String> carts = node.bucket("carts", Codec.utf8(), Codec.utf8());
                 carts.update("alice", old -> slowly(() -> "book"));

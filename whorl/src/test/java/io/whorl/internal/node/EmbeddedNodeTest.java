@@ -78,7 +78,8 @@ class EmbeddedNodeTest {
                 .isThrownBy(() -> carts.get("alice"))
                 .withMessageContaining("deliberate IO");
         assertThatExceptionOfType(StorageFailureException.class)
-                .isThrownBy(() -> node.bucket("carts", Codec.utf8(), Codec.utf8()));
+                .isThrownBy(() -> node.bucket("carts", Codec.utf8(), Codec.utf8()))
+                .withMessageContaining("deliberate");
         assertThat(catchThrowable(() -> carts.async().get("alice").get()))
                 .hasCauseInstanceOf(StorageFailureException.class);
         node.close();
@@ -103,7 +104,9 @@ class EmbeddedNodeTest {
             throw new IllegalStateException("deliberate");
         });
         assertThat(stopped().message()).contains("deliberate");
-        assertThatExceptionOfType(NodeClosedException.class).isThrownBy(() -> carts.get("alice"));
+        assertThatExceptionOfType(NodeClosedException.class)
+                .isThrownBy(() -> carts.get("alice"))
+                .withMessageContaining("deliberate");
     }
 
     @Test
@@ -134,7 +137,7 @@ class EmbeddedNodeTest {
         }
         stopped();
         for (Thread caller : callers) {
-            caller.join(30_000);
+            caller.join(Waits.LIMIT.toMillis());
             assertThat(caller.isAlive()).isFalse();
         }
         assertThat(ends).hasSize(8).allSatisfy(end -> assertThat(end).isInstanceOf(NodeClosedException.class));

@@ -83,7 +83,11 @@ class InvalidClientCallsTest {
 
     @Test
     void rejects_invalid_calls_and_keeps_running() throws Exception {
-        try (Whorl node = Whorl.builder().listen("127.0.0.1", 0).partitions(8).start();
+        try (Whorl node = Whorl.builder()
+                        .requestTimeout(Waits.LIMIT)
+                        .listen("127.0.0.1", 0)
+                        .partitions(8)
+                        .start();
                 ConnectedClient client = ConnectedClient.open(Config.DEFAULTS
                         .with(NodeOptions.CONTACT_POINTS, List.of(Address.parse(node.address())))
                         .with(HostOptions.REQUEST_TIMEOUT, Duration.ofSeconds(20))

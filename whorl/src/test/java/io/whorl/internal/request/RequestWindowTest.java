@@ -1,8 +1,10 @@
 package io.whorl.internal.request;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.internal.platform.Platform;
+import io.whorl.support.Waits;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -10,7 +12,6 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
 class RequestWindowTest {
-    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final RequestWindow window = new RequestWindow(Platform.system());
 
@@ -19,15 +20,15 @@ class RequestWindowTest {
         window.begin();
         window.begin();
         CompletableFuture<Boolean> inTime = new CompletableFuture<>();
-        Thread sender = new Thread(() -> inTime.complete(window.await(1, System.nanoTime() + TIMEOUT_NANOS)));
+        Thread sender = new Thread(() -> inTime.complete(window.await(1, System.nanoTime() + Waits.LIMIT.toNanos())));
         window.wakeBy(() -> LockSupport.unpark(sender));
         sender.start();
-        for (int early = 0; early < 3 && !inTime.isDone(); early += window.wake() ? 1 : 0) {
-            Thread.onSpinWait();
+        for (int early = 0; early < 3; early++) {
+            await().until(() -> window.wake() || inTime.isDone());
         }
         assertThat(inTime).isNotDone();
         window.end();
-        assertThat(inTime.get(2 * TIMEOUT_NANOS, TimeUnit.NANOSECONDS)).isTrue();
+        assertThat(inTime.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.whorl.api.Codec;
 import io.whorl.api.Conflicts;
 import io.whorl.api.StorageFullException;
 import io.whorl.spring.WhorlAutoConfiguration;
+import io.whorl.support.Waits;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.OptionalLong;
@@ -108,7 +109,7 @@ class CacheBoundTest {
 
     @Test
     void a_bound_that_a_rolling_upgrade_prevents_is_set_by_a_later_write() {
-        try (Whorl node = Whorl.builder().start()) {
+        try (Whorl node = Whorl.builder().requestTimeout(Waits.LIMIT).start()) {
             node.createBucket("cache-pages", UNBOUNDED_CACHE);
             AtomicBoolean upgrading = new AtomicBoolean(true);
             Whorl member = (Whorl) Proxy.newProxyInstance(

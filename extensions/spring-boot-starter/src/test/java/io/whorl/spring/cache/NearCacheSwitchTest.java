@@ -10,6 +10,7 @@ import io.whorl.api.Codec;
 import io.whorl.api.RequestKind;
 import io.whorl.spring.WhorlAutoConfiguration;
 import io.whorl.spring.WhorlProperties;
+import io.whorl.support.Waits;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
@@ -112,7 +113,7 @@ class NearCacheSwitchTest {
     @Test
     @SuppressWarnings("unchecked")
     void a_near_cache_that_a_rolling_upgrade_prevents_is_started_by_a_later_call() {
-        try (Whorl node = Whorl.builder().start()) {
+        try (Whorl node = Whorl.builder().requestTimeout(Waits.LIMIT).start()) {
             Bucket<Object, byte[]> bucket = node.bucket("cache-pages", new CacheKeyCodec(), Codec.bytes());
             AtomicBoolean upgrading = new AtomicBoolean(true);
             Bucket<Object, byte[]> plain = (Bucket<Object, byte[]>) Proxy.newProxyInstance(

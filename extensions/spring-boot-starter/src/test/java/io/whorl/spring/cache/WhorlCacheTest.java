@@ -20,7 +20,8 @@ class WhorlCacheTest {
     private static final Codec<Object> STRINGS =
             Codec.of(value -> Codec.utf8().encode((String) value), Codec.utf8()::decode);
 
-    private final Whorl node = Whorl.builder().partitions(4).start();
+    private final Whorl node =
+            Whorl.builder().requestTimeout(Waits.LIMIT).partitions(4).start();
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
     @AfterEach

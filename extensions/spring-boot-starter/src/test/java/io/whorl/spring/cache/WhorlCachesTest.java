@@ -113,7 +113,8 @@ class WhorlCachesTest {
             assertThatThrownBy(() -> cache.get("x", () -> {
                         throw new IllegalStateException("deliberate");
                     }))
-                    .isInstanceOf(Cache.ValueRetrievalException.class);
+                    .isInstanceOf(Cache.ValueRetrievalException.class)
+                    .hasMessageContaining("could not be loaded");
             assertThatThrownBy(() -> cache.put(new Object(), 1)).hasStackTraceContaining("no toString() of its own");
         });
     }

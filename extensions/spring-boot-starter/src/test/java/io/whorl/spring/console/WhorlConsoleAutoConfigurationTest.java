@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.whorl.Whorl;
 import io.whorl.api.Codec;
 import io.whorl.console.Console;
+import io.whorl.support.ReservedPorts;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -54,17 +55,21 @@ class WhorlConsoleAutoConfigurationTest {
     @Test
     void serves_on_loopback_as_long_as_the_application_runs() {
         AtomicReference<URI> uri = new AtomicReference<>();
-        enabled.run(context -> {
-            uri.set(context.getBean(Console.class).uri());
+        try (ReservedPorts ports = new ReservedPorts(1)) {
+            enabled.withPropertyValues("whorl.console.port=" + ports.port(0)).run(context -> {
+                uri.set(context.getBean(Console.class).uri());
 
-            assertThat(uri.get()).hasHost("127.0.0.1");
-            assertThat(get(uri.get(), "localhost", ""))
-                    .startsWith("HTTP/1.1 200")
-                    .contains("<html");
-            assertThat(get(uri.get(), "proxy.example", "")).startsWith("HTTP/1.1 403");
-        });
+                assertThat(uri.get()).hasHost("127.0.0.1");
+                assertThat(get(uri.get(), "localhost", ""))
+                        .startsWith("HTTP/1.1 200")
+                        .contains("<html");
+                assertThat(get(uri.get(), "proxy.example", "")).startsWith("HTTP/1.1 403");
+            });
 
-        assertThatThrownBy(() -> get(uri.get(), "localhost", "")).isInstanceOf(ConnectException.class);
+            assertThatThrownBy(() -> get(uri.get(), "localhost", ""))
+                    .isInstanceOf(ConnectException.class)
+                    .hasMessageContaining("refused");
+        }
     }
 
     @Test

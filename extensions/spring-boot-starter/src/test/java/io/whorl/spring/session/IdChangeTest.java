@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.springframework.session.FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME;
 
 import io.whorl.Whorl;
+import io.whorl.support.Waits;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -15,7 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what a request with the old id can and cannot do after another request has changed the session's id. */
 class IdChangeTest {
-    private final Whorl node = Whorl.builder().partitions(4).start();
+    private final Whorl node =
+            Whorl.builder().requestTimeout(Waits.LIMIT).partitions(4).start();
     private final WhorlSessionRepository sessions = TestSessions.on(node);
     private final String oldId = login(sessions, "guest", TIMEOUT);
     private final WhorlSession inFlight = sessions.findById(oldId);

@@ -5,6 +5,7 @@ import static io.whorl.spring.session.TestSessions.login;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.Whorl;
+import io.whorl.support.Waits;
 import jakarta.servlet.http.Cookie;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -30,7 +31,8 @@ import reactor.core.publisher.Mono;
  * Tests the manual's logout handlers, which end a session although the request has the cookie from before an id change.
  */
 class LogoutWithOldCookieTest {
-    private final Whorl node = Whorl.builder().partitions(4).start();
+    private final Whorl node =
+            Whorl.builder().requestTimeout(Waits.LIMIT).partitions(4).start();
     private final WhorlSessionRepository sessions = TestSessions.on(node);
     private final String oldId = login(sessions, "ann", TIMEOUT);
     private String newId;

@@ -8,6 +8,7 @@ import static org.springframework.session.FindByIndexNameSessionRepository.PRINC
 import io.whorl.Whorl;
 import io.whorl.api.Codec;
 import io.whorl.api.CompositeKey;
+import io.whorl.support.Waits;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -25,7 +26,8 @@ import org.springframework.util.SerializationUtils;
 class PrincipalIndexTest {
     private static final Duration MONTH = Duration.ofDays(30);
 
-    private final Whorl node = Whorl.builder().partitions(4).start();
+    private final Whorl node =
+            Whorl.builder().requestTimeout(Waits.LIMIT).partitions(4).start();
     private final WhorlSessionRepository sessions = TestSessions.on(node);
 
     @AfterEach

@@ -9,6 +9,7 @@ import io.whorl.Whorl;
 import io.whorl.api.Bucket;
 import io.whorl.api.Versioned;
 import io.whorl.api.WriteOptions;
+import io.whorl.support.Waits;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -24,7 +25,8 @@ import org.junit.jupiter.api.Test;
 class ReleasedSessionsTest {
     private static final Duration MONTH = Duration.ofDays(30);
 
-    private final Whorl node = Whorl.builder().partitions(4).start();
+    private final Whorl node =
+            Whorl.builder().requestTimeout(Waits.LIMIT).partitions(4).start();
     private final WhorlSessionRepository sessions = TestSessions.on(node);
     private final Bucket<String, byte[]> raw = TestSessions.raw(node);
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.whorl.Whorl;
+import io.whorl.support.Waits;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -21,7 +22,8 @@ import org.springframework.session.events.SessionExpiredEvent;
 
 /** Tests that one instance with a wrong clock changes nothing about sessions. */
 class SessionClockTest {
-    private final Whorl node = Whorl.builder().partitions(4).start();
+    private final Whorl node =
+            Whorl.builder().requestTimeout(Waits.LIMIT).partitions(4).start();
     private final WhorlSessionRepository healthy = TestSessions.on(node);
     private final List<Object> events = new ArrayList<>();
     private volatile Duration skew = Duration.ZERO;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.Whorl;
 import io.whorl.api.Codec;
+import io.whorl.support.Waits;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -24,7 +25,8 @@ class SessionEventPublisherTest {
     private static final Codec<Object> TEXTS =
             Codec.of(value -> Codec.utf8().encode(value.toString()), Codec.utf8()::decode);
 
-    private final Whorl node = Whorl.builder().partitions(4).start();
+    private final Whorl node =
+            Whorl.builder().requestTimeout(Waits.LIMIT).partitions(4).start();
     private final List<Object> localEvents = new ArrayList<>();
     private final List<Object> remoteEvents = new ArrayList<>();
     private final WhorlSessionRepository local = sessions(localEvents);

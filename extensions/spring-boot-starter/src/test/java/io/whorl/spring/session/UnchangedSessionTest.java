@@ -119,7 +119,9 @@ class UnchangedSessionTest {
             request.setAttribute("tab " + i, i == 5 ? "x".repeat(1 << 20) : "open");
             saves.add(CompletableFuture.runAsync(() -> sessions.save(request), task -> new Thread(task).start()));
         }
-        assertThatThrownBy(saves.remove(5)::join).hasCauseInstanceOf(ValueTooLargeException.class);
+        assertThatThrownBy(saves.remove(5)::join)
+                .hasCauseInstanceOf(ValueTooLargeException.class)
+                .hasMessageContaining("maxValueSize is 1048576");
         saves.forEach(CompletableFuture::join);
         assertThat(sessions.findById(id).getAttributeNames()).hasSize(13);
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.Whorl;
 import io.whorl.api.Codec;
 import io.whorl.spring.WhorlAutoConfiguration;
+import io.whorl.support.Waits;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -78,7 +79,10 @@ class WhorlReactiveSessionAutoConfigurationTest {
                     return TestSessions.STRING_CODEC.encode(value);
                 },
                 TestSessions.STRING_CODEC::decode);
-        try (Whorl node = Whorl.builder().partitions(4).start();
+        try (Whorl node = Whorl.builder()
+                        .requestTimeout(Waits.LIMIT)
+                        .partitions(4)
+                        .start();
                 var sessions = new ReactiveWhorlSessionRepository(
                         new WhorlSessionRepository(node, "sessions", TestSessions.TIMEOUT, slow, () -> "id"))) {
             WhorlSession session = sessions.createSession().block();

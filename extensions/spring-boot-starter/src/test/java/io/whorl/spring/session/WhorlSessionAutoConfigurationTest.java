@@ -6,6 +6,7 @@ import io.whorl.Whorl;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Quorums;
 import io.whorl.spring.WhorlAutoConfiguration;
+import io.whorl.support.Waits;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.http.Cookie;
 import jakarta.servlet.http.HttpServletRequest;
@@ -164,7 +165,8 @@ class WhorlSessionAutoConfigurationTest {
 
     @Test
     void the_other_buckets_follow_the_options_of_the_session_bucket_unless_they_have_their_own() {
-        try (Whorl node = Whorl.builder().partitions(4).start()) {
+        try (Whorl node =
+                Whorl.builder().requestTimeout(Waits.LIMIT).partitions(4).start()) {
             WebApplicationContextRunner deployment = application
                     .withPropertyValues("whorl.session.enabled=true")
                     .withBean(Whorl.class, () -> node, definition -> definition.setDestroyMethodName(""));
