@@ -2,6 +2,7 @@ package io.whorl.repository;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.docs.Repository;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -10,7 +11,6 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Enforces the rules of CONTRIBUTING.md that the compiler cannot check. */
@@ -30,7 +30,8 @@ class HouseRulesTest {
     private static final Pattern OWN_LIMIT =
             Pattern.compile("org\\.awaitility\\.Awaitility|\\)\\s*\\.atMost\\(|@Time" + "out\\(");
 
-    private final List<Path> sources = javaSources(repository());
+    private final List<Path> sources =
+            Repository.javaSources().stream().map(repository()::relativize).toList();
 
     @Test
     void finds_the_sources_of_all_modules() {
@@ -106,18 +107,6 @@ class HouseRulesTest {
     /** Returns the root of the repository. These tests run in its src/test directory. */
     private static Path repository() {
         return Path.of("").toAbsolutePath().getParent().getParent();
-    }
-
-    private static List<Path> javaSources(Path root) {
-        try (Stream<Path> files = Files.walk(root)) {
-            return files.filter(file -> file.toString().endsWith(".java"))
-                    .map(root::relativize)
-                    .filter(file -> !toUnixPath(file).contains("target/"))
-                    .sorted()
-                    .toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot list the sources under " + root, e);
-        }
     }
 
     private static String read(Path file) {
