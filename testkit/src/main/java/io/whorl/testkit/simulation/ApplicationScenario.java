@@ -2,6 +2,8 @@ package io.whorl.testkit.simulation;
 
 import io.whorl.BucketOperations;
 import io.whorl.api.WhorlException;
+import io.whorl.internal.client.ConnectedClient;
+import io.whorl.internal.node.EmbeddedNode;
 import io.whorl.testkit.simulation.product.Callers;
 import io.whorl.testkit.simulation.product.Scenario;
 import io.whorl.testkit.simulation.product.SimulatedCluster;
@@ -10,6 +12,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
@@ -76,7 +80,7 @@ record ApplicationScenario(
             World world, SimulatedCluster cluster, String name, List<Consumer<BucketOperations>> steps) {
         int host = cluster.hosts().get(0).index();
         CompletableFuture<Void> done =
-                world.spawn(cluster.platform(host), name, () -> steps.forEach(step -> step.accept(cluster.node(host))));
+                world.spawn(cluster.platform(host), name, () -> steps.forEach(step -> call(cluster.node(host), step)));
         world.home().platform().join(done);
     }
 
@@ -89,7 +93,7 @@ record ApplicationScenario(
             RandomGenerator random = caller.random().fork("application")::next;
             caller.repeat(MEAN_PAUSE, () -> {
                 try {
-                    group.call().accept(caller.whorl(), random);
+                    call(caller.whorl(), whorl -> group.call().accept(whorl, random));
                     hasSucceeded.set(true);
                 } catch (WhorlException e) {
                     lastFailure.set(e);
@@ -103,5 +107,32 @@ record ApplicationScenario(
                     lastFailure.get());
         }
         return callers;
+    }
+
+    /** Runs the application's code. A failed request is thrown as it is, even if a future has wrapped it. */
+    private static void call(BucketOperations whorl, Consumer<BucketOperations> code) {
+        try {
+            code.accept(whorl);
+        } catch (Exception e) { // Kotlin and Groovy let an ExecutionException through, although it is checked.
+            requireOpen(whorl);
+            if (withoutWrappers(e) instanceof WhorlException failedRequest) {
+                throw failedRequest;
+            }
+            throw e;
+        }
+        requireOpen(whorl);
+    }
+
+    private static Throwable withoutWrappers(Throwable thrown) {
+        boolean isWrapper = thrown instanceof CompletionException || thrown instanceof ExecutionException;
+        return isWrapper ? withoutWrappers(thrown.getCause()) : thrown;
+    }
+
+    private static void requireOpen(BucketOperations whorl) {
+        if (whorl instanceof EmbeddedNode node && node.isClosed()
+                || whorl instanceof ConnectedClient client && client.isClosed()) {
+            throw new IllegalStateException("the code under test has closed the node or client that it was given. The"
+                    + " simulation owns it and uses it for further calls, so leave it open");
+        }
     }
 }

@@ -119,7 +119,8 @@ public final class Simulation {
      *
      * <p>A caller dies with its process, in the middle of the function and without running {@code finally} blocks. It
      * starts again when the process has restarted. A {@link WhorlException} that the function throws counts as
-     * a failed request. Any other throwable fails the run.
+     * a failed request, also if it is wrapped in a {@link CompletionException} or an {@code ExecutionException}. Any other
+     * throwable fails the run, and so does closing the node or client.
      *
      * <p>The callers take turns, and change only while one of them waits in a blocking call of Whorl. They can therefore
      * share ordinary collections. The function must take its random numbers from the generator, and must not read a real
@@ -265,7 +266,8 @@ public final class Simulation {
                 0,
                 outcome.fired(),
                 outcome.probes(),
-                List.of());
+                List.of(),
+                outcome.thrown());
     }
 
     private Set<FaultClass> enabledFaults(SplitMixRandom random) {

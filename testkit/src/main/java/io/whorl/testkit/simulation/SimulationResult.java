@@ -2,6 +2,7 @@ package io.whorl.testkit.simulation;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The result of a simulation.
@@ -22,6 +23,7 @@ import java.util.Map;
  * @param fired how often each enabled fault class occurred
  * @param probes how often each rare event occurred, by name; events that never occurred are omitted
  * @param values the final values of every key
+ * @param thrown what a caller, a set-up or a final check threw, if that failed the run
  */
 public record SimulationResult(
         long seed,
@@ -37,7 +39,42 @@ public record SimulationResult(
         long excusedReads,
         Map<FaultClass, Long> fired,
         Map<String, Long> probes,
-        List<KeyValues> values) {
+        List<KeyValues> values,
+        Optional<Throwable> thrown) {
+
+    /** Creates the result of a run in which nothing was thrown. */
+    public SimulationResult(
+            long seed,
+            Simulation simulation,
+            String options,
+            List<Violation> violations,
+            long traceHash,
+            long simulatedNanos,
+            long requests,
+            long acknowledged,
+            long excused,
+            long regularReads,
+            long excusedReads,
+            Map<FaultClass, Long> fired,
+            Map<String, Long> probes,
+            List<KeyValues> values) {
+        this(
+                seed,
+                simulation,
+                options,
+                violations,
+                traceHash,
+                simulatedNanos,
+                requests,
+                acknowledged,
+                excused,
+                regularReads,
+                excusedReads,
+                fired,
+                probes,
+                values,
+                Optional.empty());
+    }
 
     /**
      * The final values of a key.
@@ -62,14 +99,15 @@ public record SimulationResult(
     }
 
     /**
-     * Throws if there was a violation. The error's message is the {@link #report()}.
+     * Throws if there was a violation. The error's message is the {@link #report()}, and its cause is what was
+     * {@linkplain #thrown thrown}.
      *
      * @return this result
      * @throws AssertionError if there was a violation
      */
     public SimulationResult check() {
         if (!violations.isEmpty()) {
-            throw new AssertionError(report());
+            throw new AssertionError(report(), thrown.orElse(null));
         }
         return this;
     }

@@ -498,6 +498,12 @@ public final class EmbeddedNode extends ClusterOperationsDelegate implements OnP
         return node;
     }
 
+    /** Returns true once the application has begun to close the node, but not if it stops for another reason. */
+    public boolean isClosed() {
+        StopReason reason = shutdown.reason();
+        return reason != null && reason.kind() == StopReason.Kind.CLOSED;
+    }
+
     /** For the testkit; see {@link LocalLocks#renewBeforeSkip}. */
     public void renewLocksBeforeSkip(long skippedNanos) {
         localLocks.renewBeforeSkip(skippedNanos);

@@ -21,10 +21,12 @@ public final class VirtualTime {
     public static void run(Scenario script) {
         RunSettings settings = new RunSettings(
                 1, OptionalInt.of(3), random -> EnumSet.noneOf(FaultClass.class), Duration.ofDays(1), Optional.empty());
-        List<Violation> violations = World.run(settings, script).violations();
+        RunOutcome outcome = World.run(settings, script);
+        List<Violation> violations = outcome.violations();
         if (!violations.isEmpty()) {
             throw new AssertionError(
-                    violations.stream().map(Violation::toString).collect(Collectors.joining("\n")));
+                    violations.stream().map(Violation::toString).collect(Collectors.joining("\n")),
+                    outcome.thrown().orElse(null));
         }
     }
 }

@@ -47,6 +47,7 @@ public final class World {
     private final List<SimulatedCluster> clusters = new ArrayList<>();
     private final List<Machine> machines = new ArrayList<>();
     private final Machine home;
+    private Optional<Throwable> firstThrown = Optional.empty();
     private int processCount;
     private long requests;
     private long acknowledged;
@@ -92,10 +93,12 @@ public final class World {
                 requests,
                 acknowledged,
                 fired,
-                kernel.probes().hits());
+                kernel.probes().hits(),
+                firstThrown);
     }
 
     private void onUncaught(Thread thread, Throwable thrown) {
+        firstThrown = firstThrown.or(() -> Optional.of(thrown));
         violations.add(Checker.CALLER_FAILED, "thread " + thread.getName() + " threw " + StackTraces.describe(thrown));
     }
 
