@@ -5,6 +5,7 @@ import io.whorl.api.StartFailedException;
 import io.whorl.api.WhorlException;
 import io.whorl.backup.BackupException;
 import io.whorl.backup.Mirror;
+import io.whorl.backup.MirrorStatus;
 import io.whorl.backup.MirrorStatus.MirrorState;
 import io.whorl.backup.RunningMirror;
 import io.whorl.testkit.simulation.product.Machine;
@@ -31,6 +32,9 @@ final class MirrorMachines {
     private final List<Machine> machines = new ArrayList<>();
     private final Map<Machine, RunningMirror> mirrors = new LinkedHashMap<>();
 
+    /** These run no mirror again, although the end of an earlier fault may still restart them. */
+    private final List<Machine> killed = new ArrayList<>();
+
     /** When the latest successful wait began. */
     private long currentAsOf = -1;
 
@@ -50,6 +54,9 @@ final class MirrorMachines {
     }
 
     private void run(Machine machine) throws InterruptedException {
+        if (killed.contains(machine)) {
+            return;
+        }
         mirrors.remove(machine);
         RunningMirror mirror = start(machine);
         mirrors.put(machine, mirror);
@@ -95,6 +102,14 @@ final class MirrorMachines {
         return currentAsOf >= time;
     }
 
+    /** Returns the number of keys that the current mirrors have written. */
+    long written() {
+        return mirrors.values().stream()
+                .flatMap(mirror -> mirror.status().values().stream())
+                .mapToLong(MirrorStatus::written)
+                .sum();
+    }
+
     /** Returns true if some bucket is blocked. */
     boolean isBlocked() {
         return mirrors.values().stream()
@@ -112,6 +127,7 @@ final class MirrorMachines {
     }
 
     private void kill(Machine machine) {
+        killed.add(machine);
         machine.crash(false);
         mirrors.remove(machine);
     }

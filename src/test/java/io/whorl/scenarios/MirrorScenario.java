@@ -6,6 +6,7 @@ import static io.whorl.scenarios.MirroredShop.VISITS;
 import io.whorl.NodeOperations;
 import io.whorl.WhorlClient;
 import io.whorl.api.BucketOptions;
+import io.whorl.api.Quorums;
 import io.whorl.api.WhorlException;
 import io.whorl.backup.Mirror;
 import io.whorl.backup.RunningMirror;
@@ -35,7 +36,8 @@ import java.util.stream.Stream;
 
 /**
  * One or two mirrors copy a shop's buckets to a spare cluster, while both clusters and the mirrors' machines suffer
- * faults, and at most one {@link Disaster} happens.
+ * faults, and at most one {@link Disaster} happens. In some runs the spare's buckets also have {@code ASYNC} durability,
+ * and all its nodes lose power a few times before the other faults begin.
  *
  * <ol>
  *   <li>The spare never loses what only it may have; see {@link LastCopyCheck}.
@@ -53,6 +55,9 @@ public final class MirrorScenario implements Scenario {
     private static final Duration RECHECK_TIME = Duration.ofSeconds(20);
 
     private static final Duration CATCH_UP_LIMIT = Duration.ofMinutes(2);
+
+    private static final int POWER_CUTS = 4;
+    private static final Duration SLOW_SYNC_INTERVAL = Duration.ofMillis(500);
 
     private enum Disaster {
         NONE,
@@ -80,6 +85,7 @@ public final class MirrorScenario implements Scenario {
     private World world;
     private SplitMixRandom random;
     private Disaster disaster;
+    private boolean cutsSparePower;
     private SimulatedCluster source;
     private SimulatedCluster spare;
     private WhorlClient spareClient;
@@ -92,6 +98,9 @@ public final class MirrorScenario implements Scenario {
     public void run(World newWorld) throws InterruptedException {
         start(newWorld);
         Callers writers = Callers.start(world, source, "shop", 4, Callers.Placement.NODES, this::write);
+        if (cutsSparePower) {
+            cutSparePower();
+        }
         CompletableFuture<Void> disasterOver = world.spawn("disaster", this::causeDisaster);
         CompletableFuture<Void> verified = world.spawn("verifier", this::verifyDuringFaults);
         world.injectFaults();
@@ -125,7 +134,15 @@ public final class MirrorScenario implements Scenario {
             sourceBuilder.options(config -> config.with(NodeOptions.RETIREMENT_THRESHOLD, Integer.MAX_VALUE));
         }
         source = sourceBuilder.start();
-        spare = cluster("spare").without(MOVES).start();
+        cutsSparePower = world.random("spare-power").chance(0.2);
+        ClusterBuilder spareBuilder = cluster("spare").without(MOVES);
+        if (cutsSparePower) {
+            spareBuilder.permitDataLoss().options(config -> config.with(NodeOptions.SYNC_INTERVAL, SLOW_SYNC_INTERVAL));
+        }
+        spare = spareBuilder.start();
+        if (cutsSparePower) {
+            createUnsyncedBuckets();
+        }
         spareClient = world.home().connect(spare);
         BucketOptions.Builder options = MirroredShop.durable().replicas(disaster.losesReplica() ? 1 : 3);
         shop = new MirroredShop((random.chance(0.3) ? options.keepChanges(Duration.ofHours(1)) : options).build());
@@ -143,6 +160,14 @@ public final class MirrorScenario implements Scenario {
         if (random.chance(0.3) && !needsPosition) {
             mirrors.add();
         }
+    }
+
+    /** With a single replica, each power loss of a node can undo all copies of a write. */
+    private void createUnsyncedBuckets() {
+        BucketOptions.Builder options =
+                BucketOptions.builder().quorums(Quorums.STRICT).replicas(random.pick(List.of(1, 3)));
+        spare.anyNode().createBucket(ORDERS, options.build());
+        spare.anyNode().createBucket(VISITS, options.counters().build());
     }
 
     /** The buckets sync every batch at once, so there is hardly ever one to tear. */
@@ -201,6 +226,18 @@ public final class MirrorScenario implements Scenario {
                 acceptLoss();
             }
             case SOURCE_ROLLED_BACK -> rollBackSource();
+        }
+    }
+
+    /** Each cut comes right after a mirror has written. It is short, so the mirror keeps its lock and its session. */
+    private void cutSparePower() throws InterruptedException {
+        for (int cut = 0; cut < POWER_CUTS; cut++) {
+            sleepUpTo(Duration.ofSeconds(3));
+            long written = mirrors.written();
+            world.holdsWithin(RECHECK_TIME, () -> mirrors.written() > written);
+            spare.hosts().forEach(host -> host.crash(true, random));
+            spare.startAll();
+            spare.awaitReady();
         }
     }
 
@@ -339,6 +376,7 @@ public final class MirrorScenario implements Scenario {
     }
 
     private void fail(Checker checker, String detail) {
-        world.fail(checker, detail + "; disaster " + disaster + ", mirrors " + mirrors);
+        world.fail(
+                checker, detail + "; disaster " + disaster + ", power cuts " + cutsSparePower + ", mirrors " + mirrors);
     }
 }

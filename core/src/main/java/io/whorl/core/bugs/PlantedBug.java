@@ -269,4 +269,6 @@ public enum PlantedBug {
     WRITE_REPEATED_AFTER_DISCONNECT,
     /** A client reports a write as not applied after it has lost the connection on which it sent the write. */
     DISCONNECT_MEANS_NOT_APPLIED,
+    /** A mirror saves its position although the spare may not have synced the writes before it. */
+    MIRROR_WRITES_UNSYNCED,
 }

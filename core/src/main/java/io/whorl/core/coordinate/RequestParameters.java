@@ -26,6 +26,7 @@ import java.util.function.Consumer;
  *     fallback node
  * @param zones the number of zones that must acknowledge a write, capped at the number of zones that the slots are in
  * @param deadlineNanos the deadline, in the time of {@link Lane#nanoTime}
+ * @param synced whether a copy of a write counts only once it is synced to disk, whatever the bucket's durability
  */
 public record RequestParameters(
         ReplicaId replicaId,
@@ -35,14 +36,29 @@ public record RequestParameters(
         boolean strict,
         boolean allowsSingleReplica,
         int zones,
-        long deadlineNanos) {
+        long deadlineNanos,
+        boolean synced) {
+
+    /** Creates the parameters of a read, or of a write that is as durable as its bucket. */
+    public RequestParameters(
+            ReplicaId replicaId,
+            BucketDefinition bucket,
+            byte[] key,
+            int quorum,
+            boolean strict,
+            boolean allowsSingleReplica,
+            int zones,
+            long deadlineNanos) {
+        this(replicaId, bucket, key, quorum, strict, allowsSingleReplica, zones, deadlineNanos, false);
+    }
 
     /**
      * Returns these parameters with a strict quorum, whatever the caller has asked for. Scans and batches cannot use
      * fallback nodes.
      */
     public RequestParameters withoutFallbacks() {
-        return new RequestParameters(replicaId, bucket, key, quorum, true, allowsSingleReplica, zones, deadlineNanos);
+        return new RequestParameters(
+                replicaId, bucket, key, quorum, true, allowsSingleReplica, zones, deadlineNanos, synced);
     }
 
     /** Returns the key's slots in the shard's current epoch. */

@@ -132,7 +132,7 @@ public final class HintService {
             return;
         }
         ReplicaMessage.Acknowledge acknowledge = new ReplicaMessage.Acknowledge(keep.request(), keep.replica());
-        if (bucket.options().durability() == Durability.FSYNC) {
+        if (keep.synced() || bucket.options().durability() == Durability.FSYNC) {
             // Sync even if nothing changed, because the existing hint may not be durable yet.
             shard.syncs().afterSync(() -> shard.respond(delivery, acknowledge));
         } else {

@@ -24,6 +24,7 @@ public sealed interface HintMessage extends ReplicaMessage {
      * @param bases the dots that fill the record's context
      * @param announced the dots of the writes whose effect the record carries
      * @param timeoutNanos the requester's remaining time, or 0 if no caller is waiting
+     * @param synced true if the hint must be synced to disk before the response, whatever the bucket's durability
      */
     record StoreHint(
             long request,
@@ -34,8 +35,23 @@ public sealed interface HintMessage extends ReplicaMessage {
             Record record,
             DotSet bases,
             DotSet announced,
-            long timeoutNanos)
+            long timeoutNanos,
+            boolean synced)
             implements HintMessage, PeerRequest {
+        /** Creates a message for a write that is as durable as its bucket. */
+        public StoreHint(
+                long request,
+                ReplicaId replica,
+                long fingerprint,
+                NodeId target,
+                byte[] key,
+                Record record,
+                DotSet bases,
+                DotSet announced,
+                long timeoutNanos) {
+            this(request, replica, fingerprint, target, key, record, bases, announced, timeoutNanos, false);
+        }
+
         @Override
         public long bytes() {
             return MessageSizes.MESSAGE + key.length + MessageSizes.of(record);
@@ -57,7 +73,8 @@ public sealed interface HintMessage extends ReplicaMessage {
                     DotMapping.mapContext(record, mapper),
                     mapper.apply(bases),
                     mapper.apply(announced),
-                    timeoutNanos);
+                    timeoutNanos,
+                    synced);
         }
 
         @Override

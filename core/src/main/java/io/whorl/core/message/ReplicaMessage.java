@@ -119,6 +119,7 @@ public sealed interface ReplicaMessage extends Message
      * @param reportConcurrent true if the announced write replaces everything that was acknowledged before it; a replica that has
      *     concurrent siblings must then report them in its acknowledgement
      * @param report the record that the acknowledgement carries otherwise
+     * @param synced true if the record must be synced to disk before the response, whatever the bucket's durability
      */
     record Replicate(
             long request,
@@ -130,7 +131,8 @@ public sealed interface ReplicaMessage extends Message
             DotSet announced,
             long timeoutNanos,
             boolean reportConcurrent,
-            AcknowledgementContent report)
+            AcknowledgementContent report,
+            boolean synced)
             implements ReplicaRequest {
 
         /** Drops a set that only repeats the sibling's dot, so that equal messages have equal components. */
@@ -175,7 +177,8 @@ public sealed interface ReplicaMessage extends Message
                     announced,
                     timeoutNanos,
                     reportConcurrent,
-                    AcknowledgementContent.NONE);
+                    AcknowledgementContent.NONE,
+                    false);
         }
 
         @Override
@@ -213,7 +216,8 @@ public sealed interface ReplicaMessage extends Message
                     mapper.apply(announced()),
                     timeoutNanos,
                     reportConcurrent,
-                    report);
+                    report,
+                    synced);
         }
 
         @Override
@@ -377,6 +381,7 @@ public sealed interface ReplicaMessage extends Message
      * @param timeoutNanos the caller's remaining time
      * @param latestTimestamp the highest hybrid timestamp that the sender knows; the write gets a higher one
      * @param zones the number of zones that must acknowledge; 0 and 1 are equivalent
+     * @param synced true if a copy counts only once it is synced to disk, whatever the bucket's durability
      */
     record Forward(
             long request,
@@ -388,8 +393,35 @@ public sealed interface ReplicaMessage extends Message
             boolean strict,
             long timeoutNanos,
             long latestTimestamp,
-            int zones)
+            int zones,
+            boolean synced)
             implements ForwardRequest {
+        /** Creates a message for a write that is as durable as its bucket. */
+        public Forward(
+                long request,
+                ReplicaId replica,
+                long fingerprint,
+                byte[] key,
+                Mutation write,
+                int quorum,
+                boolean strict,
+                long timeoutNanos,
+                long latestTimestamp,
+                int zones) {
+            this(
+                    request,
+                    replica,
+                    fingerprint,
+                    key,
+                    write,
+                    quorum,
+                    strict,
+                    timeoutNanos,
+                    latestTimestamp,
+                    zones,
+                    false);
+        }
+
         @Override
         public long bytes() {
             return MessageSizes.MESSAGE + key.length + (write.isDelete() ? 0 : write.value().length);
@@ -415,7 +447,8 @@ public sealed interface ReplicaMessage extends Message
                             strict,
                             timeoutNanos,
                             latestTimestamp,
-                            zones);
+                            zones,
+                            synced);
         }
 
         @Override

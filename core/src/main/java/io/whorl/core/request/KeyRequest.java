@@ -188,8 +188,17 @@ public sealed interface KeyRequest<R> {
         }
     }
 
-    /** Writes or deletes a key. */
-    record WriteRequest(byte[] key, Mutation write) implements KeyRequest<WriteResult> {
+    /**
+     * Writes or deletes a key.
+     *
+     * @param synced see {@link RequestParameters#synced}
+     */
+    record WriteRequest(byte[] key, Mutation write, boolean synced) implements KeyRequest<WriteResult> {
+        /** Creates a request for a write that is as durable as its bucket. */
+        public WriteRequest(byte[] key, Mutation write) {
+            this(key, write, false);
+        }
+
         @Override
         public int partition(BucketDefinition bucket, Ring ring) {
             return partitionOf(key, bucket, ring);
@@ -215,7 +224,7 @@ public sealed interface KeyRequest<R> {
 
         @Override
         public void start(ShardRequests shard, PendingRequest<WriteResult> pending) {
-            shard.writes().write(pending, shard.parameters(pending, key), write);
+            shard.writes().write(pending, shard.parameters(pending, key, synced), write);
         }
 
         @Override

@@ -48,13 +48,18 @@ public final class ShardRequests {
 
     /** Returns the parameters with which a coordinator executes the request for this key. */
     RequestParameters parameters(PendingRequest<?> pending, byte[] key) {
+        return parameters(pending, key, false);
+    }
+
+    /** @param synced see {@link RequestParameters#synced} */
+    RequestParameters parameters(PendingRequest<?> pending, byte[] key, boolean synced) {
         ReplicaId id = pending.replicaId();
         CoordinatorOptions options = pending.options;
         // The quorums of a bucket may have been changed since the caller opened it.
         BucketDefinition newest = shard.slots(id, pending.bucket).bucket().orElse(pending.bucket);
         boolean strict = options.isStrict(newest);
         return new RequestParameters(
-                id, newest, key, options.quorum(), strict, !strict, options.zones(), pending.deadline());
+                id, newest, key, options.quorum(), strict, !strict, options.zones(), pending.deadline(), synced);
     }
 
     /**

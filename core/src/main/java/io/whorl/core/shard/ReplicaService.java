@@ -315,7 +315,7 @@ public final class ReplicaService {
                 acknowledge();
                 return;
             }
-            if (replica.syncsEveryWrite()) {
+            if (replica.syncsEveryWrite() || message instanceof ReplicaMessage.Replicate single && single.synced()) {
                 // Sync even if nothing changed, because the existing record may not be durable yet.
                 shard.syncs().afterSync(this::acknowledge);
             } else {
@@ -450,7 +450,8 @@ public final class ReplicaService {
                 forward.strict(),
                 !forward.strict(),
                 forward.zones(),
-                deadline);
+                deadline,
+                forward instanceof ReplicaMessage.Forward single && single.synced());
     }
 
     /** Returns true if this node currently coordinates writes for the replica. Otherwise rejects the request. */

@@ -413,7 +413,7 @@ public final class Restore {
         BucketOptions options = currentOptions(cluster, name);
         BucketWriter target = options.linearizable()
                 ? new RegisterWriter(cluster, name, keepsExisting)
-                : BucketWriter.of(cluster, name, options, keepsExisting);
+                : BucketWriter.synced(cluster, name, options, keepsExisting);
         RestoreLog.RestoreDestination destination = destination(saved, RequestRetrier.retry(cluster::bucketIds));
         AtomicInteger done = new AtomicInteger();
         List<Callable<Void>> tasks = new ArrayList<>();

@@ -79,7 +79,7 @@ final class RestoreLog {
         return restoredParts.contains(new RestoredPart(destination, Integer.toString(part)));
     }
 
-    /** Records that a part has been written. */
+    /** Records that a part has been written, and that the cluster has synced it. */
     synchronized void add(RestoreDestination destination, int part) throws IOException {
         if (isWritable() && !destination.targetId().isEmpty()) {
             String line = String.join(

@@ -43,7 +43,8 @@ final class HintMessageCodec {
                 .setRecord(FieldCodec.record(m.record()))
                 .setBases(FieldCodec.dots(m.bases()))
                 .setAnnounced(FieldCodec.dots(m.announced()))
-                .setTimeoutNanos(m.timeoutNanos());
+                .setTimeoutNanos(m.timeoutNanos())
+                .setSynced(m.synced());
     }
 
     private static Wire.HandOver.Builder encode(HandoffRequest m) {
@@ -101,7 +102,8 @@ final class HintMessageCodec {
                 FieldCodec.record(m.getRecord()),
                 FieldCodec.dots(m.getBases()),
                 FieldCodec.dots(m.getAnnounced()),
-                m.getTimeoutNanos());
+                m.getTimeoutNanos(),
+                m.getSynced());
     }
 
     private static HandoffRequest decode(Wire.HandOver m) {

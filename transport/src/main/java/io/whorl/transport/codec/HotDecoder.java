@@ -96,6 +96,7 @@ public final class HotDecoder {
     private long number8;
     private long number9;
     private long number10;
+    private long number11;
     private int start3;
     private int end3;
     private int start4;
@@ -117,7 +118,7 @@ public final class HotDecoder {
         end = to;
         hasReplica = false;
         occurrencesOf5 = 0;
-        fixed4 = fixed8 = 0;
+        fixed4 = fixed8 = number11 = 0;
         toIncarnation = epoch =
                 asOf = bucket = number1 = fixed3 = number5 = number6 = number7 = number8 = number9 = number10 = 0;
         partition = start3 = end3 = start4 = end4 = start5 = end5 = start6 = end6 = start7 = end7 = 0;
@@ -299,6 +300,7 @@ public final class HotDecoder {
                 case 8 * HotEncoder.FIELD + HotEncoder.VARINT -> number8 = varint();
                 case 9 * HotEncoder.FIELD + HotEncoder.VARINT -> number9 = varint();
                 case 10 * HotEncoder.FIELD + HotEncoder.VARINT -> number10 = varint();
+                case 11 * HotEncoder.FIELD + HotEncoder.VARINT -> number11 = varint();
                 default -> lengthDelimitedField(tag);
             }
         }
@@ -380,7 +382,8 @@ public final class HotDecoder {
                         number9 != 0,
                         number7,
                         fixed8,
-                        (int) number10);
+                        (int) number10,
+                        number11 != 0);
             case HotEncoder.FORWARD_DONE -> new ForwardDone(number1, replica, dots(start3, end3), fixed4, number5);
             default ->
                 start3 == end3
@@ -403,7 +406,8 @@ public final class HotDecoder {
                 announcesOnlySibling ? null : dots(start7, end7),
                 number8,
                 number9 != 0,
-                AcknowledgementContent.of(number10));
+                AcknowledgementContent.of(number10),
+                number11 != 0);
     }
 
     /**

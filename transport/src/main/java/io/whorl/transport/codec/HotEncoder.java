@@ -140,7 +140,8 @@ final class HotEncoder {
                 + announcedSize(m)
                 + varintSize(m.timeoutNanos())
                 + flagSize(m.reportConcurrent())
-                + varintSize(m.report().ordinal());
+                + varintSize(m.report().ordinal())
+                + flagSize(m.synced());
     }
 
     private static void replicate(ByteWriter out, Replicate m) {
@@ -152,6 +153,7 @@ final class HotEncoder {
         varint(out, 8, m.timeoutNanos());
         varint(out, 9, m.reportConcurrent() ? 1 : 0);
         varint(out, 10, m.report().ordinal());
+        varint(out, 11, m.synced() ? 1 : 0);
     }
 
     private static long announcedSize(Replicate m) {
@@ -210,7 +212,8 @@ final class HotEncoder {
                 + varintSize(m.timeoutNanos())
                 + fixed64Size(m.latestTimestamp())
                 + flagSize(m.strict())
-                + varintSize(Integer.toUnsignedLong(m.zones()));
+                + varintSize(Integer.toUnsignedLong(m.zones()))
+                + flagSize(m.synced());
     }
 
     private static void forward(ByteWriter out, Forward m) {
@@ -223,6 +226,7 @@ final class HotEncoder {
         fixed64(out, 8, m.latestTimestamp());
         varint(out, 9, m.strict() ? 1 : 0);
         varint(out, 10, Integer.toUnsignedLong(m.zones()));
+        varint(out, 11, m.synced() ? 1 : 0);
     }
 
     private static long mutationSize(Mutation write) {

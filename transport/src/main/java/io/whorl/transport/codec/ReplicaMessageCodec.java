@@ -209,7 +209,8 @@ final class ReplicaMessageCodec {
                 .setAnnounced(FieldCodec.dots(m.announced()))
                 .setTimeoutNanos(m.timeoutNanos())
                 .setBeside(m.reportConcurrent())
-                .setReport(m.report().ordinal());
+                .setReport(m.report().ordinal())
+                .setSynced(m.synced());
     }
 
     private static Wire.Acknowledge.Builder encode(Acknowledge m) {
@@ -243,7 +244,8 @@ final class ReplicaMessageCodec {
                 .setStrict(m.strict())
                 .setTimeoutNanos(m.timeoutNanos())
                 .setLatestTimestamp(m.latestTimestamp())
-                .setZones(m.zones());
+                .setZones(m.zones())
+                .setSynced(m.synced());
     }
 
     private static ScanKeys decode(Wire.Scan m) {
@@ -301,7 +303,8 @@ final class ReplicaMessageCodec {
                 FieldCodec.dots(m.getAnnounced()),
                 m.getTimeoutNanos(),
                 m.getBeside(),
-                AcknowledgementContent.of(m.getReport()));
+                AcknowledgementContent.of(m.getReport()),
+                m.getSynced());
     }
 
     private static Acknowledge decode(Wire.Acknowledge m) {
@@ -331,7 +334,8 @@ final class ReplicaMessageCodec {
                 m.getStrict(),
                 m.getTimeoutNanos(),
                 m.getLatestTimestamp(),
-                m.getZones());
+                m.getZones(),
+                m.getSynced());
     }
 
     private static ForwardDone decode(Wire.ForwardDone m) {

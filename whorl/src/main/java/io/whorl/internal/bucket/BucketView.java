@@ -18,6 +18,7 @@ import io.whorl.core.message.Mutation.PutMutation;
 import io.whorl.core.message.Mutation.UpdateMutation;
 import io.whorl.core.request.Gateway;
 import io.whorl.core.request.KeyRequest;
+import io.whorl.core.request.KeyRequest.WriteRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.DotSet.DotSetBuilder;
@@ -46,6 +47,7 @@ import java.util.function.Function;
  * @param encoding the codecs and size limits
  * @param resolver the handle's resolver, if it has one
  * @param keepsExpiry whether updates and adds leave the expiry of an existing value as it is
+ * @param syncsWrites whether writes of single keys are {@linkplain WriteRequest#synced synced}
  * @param defaultTimeoutNanos the node's request timeout
  * @param nearCaches the near caches of the node or client
  * @param cache the handle's near cache; null if it has none
@@ -59,6 +61,7 @@ public record BucketView<K, V>(
         ReadOptions reading,
         WriteOptions writing,
         boolean keepsExpiry,
+        boolean syncsWrites,
         long defaultTimeoutNanos,
         NearCaches nearCaches,
         CachedAccess<K, V> cache) {
@@ -78,6 +81,7 @@ public record BucketView<K, V>(
                 reading,
                 writing,
                 keepsExpiry,
+                syncsWrites,
                 defaultTimeoutNanos,
                 nearCaches,
                 cache);
@@ -94,6 +98,7 @@ public record BucketView<K, V>(
                 reading,
                 writing,
                 keepsExpiry,
+                syncsWrites,
                 defaultTimeoutNanos,
                 nearCaches,
                 cache);
@@ -124,6 +129,22 @@ public record BucketView<K, V>(
         return withOptions(reading, writing, true);
     }
 
+    public BucketView<K, V> syncingWrites() {
+        return new BucketView<>(
+                requests,
+                cluster,
+                definition,
+                encoding,
+                resolver,
+                reading,
+                writing,
+                keepsExpiry,
+                true,
+                defaultTimeoutNanos,
+                nearCaches,
+                cache);
+    }
+
     public BucketView<K, V> cached(int entries, Duration atMost) {
         return new BucketView<>(
                 requests,
@@ -134,6 +155,7 @@ public record BucketView<K, V>(
                 reading,
                 writing,
                 keepsExpiry,
+                syncsWrites,
                 defaultTimeoutNanos,
                 nearCaches,
                 CachedAccess.open(nearCaches, this::followed, entries, atMost));
@@ -159,6 +181,7 @@ public record BucketView<K, V>(
                 reads,
                 writes,
                 keeps,
+                syncsWrites,
                 defaultTimeoutNanos,
                 nearCaches,
                 cache);
@@ -176,6 +199,11 @@ public record BucketView<K, V>(
                 writing.quorums(),
                 nanos,
                 writing.zones().orElse(1));
+    }
+
+    /** Returns the request for a write of one key. */
+    public WriteRequest writeRequest(byte[] key, Mutation write) {
+        return new WriteRequest(key, write, syncsWrites);
     }
 
     /** Submits a request to this bucket. Every write goes through here, so that the near cache learns of it. */

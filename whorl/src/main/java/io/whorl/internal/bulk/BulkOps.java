@@ -11,7 +11,6 @@ import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.request.KeyRequest.ReadRequest;
-import io.whorl.core.request.KeyRequest.WriteRequest;
 import io.whorl.internal.bucket.BucketView;
 import io.whorl.internal.bucket.KeyList;
 import io.whorl.internal.changes.CachedAccess;
@@ -140,7 +139,7 @@ public final class BulkOps<K, V> {
                 timeout(list.requestCount(), view.writing().timeout().isPresent(), view.writeNanos()),
                 (node, index, nanos, callback) -> view.submit(
                         node,
-                        new WriteRequest(list.bytes(index), mutations.get(index)),
+                        view.writeRequest(list.bytes(index), mutations.get(index)),
                         view.writing(nanos),
                         callback));
         return new PerKeyOp<>(writes, () -> checkWrites(list, writes));

@@ -6,7 +6,6 @@ import io.whorl.api.RequestKind;
 import io.whorl.api.WhorlException;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.coordinate.read.QuorumScan.ScannedKey;
-import io.whorl.core.request.KeyRequest.WriteRequest;
 import io.whorl.internal.bucket.BucketView;
 import io.whorl.internal.request.BulkSender;
 import io.whorl.internal.request.Op;
@@ -93,7 +92,7 @@ public final class ClearOp implements PreparedOp<Void> {
                 BulkOps.timeout(keys, view.writing().timeout().isPresent(), view.writeNanos()),
                 (node, index, nanos, callback) -> view.submit(
                         node,
-                        new WriteRequest(page.entries().get(index).key(), view.delete()),
+                        view.writeRequest(page.entries().get(index).key(), view.delete()),
                         view.writing(nanos),
                         callback));
     }

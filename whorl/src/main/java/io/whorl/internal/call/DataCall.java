@@ -92,7 +92,12 @@ public sealed interface DataCall<R> extends ClientCall<R> {
             @Override
             public DataCall<WriteResult> write(WriteRequest write) {
                 return new WriteCall(
-                        bucket, write.key(), WireMutation.of(write.write(), clock), options, newestTimestamp);
+                        bucket,
+                        write.key(),
+                        WireMutation.of(write.write(), clock),
+                        options,
+                        newestTimestamp,
+                        write.synced());
             }
 
             @Override
@@ -254,13 +259,30 @@ public sealed interface DataCall<R> extends ClientCall<R> {
         }
     }
 
-    /** A write of one key. */
+    /**
+     * See {@link WriteRequest}. A member of an older release ignores {@code synced}, so the write is as durable as its
+     * bucket.
+     */
     @WireName("WriteKey")
-    record WriteCall(long bucket, byte[] key, WireMutation write, CoordinatorOptions options, long newestTimestamp)
+    record WriteCall(
+            long bucket,
+            byte[] key,
+            WireMutation write,
+            CoordinatorOptions options,
+            long newestTimestamp,
+            boolean synced)
             implements DataCall<WriteResult> {
+        private static final Set<Right> WRITING = Set.of(Right.WRITE);
+
         /** Rejects a null write. */
         public WriteCall {
             Objects.requireNonNull(write, "write");
+        }
+
+        /** Creates a call for a write that is as durable as its bucket. */
+        public WriteCall(
+                long bucket, byte[] key, WireMutation write, CoordinatorOptions options, long newestTimestamp) {
+            this(bucket, key, write, options, newestTimestamp, false);
         }
 
         /**
@@ -270,7 +292,7 @@ public sealed interface DataCall<R> extends ClientCall<R> {
         @Override
         public Set<Right> rights() {
             boolean reads = write.read() != null || write.returnsTotal();
-            return reads ? Set.of(Right.READ, Right.WRITE) : Set.of(Right.WRITE);
+            return reads ? Set.of(Right.READ, Right.WRITE) : WRITING;
         }
 
         @Override
@@ -284,7 +306,7 @@ public sealed interface DataCall<R> extends ClientCall<R> {
             CallValidator.validateWrite(definition, write);
             member.submit(
                     definition,
-                    new WriteRequest(CallValidator.validateKey(key), write.toMutation(member.clock())),
+                    new WriteRequest(CallValidator.validateKey(key), write.toMutation(member.clock()), synced),
                     CallValidator.validateOptions(options, timeoutNanos),
                     callback);
         }

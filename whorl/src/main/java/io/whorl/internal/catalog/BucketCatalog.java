@@ -137,6 +137,7 @@ public final class BucketCatalog {
                 ReadOptions.defaults(),
                 WriteOptions.defaults(),
                 false,
+                false,
                 requestTimeout.toNanos(),
                 nearCaches,
                 null);

@@ -192,6 +192,11 @@ public final class BucketHandle<K, V> implements Bucket<K, V> {
         return new BucketHandle<>(view.keepingExpiry());
     }
 
+    /** See {@link BucketView#syncsWrites}. */
+    public Bucket<K, V> syncingWrites() {
+        return new BucketHandle<>(view.syncingWrites());
+    }
+
     @Override
     public Bucket<K, V> with(ReadOptions options) {
         return new BucketHandle<>(view.with(Objects.requireNonNull(options, "options")));

@@ -9,7 +9,6 @@ import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.request.KeyRequest.ExplainRequest;
 import io.whorl.core.request.KeyRequest.ReadRequest;
-import io.whorl.core.request.KeyRequest.WriteRequest;
 import io.whorl.internal.bucket.BucketView;
 import io.whorl.internal.bucket.KeyRequestOp;
 import io.whorl.internal.bulk.BulkOps;
@@ -211,7 +210,7 @@ final class BucketOps<K, V> {
         return new KeyRequestOp<>(
                 view,
                 name,
-                new WriteRequest(key, write),
+                view.writeRequest(key, write),
                 writeOptions,
                 result -> view.binding(key).context(result.history()));
     }

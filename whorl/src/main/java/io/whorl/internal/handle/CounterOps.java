@@ -26,7 +26,7 @@ final class CounterOps<K> {
     Op<Long> addAndGet(K key, long delta) {
         return Op.counted(view.requests(), RequestKind.PUT, () -> {
             WriteRequest request =
-                    new WriteRequest(view.encoding().key(key), view.add(delta).returningTotal());
+                    view.writeRequest(view.encoding().key(key), view.add(delta).returningTotal());
             return view.writeOp("addAndGet", request, WriteResult::total);
         });
     }
@@ -48,6 +48,6 @@ final class CounterOps<K> {
     }
 
     private PreparedOp<Void> write(String name, K key, Mutation write) {
-        return view.writeOp(name, new WriteRequest(view.encoding().key(key), write), result -> null);
+        return view.writeOp(name, view.writeRequest(view.encoding().key(key), write), result -> null);
     }
 }

@@ -112,6 +112,11 @@ public final class CountersHandle<K> implements Counters<K> {
         return new CountersHandle<>(view.keepingExpiry());
     }
 
+    /** See {@link BucketView#syncsWrites}. */
+    public Counters<K> syncingWrites() {
+        return new CountersHandle<>(view.syncingWrites());
+    }
+
     @Override
     public Counters<K> with(ReadOptions options) {
         return new CountersHandle<>(view.with(Objects.requireNonNull(options, "options")));

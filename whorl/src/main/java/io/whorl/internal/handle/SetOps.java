@@ -4,7 +4,6 @@ import io.whorl.api.CompositeKey;
 import io.whorl.api.RequestKind;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.request.KeyRequest.ReadRequest;
-import io.whorl.core.request.KeyRequest.WriteRequest;
 import io.whorl.internal.bucket.BucketView;
 import io.whorl.internal.request.Op;
 import io.whorl.internal.request.PreparedOp;
@@ -63,7 +62,7 @@ final class SetOps<K, E> {
     }
 
     private PreparedOp<Void> write(String name, K key, E element, Mutation write) {
-        return view.writeOp(name, new WriteRequest(encode(key, element), write), result -> null);
+        return view.writeOp(name, view.writeRequest(encode(key, element), write), result -> null);
     }
 
     private byte[] encode(K key, E element) {

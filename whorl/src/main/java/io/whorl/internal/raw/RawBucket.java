@@ -6,6 +6,8 @@ import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
 import io.whorl.api.Counters;
 import io.whorl.api.Registers;
+import io.whorl.internal.handle.BucketHandle;
+import io.whorl.internal.handle.CountersHandle;
 import java.nio.ByteBuffer;
 import java.util.function.Function;
 
@@ -65,5 +67,17 @@ public record RawBucket<K>(BucketOperations cluster, String name, BucketOptions 
         return options.counters()
                 ? ifCounters.apply(cluster.counters(name, keys))
                 : ifValues.apply(cluster.bucket(name, keys, Codec.bytes()));
+    }
+
+    /**
+     * Like {@link #open(Function, Function)}, but writes of single keys are acknowledged only once they are synced to
+     * disk, whatever the bucket's durability. A program that records its progress needs that: it would never repeat a
+     * write that a power loss has undone.
+     */
+    public <R> R openSynced(Function<Bucket<K, byte[]>, R> ifValues, Function<Counters<K>, R> ifCounters) {
+        return open(
+                values -> ifValues.apply(values instanceof BucketHandle<K, byte[]> own ? own.syncingWrites() : values),
+                counters ->
+                        ifCounters.apply(counters instanceof CountersHandle<K> own ? own.syncingWrites() : counters));
     }
 }

@@ -12,7 +12,6 @@ import io.whorl.core.message.Callback;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.request.Gateway;
 import io.whorl.core.request.KeyRequest.ReadRequest;
-import io.whorl.core.request.KeyRequest.WriteRequest;
 import io.whorl.core.version.Record;
 import io.whorl.internal.bucket.BucketView;
 import io.whorl.internal.request.UpdateQueues.UpdateTurn;
@@ -174,7 +173,7 @@ abstract class ReadModifyWrite<R> implements KeyUpdate<R> {
 
         @Override
         public void send(Gateway gateway, Callback<WriteResult> callback) {
-            view.submit(gateway, new WriteRequest(key, write), view.writing(timeoutNanos), callback);
+            view.submit(gateway, view.writeRequest(key, write), view.writing(timeoutNanos), callback);
         }
 
         @Override

@@ -189,7 +189,7 @@ final class FallbackPut implements LocalWrite {
 
     @Override
     public boolean needsSync() {
-        return params.bucket().options().durability() == Durability.FSYNC;
+        return params.synced() || params.bucket().options().durability() == Durability.FSYNC;
     }
 
     @Override

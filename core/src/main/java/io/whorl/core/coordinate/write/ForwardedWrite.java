@@ -36,7 +36,8 @@ sealed interface ForwardedWrite {
                     params.strict(),
                     timeoutNanos,
                     timestampFloor,
-                    params.zones());
+                    params.zones(),
+                    params.synced());
         }
 
         @Override

@@ -259,7 +259,8 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
                 hint.record(),
                 hint.bases(),
                 announced,
-                params.remainingNanos(shard));
+                params.remainingNanos(shard),
+                params.synced());
     }
 
     // ---- REPLICATING: responses

@@ -64,7 +64,8 @@ sealed interface WritePayload {
                     announced,
                     timeoutNanos,
                     replacesAll,
-                    report);
+                    report,
+                    params.synced());
         }
 
         @Override

@@ -125,7 +125,7 @@ abstract sealed class WriteStep implements LocalWrite, GroupCommit.Step
 
     @Override
     public final boolean needsSync() {
-        return replica.syncsEveryWrite();
+        return params.synced() || replica.syncsEveryWrite();
     }
 
     @Override

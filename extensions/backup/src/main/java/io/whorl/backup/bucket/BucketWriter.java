@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 /** Writes entries to a bucket of a running cluster. */
 public interface BucketWriter {
@@ -34,6 +35,14 @@ public interface BucketWriter {
     static BucketWriter of(BucketOperations cluster, String name, BucketOptions options, boolean keepsExisting) {
         return RawBucket.withStoredKeys(cluster, name, options)
                 .open(
+                        values -> new ValueBucketWriter(values, options, keepsExisting, cluster::clusterTime),
+                        counters -> new CounterBucketWriter(counters, keepsExisting, cluster::clusterTime));
+    }
+
+    /** Like {@link #of}, for a caller that records its progress: a power loss does not undo what has been written. */
+    static BucketWriter synced(BucketOperations cluster, String name, BucketOptions options, boolean keepsExisting) {
+        return RawBucket.withStoredKeys(cluster, name, options)
+                .openSynced(
                         values -> new ValueBucketWriter(values, options, keepsExisting, cluster::clusterTime),
                         counters -> new CounterBucketWriter(counters, keepsExisting, cluster::clusterTime));
     }
@@ -145,34 +154,56 @@ public interface BucketWriter {
 
     record CounterBucketWriter(Counters<ByteBuffer> counters, boolean keepsExisting, InstantSource clock)
             implements BucketWriter {
+        /** Concurrent adds share one sync. */
+        private static final int MAX_IN_FLIGHT = 128;
+
         @Override
         public int write(List<BackupEntry> entries) {
             int written = 0;
-            for (BackupEntry entry : entries) {
-                written += RequestRetrier.retry(() -> write(entry)) ? 1 : 0;
+            for (int from = 0; from < entries.size(); from += MAX_IN_FLIGHT) {
+                List<BackupEntry> group = entries.subList(from, Math.min(entries.size(), from + MAX_IN_FLIGHT));
+                List<CompletableFuture<Optional<Boolean>>> attempts = group.stream()
+                        .map(entry -> startWrite(entry).handle((isWritten, failure) -> Optional.ofNullable(isWritten)))
+                        .toList();
+                for (int i = 0; i < group.size(); i++) {
+                    BackupEntry entry = group.get(i);
+                    boolean isWritten =
+                            attempts.get(i).join().orElseGet(() -> RequestRetrier.retry(() -> write(entry)));
+                    written += isWritten ? 1 : 0;
+                }
             }
             return written;
         }
 
+        private CompletableFuture<Boolean> startWrite(BackupEntry entry) {
+            ByteBuffer key = ByteBuffer.wrap(entry.key());
+            return counters.async().get(key).thenCompose(current -> startAdd(entry, current));
+        }
+
         /** Reads the counter on every attempt, because an add that failed may still have been applied. */
         private boolean write(BackupEntry entry) {
+            try {
+                return startAdd(entry, counters.get(ByteBuffer.wrap(entry.key())))
+                        .join();
+            } catch (CompletionException e) {
+                throw e.getCause() instanceof RuntimeException cause ? cause : e;
+            }
+        }
+
+        /** Adds what the counter lacks. The result is false if the entry is skipped. */
+        private CompletableFuture<Boolean> startAdd(BackupEntry entry, long current) {
+            boolean expires = entry.expiry() > 0;
             long remainingMillis = Math.min(entry.expiry() - clock.millis(), MAX_TIME_TO_LIVE.toMillis());
-            if (entry.expiry() > 0 && remainingMillis <= 0) {
-                return false;
+            if (expires && remainingMillis <= 0 || keepsExisting && current != 0) {
+                return CompletableFuture.completedFuture(false);
             }
-            ByteBuffer key = ByteBuffer.wrap(entry.key());
-            long saved = Codec.int64().decode(entry.values().get(0));
-            long current = counters.get(key);
-            if (keepsExisting && current != 0) {
-                return false;
+            long difference = Codec.int64().decode(entry.values().get(0)) - current;
+            // An add sets the expiry, so it is needed for that even if the total is right.
+            if (!expires && difference == 0) {
+                return CompletableFuture.completedFuture(true);
             }
-            if (entry.expiry() > 0) {
-                // Also if the total is right, because the add sets the expiry.
-                counters.expireAfter(Duration.ofMillis(remainingMillis)).add(key, saved - current);
-            } else if (current != saved) {
-                counters.add(key, saved - current);
-            }
-            return true;
+            Counters<ByteBuffer> target = expires ? counters.expireAfter(Duration.ofMillis(remainingMillis)) : counters;
+            return target.async().add(ByteBuffer.wrap(entry.key()), difference).thenApply(added -> true);
         }
     }
 }

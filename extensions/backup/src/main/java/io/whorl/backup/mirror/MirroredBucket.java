@@ -1,8 +1,10 @@
 package io.whorl.backup.mirror;
 
 import io.whorl.BucketOperations;
+import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Changes;
+import io.whorl.api.Counters;
 import io.whorl.api.KeyEvent;
 import io.whorl.api.Page;
 import io.whorl.api.ReadOptions;
@@ -12,6 +14,9 @@ import io.whorl.api.WhorlException;
 import io.whorl.api.WriteOptions;
 import io.whorl.backup.bucket.BucketWriter;
 import io.whorl.backup.mirror.KeyCopy.ValueCopy;
+import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.internal.platform.OnPlatform;
 import io.whorl.internal.platform.Platform;
 import io.whorl.internal.raw.RawBucket;
 import java.nio.ByteBuffer;
@@ -26,7 +31,8 @@ import java.util.function.LongSupplier;
 
 /**
  * A bucket on either side of a mirror, with its keys and values as stored bytes. All requests are strict, and writes go
- * to a majority, so that each write replaces the previous one instead of becoming its sibling.
+ * to a majority, so that each write replaces the previous one instead of becoming its sibling. Writes are
+ * synced, so that no power loss undoes one that a checkpoint covers.
  *
  * @param <V> what the bucket's handle returns for a key
  */
@@ -46,10 +52,16 @@ abstract sealed class MirroredBucket<V> permits MirroredValues, MirroredCounters
     static MirroredBucket<?> open(BucketOperations cluster, String name, BucketOptions options) {
         ReadOptions reading = ReadOptions.quorum(minReadQuorum(options)).strict();
         Platform platform = Platform.of(cluster);
-        return RawBucket.withStoredKeys(cluster, name, options)
-                .open(
-                        values -> new MirroredValues(platform, values.with(reading), options),
-                        counters -> new MirroredCounters(platform, counters.with(reading), options));
+        Function<Bucket<ByteBuffer, byte[]>, MirroredBucket<?>> ifValues =
+                values -> new MirroredValues(platform, values.with(reading), options);
+        Function<Counters<ByteBuffer>, MirroredBucket<?>> ifCounters =
+                counters -> new MirroredCounters(platform, counters.with(reading), options);
+        RawBucket<ByteBuffer> bucket = RawBucket.withStoredKeys(cluster, name, options);
+        PlantedBugs bugs = cluster instanceof OnPlatform owner ? owner.bugs() : PlantedBugs.NONE;
+        if (bugs.has(PlantedBug.MIRROR_WRITES_UNSYNCED)) {
+            return bucket.open(ifValues, ifCounters);
+        }
+        return bucket.openSynced(ifValues, ifCounters);
     }
 
     /** The smallest read quorum that overlaps the application's writes, and those of the mirror. */
