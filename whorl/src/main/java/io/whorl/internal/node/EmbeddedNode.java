@@ -11,24 +11,18 @@ import io.whorl.api.Counters;
 import io.whorl.api.DurationText;
 import io.whorl.api.Locks;
 import io.whorl.api.Metrics;
-import io.whorl.api.NodeClosedException;
 import io.whorl.api.NodeEvent;
 import io.whorl.api.NodeStatus;
-import io.whorl.api.Outcome;
 import io.whorl.api.Registers;
 import io.whorl.api.RingStatus;
 import io.whorl.api.Sets;
 import io.whorl.api.StartFailedException;
-import io.whorl.api.StorageFailureException;
 import io.whorl.api.Subscription;
 import io.whorl.api.WhorlException;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
-import io.whorl.core.membership.CopiedCluster;
-import io.whorl.core.message.Callback;
 import io.whorl.core.message.ClientMessage;
-import io.whorl.core.message.Failure;
 import io.whorl.core.node.Node;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.Member;
@@ -36,7 +30,6 @@ import io.whorl.core.runtime.NodeListener;
 import io.whorl.core.runtime.Ports;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.RandomSource;
-import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.Transport;
 import io.whorl.core.state.ClusterChange.ChangeBucket;
@@ -73,28 +66,18 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * A running node. Wires the protocol's {@link Node} to its environment, and manages its lifecycle from start to
- * shutdown.
+ * A running node. Wires the protocol's {@link Node} to its environment, and passes each call of the API to the component
+ * that serves it.
  */
 public final class EmbeddedNode extends ClusterOperationsDelegate implements OnPlatform {
-    private static final Logger LOG = LoggerFactory.getLogger(EmbeddedNode.class);
-    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(10);
-
     private final Config config;
     private final Platform platform;
-    private final NodeThreads threads;
     private final Address address;
     private final Node node;
-    private final StorageEngine storage;
-    private final CallbackExecutor callbacks;
     private final EventSubscribers subscribers;
     private final RequestDispatcher requests;
     private final LocalLocks localLocks;
@@ -107,25 +90,14 @@ public final class EmbeddedNode extends ClusterOperationsDelegate implements OnP
     private final Decommission decommission;
     private final RollingRestart rollingRestart;
     private final ClientCallServer clients;
-
-    /** Completed on a lane, so no application code may be chained to it. */
-    private final CompletableFuture<ClusterState> admitted = new CompletableFuture<>();
-
-    /** Completed on a lane, once the node is a member and has finished waiting for the rebuild of its replicas. */
-    private final CompletableFuture<ClusterState> rebuilt = new CompletableFuture<>();
-
-    private final CompletableFuture<Whorl> ready = new CompletableFuture<>();
-    private final Lane lane;
-    private final long openedAt;
+    private final NodeSupervisor supervisor;
 
     private EmbeddedNode(Config config, NodeEnvironment environment, NodeThreads threads, NodeResources resources) {
         this.config = config;
         this.platform = environment.platform();
-        this.threads = threads;
-        this.storage = resources.storage();
         this.address = config.find(NodeOptions.ADVERTISE)
                 .orElseGet(() -> resources.transport().map(Transport::address).orElse(new Address("localhost", 0)));
-        this.callbacks = new CallbackExecutor(
+        CallbackExecutor callbacks = new CallbackExecutor(
                 platform,
                 config.find(HostOptions.CALLBACK_EXECUTOR),
                 threads.named("callback"),
@@ -144,8 +116,7 @@ public final class EmbeddedNode extends ClusterOperationsDelegate implements OnP
                         resources.transport(),
                         random),
                 environment.listener(new ProtocolListener()));
-        this.lane = resources.lanes().cluster();
-        this.openedAt = lane.nanoTime();
+        Lane lane = resources.lanes().cluster();
         this.metrics = new MetricsCollector(node.monitor(), resources, config.find(HostOptions.ACCESS));
         InFlightCounter inFlight = new InFlightCounter(platform);
         this.requests = new RequestDispatcher(
@@ -157,6 +128,7 @@ public final class EmbeddedNode extends ClusterOperationsDelegate implements OnP
                 inFlight,
                 this::closedException);
         this.localLocks = new LocalLocks(platform);
+        CompletableFuture<ClusterState> admitted = new CompletableFuture<>();
         this.buckets = new BucketCatalog(
                 requests,
                 localLocks,
@@ -170,6 +142,8 @@ public final class EmbeddedNode extends ClusterOperationsDelegate implements OnP
         this.admin = new ClusterAdmin(node.monitor(), requests, changes);
         this.decommission = new Decommission(requests, changes, shutdown);
         this.rollingRestart = new RollingRestart(node.monitor(), node.dataReports(), lane, requests);
+        this.supervisor =
+                new NodeSupervisor(this, config, threads, resources, callbacks, shutdown, rollingRestart, admitted);
         this.clients = new ClientCallServer(
                 this, node, node::observeTimestamp, requests, lane, threads.named("client"), gate());
         this.status = new StatusCollector(
@@ -196,7 +170,7 @@ public final class EmbeddedNode extends ClusterOperationsDelegate implements OnP
      */
     public static EmbeddedNode open(Config config, NodeEnvironment environment) {
         EmbeddedNode created = create(config, environment);
-        created.start();
+        created.supervisor.start();
         return created;
     }
 
@@ -226,26 +200,11 @@ public final class EmbeddedNode extends ClusterOperationsDelegate implements OnP
         return opened;
     }
 
-    private void start() {
-        try {
-            config.find(HostOptions.COPY_OF)
-                    .ifPresent(original ->
-                            CopiedCluster.separate(storage, original, config.get(NodeOptions.CLUSTER_NAME)));
-            node.start();
-        } catch (RuntimeException e) {
-            stop(new StopReason(StopReason.Kind.START_FAILED, String.valueOf(e.getMessage()), Optional.of(e)));
-            throw new StartFailedException("the node could not start: " + e.getMessage(), e);
-        } catch (Error e) {
-            stop(new StopReason(StopReason.Kind.START_FAILED, e.toString(), Optional.of(e)));
-            throw e;
-        }
-    }
-
     private static NodeResources openResources(
             Config config, NodeEnvironment environment, NodeThreads threads, CompletableFuture<EmbeddedNode> opening) {
         try {
             return environment.open(
-                    config, threads::named, thrown -> opening.thenAccept(node -> node.laneFailed(thrown)));
+                    config, threads::named, thrown -> opening.thenAccept(node -> node.supervisor.onLaneFailed(thrown)));
         } catch (StorageException e) {
             throw new StartFailedException("the node could not start: " + e.getMessage(), e);
         }
@@ -257,43 +216,8 @@ public final class EmbeddedNode extends ClusterOperationsDelegate implements OnP
      * @throws StartFailedException if the node is not ready within the start timeout; the node is then closed
      */
     public EmbeddedNode awaitReady() {
-        String reason;
-        Throwable cause;
-        try {
-            platform.get(admitted, config.nanos(HostOptions.START_TIMEOUT));
-            // Needs no timeout: RebuildMonitor completes it by the start timeout at the latest.
-            platform.get(rebuilt, Platform.FOREVER);
-            return this;
-        } catch (TimeoutException e) {
-            reason = describeStartTimeout();
-            cause = null;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            reason = "the calling thread was interrupted while it waited";
-            cause = e;
-        } catch (ExecutionException e) {
-            reason = e.getCause().getMessage();
-            cause = e.getCause().getCause();
-        }
-        stop(new StopReason(StopReason.Kind.START_FAILED, reason, Optional.ofNullable(cause)));
-        throw new StartFailedException("node " + nodeId() + " at " + address + " did not start: " + reason, cause);
-    }
-
-    private String describeStartTimeout() {
-        List<Address> contactPoints = config.get(NodeOptions.CONTACT_POINTS);
-        int bootstrapNodes = NodeOptions.foundingNodes(config);
-        if (contactPoints.isEmpty() && bootstrapNodes <= 1) {
-            return "bootstrapping a cluster of its own took longer than "
-                    + DurationText.of(config.get(HostOptions.START_TIMEOUT));
-        }
-        Object first = contactPoints.isEmpty() ? "itself" : contactPoints.get(0);
-        return "no cluster named '" + config.get(NodeOptions.CLUSTER_NAME) + "' admitted it within "
-                + DurationText.of(config.get(HostOptions.START_TIMEOUT)) + ": "
-                + node.monitor().waitingFor()
-                + ". Where there is no cluster yet, the first contact point, " + first + ", bootstraps one once "
-                + bootstrapNodes
-                + " nodes (foundingNodes) have contacted it, all with the same clusterName and the same first"
-                + " contact point; the log shows any rejected connections";
+        supervisor.awaitReady();
+        return this;
     }
 
     @Override
@@ -437,7 +361,7 @@ public final class EmbeddedNode extends ClusterOperationsDelegate implements OnP
 
     @Override
     public CompletionStage<Whorl> ready() {
-        return ready.minimalCompletionStage();
+        return supervisor.ready();
     }
 
     @Override
@@ -457,7 +381,7 @@ public final class EmbeddedNode extends ClusterOperationsDelegate implements OnP
 
     @Override
     public void close() {
-        close(DRAIN_TIMEOUT);
+        close(NodeSupervisor.DRAIN_TIMEOUT);
     }
 
     @Override
@@ -466,9 +390,7 @@ public final class EmbeddedNode extends ClusterOperationsDelegate implements OnP
             throw new IllegalArgumentException("drain was " + DurationText.of(drain) + "; expected zero or more");
         }
         requests.requireMayBlock();
-        shutdown.stop(new StopReason(StopReason.Kind.CLOSED, "closed", Optional.empty()), drain, this::failReady);
-        // Wait even if another call initiated the shutdown.
-        shutdown.await();
+        supervisor.close(drain);
     }
 
     /**
@@ -480,7 +402,7 @@ public final class EmbeddedNode extends ClusterOperationsDelegate implements OnP
     public void crash(Runnable disconnect) {
         requests.crash();
         disconnect.run();
-        stop(new StopReason(StopReason.Kind.FAILED, "crashed by a test", Optional.empty()));
+        supervisor.stop(new StopReason(StopReason.Kind.FAILED, "crashed by a test", Optional.empty()));
     }
 
     @Override
@@ -509,100 +431,19 @@ public final class EmbeddedNode extends ClusterOperationsDelegate implements OnP
         localLocks.renewBeforeSkip(skippedNanos);
     }
 
-    private void stop(StopReason reason) {
-        shutdown.stop(reason, reason.kind() == StopReason.Kind.LEFT ? DRAIN_TIMEOUT : Duration.ZERO, this::failReady);
-        shutdown.await();
-    }
-
-    /**
-     * Stops the node from one of its own threads. The shutdown runs on a new thread, because a thread cannot wait for
-     * its own termination.
-     */
-    private void stopFromWithin(StopReason reason) {
-        shutdown.rejectRequests(reason);
-        threads.named("closer").newThread(() -> stop(reason)).start();
-    }
-
-    private void laneFailed(Throwable thrown) {
-        LOG.error("a task of node {} at {} threw an exception; the node stops itself", node.id(), address, thrown);
-        stopFromWithin(
-                new StopReason(StopReason.Kind.FAILED, "a task of the node threw " + thrown, Optional.of(thrown)));
-    }
-
-    private void failReady(StopReason reason) {
-        WhorlException failure = reason.kind() == StopReason.Kind.CLOSED
-                ? new NodeClosedException(Outcome.NOT_APPLIED, "the node was closed before it was ready")
-                : new StartFailedException(reason.message(), reason.cause().orElse(null));
-        admitted.completeExceptionally(failure);
-        rebuilt.completeExceptionally(failure);
-        rollingRestart.stop();
-        callbacks.run(() -> ready.completeExceptionally(failure));
-    }
-
     private WhorlException closedException() {
-        StopReason reason = shutdown.reason();
-        if (reason != null
-                && reason.cause().filter(StorageException.class::isInstance).isPresent()) {
-            return new StorageFailureException(
-                    "the node has stopped itself: " + reason.message(),
-                    reason.cause().get());
-        }
-        if (reason == null) {
-            return new NodeClosedException(
-                    Outcome.NOT_APPLIED,
-                    "this node has transferred all its data and is about to leave the cluster; use another node");
-        }
-        return new NodeClosedException(
-                Outcome.NOT_APPLIED,
-                reason.kind() == StopReason.Kind.CLOSED
-                        ? "this node is closing or closed"
-                        : "this node has stopped: " + reason.message());
+        return shutdown.closedException();
     }
 
     private final class ProtocolListener implements NodeListener {
         @Override
         public void onReady(ClusterState state) {
-            LOG.info(
-                    "node {} of cluster '{}' serves at {}, its data {}, members {}",
-                    node.id(),
-                    state.name(),
-                    address,
-                    config.find(HostOptions.DATA_DIRECTORY)
-                            .map(path -> "in " + path)
-                            .orElse("in memory"),
-                    state.members().stream()
-                            .map(member -> member.id() + "@" + member.address())
-                            .toList());
-            admitted.complete(state);
-            rollingRestart.start();
-            // A member that was removed while it was down must learn that before the application writes to it.
-            node.changeSubmitter().findNewest(new Callback<>() {
-                @Override
-                public void onSuccess(ClusterState newest) {
-                    completeWhenRebuilt(newest);
-                }
-
-                @Override
-                public void onFailure(Failure failure) {
-                    LOG.debug("Node {} stops before it is ready: {}", node.id(), failure.detail());
-                }
-            });
-        }
-
-        private void completeWhenRebuilt(ClusterState state) {
-            Duration left = config.get(HostOptions.START_TIMEOUT).minusNanos(lane.nanoTime() - openedAt);
-            new RebuildMonitor(node.monitor(), lane, left, () -> {
-                        rebuilt.complete(state);
-                        callbacks.run(() -> ready.complete(EmbeddedNode.this));
-                    })
-                    .start(config.get(HostOptions.LANES));
+            supervisor.onReady(state);
         }
 
         @Override
         public void onStartFailed(String reason) {
-            LOG.error("node {} at {} could not start: {}", node.id(), address, reason);
-            admitted.completeExceptionally(new StartFailedException(reason, null));
-            stopFromWithin(new StopReason(StopReason.Kind.START_FAILED, reason, Optional.empty()));
+            supervisor.onStartFailed(reason);
         }
 
         @Override
@@ -623,31 +464,17 @@ public final class EmbeddedNode extends ClusterOperationsDelegate implements OnP
 
         @Override
         public void onLeaving(Runnable onDrained) {
-            shutdown.leave(onDrained);
-            lane.schedule(DRAIN_TIMEOUT.toNanos(), onDrained);
+            supervisor.onLeaving(onDrained);
         }
 
         @Override
         public void onLeftCluster(String reason) {
-            boolean left = node.state()
-                    .flatMap(last -> last.member(node.id()))
-                    .filter(self -> self.status() == Member.MembershipStatus.LEAVING)
-                    .isPresent();
-            LOG.info("{}", reason);
-            stopFromWithin(
-                    new StopReason(left ? StopReason.Kind.LEFT : StopReason.Kind.REMOVED, reason, Optional.empty()));
+            supervisor.onLeftCluster(reason);
         }
 
         @Override
         public void onFatalError(String reason, Throwable cause) {
-            // The message explains a storage failure, but a broken invariant needs its stack trace.
-            if (cause instanceof StorageException) {
-                LOG.error("{} (at {})", reason, address);
-                LOG.debug("Why node {} stopped itself", node.id(), cause);
-            } else {
-                LOG.error("{} (at {})", reason, address, cause);
-            }
-            stopFromWithin(new StopReason(StopReason.Kind.FAILED, reason, Optional.ofNullable(cause)));
+            supervisor.onFatalError(reason, cause);
         }
     }
 }

@@ -2,8 +2,13 @@ package io.whorl.internal.node;
 
 import io.whorl.StopReason;
 import io.whorl.api.DurationText;
+import io.whorl.api.NodeClosedException;
 import io.whorl.api.NodeEvent;
+import io.whorl.api.Outcome;
+import io.whorl.api.StorageFailureException;
+import io.whorl.api.WhorlException;
 import io.whorl.core.node.ShutdownControl;
+import io.whorl.core.spi.StorageException;
 import io.whorl.internal.flight.FlightEvents;
 import io.whorl.internal.host.NodeResources;
 import io.whorl.internal.platform.Platform;
@@ -69,6 +74,27 @@ final class NodeShutdown {
     /** Returns why the node is stopping, or null while it is running. */
     StopReason reason() {
         return reason.get();
+    }
+
+    /** Returns the exception for a request that arrives after the node has begun to reject requests. */
+    WhorlException closedException() {
+        StopReason reason = reason();
+        if (reason != null
+                && reason.cause().filter(StorageException.class::isInstance).isPresent()) {
+            return new StorageFailureException(
+                    "the node has stopped itself: " + reason.message(),
+                    reason.cause().get());
+        }
+        if (reason == null) {
+            return new NodeClosedException(
+                    Outcome.NOT_APPLIED,
+                    "this node has transferred all its data and is about to leave the cluster; use another node");
+        }
+        return new NodeClosedException(
+                Outcome.NOT_APPLIED,
+                reason.kind() == StopReason.Kind.CLOSED
+                        ? "this node is closing or closed"
+                        : "this node has stopped: " + reason.message());
     }
 
     CompletionStage<StopReason> stopped() {
