@@ -12,15 +12,29 @@ import java.util.List;
  *
  * @param label its name in the report
  * @param kind the engine that it runs
+ * @param classPath the class path of its JVM
  */
-record Contender(String label, EngineKind kind) {
+record Contender(String label, EngineKind kind, String classPath) {
+    private static final String OWN_CLASS_PATH = System.getProperty("java.class.path");
+
+    /** Returns the contenders of a run. A baseline is a further JVM with the first engine, from another build. */
+    static List<Contender> of(SuiteOptions options, boolean withControl) {
+        List<Contender> contenders = of(options.engines(), withControl);
+        options.baseline()
+                .ifPresent(build -> contenders.add(
+                        1,
+                        new Contender(
+                                "baseline", contenders.get(0).kind(), BaselineClassPath.of(build, OWN_CLASS_PATH))));
+        return contenders;
+    }
+
     /** Returns a contender for each engine, and if requested, the control: a second JVM with the first engine. */
     static List<Contender> of(List<String> engines, boolean withControl) {
         List<Contender> contenders = new ArrayList<>();
-        engines.forEach(name -> contenders.add(new Contender(name, EngineRegistry.named(name))));
+        engines.forEach(name -> contenders.add(new Contender(name, EngineRegistry.named(name), OWN_CLASS_PATH)));
         if (withControl) {
             contenders.add(
-                    new Contender(SideBySideResults.CONTROL, contenders.get(0).kind()));
+                    new Contender(SideBySideResults.CONTROL, contenders.get(0).kind(), OWN_CLASS_PATH));
         }
         return contenders;
     }

@@ -60,7 +60,7 @@ public final class CountsSuite {
     }
 
     private static Contender onlyContender(SuiteOptions options) {
-        List<Contender> contenders = Contender.of(options.engines(), false);
+        List<Contender> contenders = Contender.of(options, false);
         if (contenders.size() != 1 || !options.cells().stream().allMatch(contenders.get(0)::supports)) {
             throw new IllegalArgumentException(
                     "--engines must name one engine that supports all of " + options.cells());

@@ -35,7 +35,7 @@ final class EngineClient implements AutoCloseable {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(JvmFlags.of(name, setup, options));
-        command.addAll(List.of("-classpath", System.getProperty("java.class.path"), EngineProcess.class.getName()));
+        command.addAll(List.of("-classpath", contender.classPath(), EngineProcess.class.getName()));
         command.addAll(List.of(
                 contender.kind().name(), directory.toString(), String.valueOf(options.keys(setup)), setup.name()));
         process = new ProcessBuilder(command)

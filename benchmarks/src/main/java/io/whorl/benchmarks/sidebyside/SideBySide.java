@@ -18,7 +18,7 @@ public final class SideBySide {
         List<Contender> contenders;
         try {
             options = SuiteOptions.parse(arguments);
-            contenders = Contender.of(options.engines(), true);
+            contenders = Contender.of(options, true);
         } catch (IllegalArgumentException e) {
             System.err.println(e.getMessage());
             System.exit(2);

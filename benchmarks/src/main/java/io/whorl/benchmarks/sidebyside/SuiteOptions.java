@@ -5,12 +5,14 @@ import io.whorl.benchmarks.sidebyside.work.Cell;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The options of the side-by-side suites and of the suite {@code counts}.
  *
  * @param suite the name of the preset that supplies the defaults
  * @param engines the names of the engines; the first one is compared with the others, and with itself as the control
+ * @param baseline the class path of another build of Whorl, whose first engine takes turns too
  * @param cells the workloads; an engine skips those that it does not support
  * @param rounds the number of turns that each engine takes in each cell
  * @param seconds the measured duration of a turn
@@ -26,6 +28,7 @@ import java.util.Map;
 record SuiteOptions(
         String suite,
         List<String> engines,
+        Optional<String> baseline,
         List<Cell> cells,
         int rounds,
         double seconds,
@@ -40,7 +43,7 @@ record SuiteOptions(
 
     private static final String DEFAULTS = "--suite quick --engines whorl --cells put100x16 --rounds 40 --seconds 0.3"
             + " --ramp 0.05 --warmup 20 --keys 100000 --heap 2g --jvm none --output target/side-by-side --write false"
-            + " --docs ../docs";
+            + " --docs ../docs --baseline none";
 
     /** The options in which each suite differs from the defaults. */
     private static final Map<String, String> PRESETS = Map.of(
@@ -88,6 +91,7 @@ record SuiteOptions(
         return new SuiteOptions(
                 suite,
                 values.list("--engines"),
+                Optional.of(values.text("--baseline")).filter(path -> !path.equals("none")),
                 values.list("--cells").stream().map(Cell::parse).distinct().toList(),
                 values.integer("--rounds"),
                 values.number("--seconds"),
