@@ -180,6 +180,15 @@ public final class MembershipHost implements MembershipContext {
         membership.onResolved(name, addresses);
     }
 
+    /** See {@link Membership#setRejection}. */
+    public void setRejection(Optional<String> reason) {
+        membership.setRejection(reason);
+    }
+
+    public boolean isRejected() {
+        return membership.isRejected();
+    }
+
     public String waitingFor() {
         return membership.waitingFor();
     }

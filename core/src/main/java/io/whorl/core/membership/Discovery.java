@@ -46,6 +46,9 @@ final class Discovery {
     private final Map<NodeId, Long> collectingSince = new TreeMap<>();
 
     private Optional<String> deferralReason = Optional.empty();
+    /** Why a handshake has failed since the last one that succeeded. Written on the transport's threads. */
+    private volatile Optional<String> rejection = Optional.empty();
+
     private long interval;
     private long startedAt;
     private long lastLoggedAt;
@@ -109,7 +112,18 @@ final class Discovery {
         if (currentState.isAdopting()) {
             return "this node has bootstrapped or found the cluster, and is writing the cluster's state to its storage";
         }
-        return deferralReason.orElseGet(() -> election.waitingFor(context::isConnected));
+        return deferralReason
+                .or(() -> rejection.map(reason -> "a connection to another node was rejected: " + reason))
+                .orElseGet(() -> election.waitingFor(context::isConnected));
+    }
+
+    boolean isRejected() {
+        return rejection.isPresent();
+    }
+
+    /** See {@link Membership#setRejection}. */
+    void setRejection(Optional<String> reason) {
+        rejection = reason;
     }
 
     private void poll() {

@@ -233,6 +233,16 @@ public final class Membership {
         return discovery.waitingFor();
     }
 
+    /** Returns true if the latest handshake has failed. Callable on any thread. */
+    public boolean isRejected() {
+        return discovery.isRejected();
+    }
+
+    /** Records why the latest handshake has failed, or that it has succeeded. Callable on any thread. */
+    public void setRejection(Optional<String> reason) {
+        discovery.setRejection(reason);
+    }
+
     private void onState(NodeId from, ClusterState newer) {
         disseminator.onStateReceived(from);
         ClusterState known = currentState.known();

@@ -80,6 +80,11 @@ public final class NodeMonitor {
         return cluster.membership().waitingFor();
     }
 
+    /** Returns true if the latest handshake with another node has failed for a reason that waiting does not remove. */
+    public boolean isRejected() {
+        return cluster.membership().isRejected();
+    }
+
     /** Returns true for the node itself, and for a member that is connected, not draining, and not marked dead. */
     public boolean isReachable(NodeId member) {
         return outbox.isReachable(member);

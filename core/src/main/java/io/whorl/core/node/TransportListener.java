@@ -126,6 +126,9 @@ final class TransportListener implements Transport.Sink {
 
     @Override
     public void onRejected(HandshakeRejection rejection) {
+        if (rejection.kind() != HandshakeRejectionType.NOT_YET) {
+            membershipHost.setRejection(Optional.of(rejection.reason()));
+        }
         if (rejection.kind() == HandshakeRejectionType.ROLLED_BACK) {
             runOnClusterLane(() -> membershipHost.rollbackGuard().onRejected(rejection.reason()));
         }
@@ -147,6 +150,7 @@ final class TransportListener implements Transport.Sink {
 
     @Override
     public void onConnected(NodeId peer, long peerIncarnation) {
+        membershipHost.setRejection(Optional.empty());
         membershipHost.identityGuard().onConnected(peer, peerIncarnation);
         connections.onConnected(peer, peerIncarnation, context.ports().cluster().nanoTime());
         LOG.debug("Node {} is connected to incarnation {} of node {}", context.id(), peerIncarnation, peer);

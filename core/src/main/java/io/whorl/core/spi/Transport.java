@@ -46,7 +46,7 @@ public interface Transport extends AutoCloseable {
 
     /**
      * Returns true if a TLS connection to the node is being established, which can take seconds in a new JVM on a busy
-     * machine.
+     * machine. That includes the pause after a handshake that has timed out, but not the one after a rejection.
      */
     default boolean isEstablishingTls(NodeId node) {
         return false;

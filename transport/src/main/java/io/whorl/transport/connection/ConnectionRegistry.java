@@ -240,6 +240,12 @@ public final class ConnectionRegistry {
         return peer != null && peer.isDialing();
     }
 
+    /** See {@link PeerConnections#isEstablishingTls}. May be called on any thread. */
+    public boolean isEstablishingTls(NodeId node) {
+        PeerConnections peer = peers.get(node);
+        return peer != null && peer.isEstablishingTls();
+    }
+
     boolean isConnected(NodeId node) {
         PeerConnections peer = peers.get(node);
         return peer != null && peer.isConnected();

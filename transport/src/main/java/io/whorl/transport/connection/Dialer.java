@@ -66,6 +66,8 @@ public final class Dialer {
     private boolean backingOff;
     private long connectedNanos;
     private volatile boolean tlsRequired;
+    private long dialedNanos;
+    private volatile boolean tlsTimedOut;
 
     Dialer(Carrier carrier, TransportOptions options, Address address, DialerOwner owner) {
         this.carrier = carrier;
@@ -109,6 +111,11 @@ public final class Dialer {
         return dialing;
     }
 
+    /** Returns true if the last attempt with TLS has failed for lack of time. May be called on any thread. */
+    boolean hasTlsTimedOut() {
+        return tlsTimedOut;
+    }
+
     /** Returns true if attempts have been rejected for so long that the cause is unlikely to be temporary. */
     boolean isStuck() {
         return rejections >= STUCK_AFTER_REJECTIONS;
@@ -133,6 +140,7 @@ public final class Dialer {
     void dial() {
         if (!dialing && !backingOff && !stopped && owner.needsConnection()) {
             dialing = true;
+            dialedNanos = System.nanoTime();
             carrier.dial(address, this);
         }
     }
@@ -140,12 +148,17 @@ public final class Dialer {
     /** Called when the attempt has completed its handshake. */
     void onConnected() {
         dialing = false;
+        tlsTimedOut = false;
         rejections = 0;
         connectedNanos = System.nanoTime();
     }
 
     /** Called when the attempt has failed. Schedules the next one. */
     public void onFailure(String reason, DialFailure failure) {
+        // A peer whose timeout fires first just closes the connection, so only the duration tells this from a
+        // rejection.
+        tlsTimedOut = carrier.hasTls()
+                && System.nanoTime() - dialedNanos >= options.handshakeTimeout().toNanos();
         dialing = false;
         LOG.debug("{} could not be reached: {}", address, reason);
         failures++;
@@ -155,6 +168,7 @@ public final class Dialer {
         boolean permanent = (failure == DialFailure.REJECTED
                         || failure == DialFailure.SELF_CONNECTION
                         || failure == DialFailure.NEEDS_TLS && !retryWithTls)
+                && !tlsTimedOut
                 && failures % addressCount == 0;
         owner.onDialFailure(permanent ? failure : DialFailure.NOT_YET);
         backOff(permanent ? options.rejectedBackoff() : backoff.next());

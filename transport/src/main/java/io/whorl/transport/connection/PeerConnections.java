@@ -49,6 +49,12 @@ final class PeerConnections implements DialerOwner {
         return !isConnected() && current != null && (current.isDialing() || current.isTlsRequired());
     }
 
+    /** Like {@link #isDialing}, but also true between a TLS handshake that has timed out and the next attempt. */
+    boolean isEstablishingTls() {
+        Dialer current = dialer;
+        return isDialing() || !isConnected() && current != null && current.hasTlsTimedOut();
+    }
+
     /** Sends an envelope. May be called on any thread. */
     SendResult send(OutgoingEnvelope envelope) {
         Connection connection = active;

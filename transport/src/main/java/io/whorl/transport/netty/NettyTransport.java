@@ -236,7 +236,7 @@ public final class NettyTransport implements Transport {
 
     @Override
     public boolean isEstablishingTls(NodeId node) {
-        return carrier.hasTls() && carrier.registry().isDialing(node);
+        return carrier.hasTls() && carrier.registry().isEstablishingTls(node);
     }
 
     @Override

@@ -17,6 +17,7 @@ import io.whorl.transport.tls.TestAuthority.CertificateRequest;
 import io.whorl.transport.tls.TlsSettings;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -104,6 +105,24 @@ class SecureTransportTest extends TransportContract {
             transport.addPeer(peer, new Address("127.0.0.1", silent.getLocalPort()));
 
             await().until(() -> transport.isEstablishingTls(peer));
+        }
+    }
+
+    @Test
+    void tls_is_still_being_established_between_a_handshake_that_has_timed_out_and_the_next() throws Exception {
+        Duration never = Duration.ofHours(1);
+        TransportOptions options =
+                options().withTimeouts(never, Duration.ofMillis(100)).withBackoff(never, never, never);
+        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
+            Transport transport = node(ANY, "cluster", 1, 11, options).transport();
+            NodeId peer = new NodeId(2);
+            transport.addPeer(peer, new Address("127.0.0.1", silent.getLocalPort()));
+
+            try (Socket attempt = silent.accept()) {
+                await().until(() -> attempt.isConnected() && !transport.isConnecting(peer));
+            }
+
+            assertThat(transport.isEstablishingTls(peer)).isTrue();
         }
     }
 

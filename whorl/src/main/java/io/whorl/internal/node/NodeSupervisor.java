@@ -142,11 +142,14 @@ final class NodeSupervisor {
             return "bootstrapping a cluster of its own took longer than "
                     + DurationText.of(config.get(HostOptions.START_TIMEOUT));
         }
-        Object first = contactPoints.isEmpty() ? "itself" : contactPoints.get(0);
-        return "no cluster named '" + config.get(NodeOptions.CLUSTER_NAME) + "' admitted it within "
+        String summary = "no cluster named '" + config.get(NodeOptions.CLUSTER_NAME) + "' admitted it within "
                 + DurationText.of(config.get(HostOptions.START_TIMEOUT)) + ": "
-                + node.monitor().waitingFor()
-                + ". Where there is no cluster yet, the first contact point, " + first + ", bootstraps one once "
+                + node.monitor().waitingFor();
+        if (node.monitor().isRejected()) {
+            return summary;
+        }
+        Object first = contactPoints.isEmpty() ? "itself" : contactPoints.get(0);
+        return summary + ". Where there is no cluster yet, the first contact point, " + first + ", bootstraps one once "
                 + bootstrapNodes
                 + " nodes (foundingNodes) have contacted it, all with the same clusterName and the same first"
                 + " contact point; the log shows any rejected connections";
