@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.Whorl;
 import io.whorl.api.Codec;
 import io.whorl.api.Held;
+import io.whorl.api.Liveness;
 import io.whorl.api.Registers;
 import io.whorl.api.WhorlException;
 import java.time.Duration;
@@ -30,8 +31,13 @@ class LostRegistersTest {
             for (long key = 0; key < KEYS; key++) {
                 assertThat(owners.putIfAbsent(key, "owner " + key).applied()).isTrue();
             }
+            List<String> lost =
+                    List.of(cluster.node(3).nodeId(), cluster.node(4).nodeId());
             cluster.lose(3);
             cluster.lose(4);
+            // A node that was paused probes more slowly for a while, so this can take longer than remove() waits.
+            await().until(() -> cluster.node(0).status().members().stream()
+                    .noneMatch(member -> lost.contains(member.nodeId()) && member.liveness() == Liveness.ALIVE));
             cluster.remove(3);
             cluster.remove(4);
             cluster.awaitBalance();
