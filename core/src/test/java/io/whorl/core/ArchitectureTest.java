@@ -9,7 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
+import io.whorl.core.message.ClientMessage;
+import io.whorl.core.message.Message;
 import io.whorl.core.node.Node;
 import io.whorl.core.store.layout.ReplicaKeys;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -27,7 +29,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Enforces the direction of imports between core's packages, and the dependencies that core may have.
+ * Enforces the direction of imports between core's packages, the dependencies that core may have, and that
+ * every message has a handler.
  *
  * <p>forbidden-apis enforces which parts of the JDK core may call; see {@code src/build/forbidden-core.txt}.
  */
@@ -63,9 +66,12 @@ class ArchitectureTest {
             List.of("cluster"),
             List.of("node"));
 
+    /** The host handles the calls of clients, outside core. */
+    private static final Set<Class<?>> HANDLED_BY_THE_HOST =
+            Set.of(ClientMessage.Call.class, ClientMessage.CallResponse.class);
+
     private static final JavaClasses CLASSES = new ClassFileImporter()
-            .withImportOption(new ImportOption.DoNotIncludeTests())
-            .importPackages("io.whorl");
+            .importUrl(Node.class.getProtectionDomain().getCodeSource().getLocation());
 
     @TestFactory
     Stream<DynamicTest> a_package_imports_only_lower_layers() {
@@ -181,6 +187,28 @@ class ArchitectureTest {
         assertThat(offenders)
                 .as("core has no locks: a lane's state is touched by one thread only")
                 .isEmpty();
+    }
+
+    /**
+     * Java 17 cannot check that an {@code instanceof} chain is exhaustive, so a node would silently drop a message
+     * without a handler. This test finds such a message in the bytecode.
+     */
+    @Test
+    void some_handler_tests_for_each_message_class() {
+        Stream<Class<?>> unhandled = leaves(Message.class)
+                .filter(type -> !HANDLED_BY_THE_HOST.contains(type))
+                .filter(type ->
+                        CLASSES.get(type).getInstanceofChecksWithTypeOfSelf().isEmpty());
+
+        assertThat(unhandled)
+                .as("message classes that no instanceof in core names")
+                .isEmpty();
+    }
+
+    private static Stream<Class<?>> leaves(Class<?> type) {
+        return type.isSealed()
+                ? Stream.of(type.getPermittedSubclasses()).flatMap(ArchitectureTest::leaves)
+                : Stream.of(type);
     }
 
     private static Map<String, List<String>> allowedImports() {

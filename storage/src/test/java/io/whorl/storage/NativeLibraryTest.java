@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -50,7 +51,9 @@ class NativeLibraryTest {
         assertThat(file.getParent().getFileName().toString()).matches("rocksdbjni-10\\.[0-9.]+-[0-9a-f]{8}");
         try (InputStream original =
                 RocksDB.class.getClassLoader().getResourceAsStream(Environment.getJniLibraryFileName("rocksdb"))) {
-            assertThat(Files.newInputStream(file)).hasSameContentAs(original);
+            assertThat(Arrays.mismatch(Files.readAllBytes(file), original.readAllBytes()))
+                    .as("the first byte that differs")
+                    .isEqualTo(-1);
         }
         assertThat(files()).containsExactly(file);
     }

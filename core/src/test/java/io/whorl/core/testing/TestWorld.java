@@ -7,12 +7,13 @@ import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Lane;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
-import java.util.TreeSet;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -25,8 +26,8 @@ public final class TestWorld {
     private final PriorityQueue<Event> events =
             new PriorityQueue<>(Comparator.comparingLong(Event::at).thenComparingLong(Event::number));
     private final Map<Address, WorldNode> nodes = new LinkedHashMap<>();
-    private final TreeSet<String> links = new TreeSet<>();
-    private final TreeSet<String> cuts = new TreeSet<>();
+    private final Set<NodePair> links = new HashSet<>();
+    private final Set<NodePair> cuts = new HashSet<>();
     private final SeededRandom random;
     private long now;
     private long nextSequence;
@@ -63,6 +64,9 @@ public final class TestWorld {
 
     private record Event(long at, long number, String cause, Runnable task) {}
 
+    /** The numbers of two nodes. */
+    private record NodePair(int lower, int higher) {}
+
     public TestWorld(long seed) {
         random = new SeededRandom(seed);
     }
@@ -79,7 +83,7 @@ public final class TestWorld {
     /** Returns the node with this number, and creates it, without starting it, if necessary. */
     public WorldNode node(int number) {
         Address address = new Address("n" + number, 1);
-        return nodes.computeIfAbsent(address, a -> new WorldNode(this, a));
+        return nodes.computeIfAbsent(address, a -> new WorldNode(this, number, a));
     }
 
     /** Returns a lane that belongs to no node. */
@@ -279,9 +283,7 @@ public final class TestWorld {
         });
     }
 
-    private static String pair(WorldNode a, WorldNode b) {
-        String first = a.address.toString();
-        String other = b.address.toString();
-        return first.compareTo(other) < 0 ? first + "|" + other : other + "|" + first;
+    private static NodePair pair(WorldNode a, WorldNode b) {
+        return new NodePair(Math.min(a.number, b.number), Math.max(a.number, b.number));
     }
 }

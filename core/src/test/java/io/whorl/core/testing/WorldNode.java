@@ -40,6 +40,7 @@ public final class WorldNode implements NodeListener {
     private static final long RECONNECT = 100 * TestWorld.MILLISECOND;
 
     final TestWorld world;
+    final int number;
     public final Address address;
     Transport.Sink sink;
     private int processNumber;
@@ -86,8 +87,9 @@ public final class WorldNode implements NodeListener {
     public final List<NodeEvent> events = new ArrayList<>();
     public String stopReason;
 
-    WorldNode(TestWorld world, Address address) {
+    WorldNode(TestWorld world, int number, Address address) {
         this.world = world;
+        this.number = number;
         this.address = address;
     }
 
