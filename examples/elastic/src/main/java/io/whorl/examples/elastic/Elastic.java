@@ -56,7 +56,7 @@ public final class Elastic {
 
     /** Runs the example with the nodes' data under {@code directory}. Returns true if all checks passed. */
     static boolean run(PrintStream out, Path directory, WorkloadSize scale) throws IOException, InterruptedException {
-        try (ElasticCluster cluster = new ElasticCluster(directory, scale.partitions())) {
+        try (ElasticCluster cluster = new ElasticCluster(directory, scale.partitions(), scale.requestTimeout())) {
             return new Elastic(out, scale, cluster).run();
         }
     }

@@ -7,6 +7,7 @@ import io.whorl.api.MemberStatus;
 import io.whorl.api.NodeStatus;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,14 +23,16 @@ final class ElasticCluster implements AutoCloseable {
 
     private final Path directory;
     private final int partitions;
+    private final Duration requestTimeout;
     private final TreeMap<Integer, Whorl> nodes = new TreeMap<>();
     private LostNodeProcess child;
     private int childNumber;
     private int lastNodeNumber;
 
-    ElasticCluster(Path directory, int partitions) {
+    ElasticCluster(Path directory, int partitions, Duration requestTimeout) {
         this.directory = directory;
         this.partitions = partitions;
+        this.requestTimeout = requestTimeout;
     }
 
     /** Returns a builder for a node that stores its data under {@code directory}. */
@@ -60,7 +63,7 @@ final class ElasticCluster implements AutoCloseable {
     }
 
     private Whorl startNode(int number, WhorlBuilder builder) {
-        Whorl node = builder.start();
+        Whorl node = builder.requestTimeout(requestTimeout).start();
         nodes.put(number, node);
         return node;
     }

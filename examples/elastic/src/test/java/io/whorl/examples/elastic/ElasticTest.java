@@ -2,6 +2,7 @@ package io.whorl.examples.elastic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.support.Waits;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
 class ElasticTest {
-    private static final WorkloadSize SMALL = new WorkloadSize(2_000, 100, 16, 32, Duration.ofSeconds(1));
+    private static final WorkloadSize SMALL = new WorkloadSize(2_000, 100, 16, 32, Duration.ofSeconds(1), Waits.LIMIT);
 
     @TempDir
     Path directory;
