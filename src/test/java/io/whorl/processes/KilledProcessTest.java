@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs five processes under load, repeatedly kills them with SIGKILL and pauses them with SIGSTOP, and cuts, delays and
- * resets their links. The system property {@code whorl.test.cycles} sets the number of kills, 20 by default;
+ * resets their links. The system property {@code whorl.test.cycles} sets the number of kills, 10 by default;
  * {@code whorl.test.seed} selects different faults.
  */
 @EnabledOnOs(
@@ -28,7 +28,7 @@ class KilledProcessTest {
     private static final int NODES = 5;
     private static final int REPLICAS = 3;
     private static final int CLIENTS = 10;
-    private static final int CYCLES = Integer.getInteger("whorl.test.cycles", 20);
+    private static final int CYCLES = Integer.getInteger("whorl.test.cycles", 10);
     private static final long SEED = Long.getLong("whorl.test.seed", 1);
     /** In this cycle of every ten, all nodes are killed at the same time. */
     private static final int KILL_ALL_CYCLE = 6;

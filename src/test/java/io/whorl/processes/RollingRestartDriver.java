@@ -11,12 +11,14 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 
 /** Performs a rolling restart of processes while callers on the other processes write and read. */
 final class RollingRestartDriver implements AutoCloseable {
     private static final int CALLERS = 4;
     private static final int KEYS = 200;
     private static final int PROGRESS_REQUESTS = 300;
+    private static final long THROTTLE_PAUSE_NANOS = 50_000_000;
 
     /**
      * An update that loses a race gives up unless three times the duration of its slowest write remains. So a stall of
@@ -29,6 +31,9 @@ final class RollingRestartDriver implements AutoCloseable {
 
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
     private final List<ProcessCaller> callers = new ArrayList<>();
+
+    /** Makes the callers pause between requests, to leave CPU time for a JVM that is starting. */
+    private volatile boolean throttled;
 
     RollingRestartDriver(ProcessCluster cluster) {
         this.cluster = cluster;
@@ -66,6 +71,9 @@ final class RollingRestartDriver implements AutoCloseable {
                     succeeded.incrementAndGet();
                 } else {
                     failures.add(getName() + ", request " + i + ": " + response);
+                }
+                if (throttled) {
+                    LockSupport.parkNanos(THROTTLE_PAUSE_NANOS);
                 }
             }
         }
@@ -127,8 +135,10 @@ final class RollingRestartDriver implements AutoCloseable {
         stopCallers(callersByNode.get(node));
         cluster.close(node);
         awaitProgress();
+        throttled = true;
         cluster.start(node);
         cluster.awaitServing(node);
+        throttled = false;
         callersByNode.set(node, startCallers(node));
         awaitProgress();
     }
