@@ -37,6 +37,7 @@
   <modules>
     <module>extensions/bom</module>
     <module>core</module>
+    <module>pom-format.xml</module>
     <module>storage</module>
     <module>transport</module>
     <module>whorl</module>
@@ -109,8 +110,9 @@
     <whorl.test.heap>1g</whorl.test.heap>
     <!-- JUnit interrupts a test, or its set-up, after this time. -->
     <whorl.test.limit>10m</whorl.test.limit>
-    <!-- Many tests spend their time waiting, so three JVMs keep two cores busy. -->
-    <whorl.test.forks>3</whorl.test.forks>
+    <!-- Maven builds three modules at a time (.mvn/maven.config), and each further JVM repeats class loading and JIT
+         compilation. So only the modules that most others wait for use two. -->
+    <whorl.test.forks>1</whorl.test.forks>
     <!-- Tests tagged "slow" are skipped. With -Dtests=all the expression is "slow & all", which matches no test. -->
     <tests>any()</tests>
     <excludedGroups>slow &amp; ${tests}</excludedGroups>
@@ -125,6 +127,8 @@
     <whorl.phase.benchmark>none</whorl.phase.benchmark>
     <whorl.phase.simulation>none</whorl.phase.simulation>
     <whorl.phase.simulation-check>none</whorl.phase.simulation-check>
+    <!-- Those profiles skip whorl-server.jar, because compressing RocksDB's libraries would slow their programs down. -->
+    <whorl.phase.server-jar>package</whorl.phase.server-jar>
 
     <!-- "mvn deploy" fails until the publisher sets these. The BOM has no parent, so it repeats them. -->
     <publish.url/>
@@ -356,7 +360,8 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <argLine>@{argLine} ${whorl.jvm} ${whorl.test.jit} -Xmx${whorl.test.heap}</argLine>
+            <!-- With the default MetaspaceSize, loading the classes of the tests causes several full collections. -->
+            <argLine>@{argLine} ${whorl.jvm} ${whorl.test.jit} -XX:MetaspaceSize=128m -Xmx${whorl.test.heap}</argLine>
             <forkCount>${whorl.test.forks}</forkCount>
             <!-- The console shows failures and totals. Logs and stack traces are in target/surefire-reports. -->
             <statelessTestsetInfoReporter>
@@ -513,6 +518,8 @@
                 <executable>${java.home}/bin/javac</executable>
                 <classpathScope>compile</classpathScope>
                 <arguments>
+                  <argument>-J-XX:+UseSerialGC</argument>
+                  <argument>-J-XX:TieredStopAtLevel=1</argument>
                   <argument>-Xlint:-requires-transitive-automatic</argument>
                   <argument>--release</argument>
                   <argument>${maven.compiler.release}</argument>
@@ -560,10 +567,6 @@
             </goals>
             <configuration>
               <rules>
-                <!-- Logs one line per module, in place of the progress output that .mvn/jvm.config turns off. -->
-                <evaluateBeanshell>
-                  <condition>org.slf4j.LoggerFactory.getLogger("module").info("${project.name}"); true</condition>
-                </evaluateBeanshell>
                 <requireProperty>
                   <property>tests</property>
                   <regex>all|any\(\)</regex>
@@ -595,6 +598,22 @@
                     <include>com.fasterxml.jackson.datatype:*:*:*:compile</include>
                   </includes>
                 </bannedDependencies>
+              </rules>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- Logs one line per module, in place of the progress output that .mvn/jvm.config turns off. Modules are
+                 built concurrently, so the line follows the module's test totals. -->
+            <id>progress</id>
+            <phase>post-integration-test</phase>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <evaluateBeanshell>
+                  <condition>org.slf4j.LoggerFactory.getLogger("module").info("Built ${project.name}"); true</condition>
+                </evaluateBeanshell>
               </rules>
             </configuration>
           </execution>
@@ -684,17 +703,9 @@
         </executions>
       </plugin>
       <plugin>
+        <!-- For "mvn spotless:apply". pom-format.xml runs the check. -->
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>format</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
@@ -709,6 +720,7 @@
       <properties>
         <whorl.examples>examples/quickstart</whorl.examples>
         <whorl.phase.example>package</whorl.phase.example>
+        <whorl.phase.server-jar>none</whorl.phase.server-jar>
         <maven.test.skip>true</maven.test.skip>
         <enforcer.skip>true</enforcer.skip>
         <forbiddenapis.skip>true</forbiddenapis.skip>
@@ -724,6 +736,7 @@
       <properties>
         <whorl.examples>examples/${name}</whorl.examples>
         <whorl.phase.example>package</whorl.phase.example>
+        <whorl.phase.server-jar>none</whorl.phase.server-jar>
         <maven.test.skip>true</maven.test.skip>
         <enforcer.skip>true</enforcer.skip>
         <forbiddenapis.skip>true</forbiddenapis.skip>
@@ -740,6 +753,7 @@
         <whorl.examples>examples/sessions</whorl.examples>
         <whorl.phase.simulation>prepare-package</whorl.phase.simulation>
         <whorl.phase.simulation-check>package</whorl.phase.simulation-check>
+        <whorl.phase.server-jar>none</whorl.phase.server-jar>
         <maven.test.skip>true</maven.test.skip>
         <enforcer.skip>true</enforcer.skip>
         <forbiddenapis.skip>true</forbiddenapis.skip>
@@ -762,6 +776,7 @@
         <suite>quick</suite>
         <options/>
         <write>false</write>
+        <whorl.phase.server-jar>none</whorl.phase.server-jar>
         <maven.test.skip>true</maven.test.skip>
         <enforcer.skip>true</enforcer.skip>
         <forbiddenapis.skip>true</forbiddenapis.skip>
@@ -779,9 +794,8 @@
         </property>
       </activation>
       <properties>
-        <!-- Many slow tests are CPU-bound: they need C2, and no more JVMs than cores. -->
+        <!-- Many slow tests are CPU-bound: they need C2. -->
         <whorl.test.jit.computing>${whorl.jit.frugal}</whorl.test.jit.computing>
-        <whorl.test.forks>2</whorl.test.forks>
         <publish.allowed>true</publish.allowed>
       </properties>
       <build>

@@ -76,13 +76,14 @@
         <version>3.6.2</version>
         <executions>
           <execution>
+            <phase>post-integration-test</phase>
             <goals>
               <goal>enforce</goal>
             </goals>
             <configuration>
               <rules>
                 <evaluateBeanshell>
-                  <condition>org.slf4j.LoggerFactory.getLogger("module").info("${project.name}"); true</condition>
+                  <condition>org.slf4j.LoggerFactory.getLogger("module").info("Built ${project.name}"); true</condition>
                 </evaluateBeanshell>
               </rules>
             </configuration>

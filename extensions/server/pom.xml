@@ -93,7 +93,7 @@
         <executions>
           <execution>
             <id>runnable</id>
-            <phase>package</phase>
+            <phase>${whorl.phase.server-jar}</phase>
             <goals>
               <goal>shade</goal>
             </goals>

@@ -35,8 +35,8 @@ class BomTest {
         String examples = select(".", "/project/properties/whorl.examples").get(0);
         for (String entry : select(".", "/project/modules/module")) {
             String module = entry.replace("${whorl.examples}", examples);
-            // The command line and the server are programs, not libraries.
-            if (!List.of("extensions/bom", "extensions/cli", "extensions/server")
+            // The format check has no code. The command line and the server are programs, not libraries.
+            if (!List.of("pom-format.xml", "extensions/bom", "extensions/cli", "extensions/server")
                     .contains(module)) {
                 published.addAll(select(module, "/project[not(properties/maven.deploy.skip)]/artifactId"));
             }
