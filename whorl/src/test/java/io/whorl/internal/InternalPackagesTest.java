@@ -22,7 +22,7 @@ class InternalPackagesTest {
      * A package may import the packages of earlier levels. The empty name stands for {@code io.whorl.internal} itself.
      */
     private static final List<List<String>> LEVELS = List.of(
-            List.of("platform", "raw"),
+            List.of("platform"),
             List.of("lane", "flight"),
             List.of("call"),
             List.of(""),
@@ -33,7 +33,7 @@ class InternalPackagesTest {
             List.of("scan", "update"),
             List.of("bulk"),
             List.of("handle"),
-            List.of("register"),
+            List.of("register", "raw"),
             List.of("catalog", "admin", "status"),
             List.of("node", "client"));
 
