@@ -102,9 +102,12 @@ class KilledBackupTest {
             Map<Path, FileTime> completedParts = Map.of();
             for (int parts : new int[] {1, PARTITIONS / 2, PARTS - 1}) {
                 killAfter(parts, start("backup", node, backup));
-                assertThatExceptionOfType(BackupException.class).isThrownBy(() -> Backup.verify(backup));
                 assertThatExceptionOfType(BackupException.class)
-                        .isThrownBy(() -> Restore.from(backup).into(node));
+                        .isThrownBy(() -> Backup.verify(backup))
+                        .withMessageContaining("has no finished backup");
+                assertThatExceptionOfType(BackupException.class)
+                        .isThrownBy(() -> Restore.from(backup).into(node))
+                        .withMessageContaining("has no finished backup");
                 assertThat(parts(backup)).containsAllEntriesOf(completedParts);
                 completedParts = parts(backup);
             }

@@ -421,7 +421,9 @@ public abstract class TransportContract {
         a.close();
         Transport closed = open(anyAddress(), options());
         closed.close();
-        assertThatThrownBy(() -> closed.start(a)).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> closed.start(a))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("closed");
     }
 
     @Test

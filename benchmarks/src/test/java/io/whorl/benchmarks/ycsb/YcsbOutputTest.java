@@ -38,7 +38,9 @@ class YcsbOutputTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "[READ], Return=OK, 1", "[OVERALL], Throughput(ops/sec), 9.0\n[READ], Return=ERROR, 9"})
     void rejects_the_output_of_a_client_that_failed(String text) {
-        assertThatIllegalArgumentException().isThrownBy(() -> YcsbOutput.parse(text));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> YcsbOutput.parse(text))
+                .withMessageContaining("no successful operation");
     }
 
     @Test

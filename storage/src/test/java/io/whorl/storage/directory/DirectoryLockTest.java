@@ -151,7 +151,9 @@ class DirectoryLockTest {
         Path current = directory.resolve("rocks/CURRENT");
         byte[] bytes = Files.readAllBytes(current);
         Files.writeString(current, "nonsense");
-        assertThatThrownBy(() -> open(directory)).isInstanceOf(StorageException.class);
+        assertThatThrownBy(() -> open(directory))
+                .isInstanceOf(StorageException.class)
+                .hasMessageContaining("CURRENT");
         Files.write(current, bytes);
         open(directory).close();
     }

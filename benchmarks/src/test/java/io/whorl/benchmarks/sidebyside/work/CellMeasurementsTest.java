@@ -46,6 +46,8 @@ class CellMeasurementsTest {
 
     @Test
     void rejects_a_line_with_missing_values() {
-        assertThatIllegalArgumentException().isThrownBy(() -> CellMeasurements.parse("1,2"));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> CellMeasurements.parse("1,2"))
+                .withMessageEndingWith("but got: 1,2");
     }
 }
