@@ -6,6 +6,7 @@ import io.whorl.testkit.simulation.Checker;
 import io.whorl.testkit.simulation.world.ViolationLog;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.List;
 
 /**
  * Checks guarantees P1 to P3 after the cluster has settled. The values of a key follow from which write events its
@@ -38,18 +39,19 @@ public final class EventCheck {
         DotSet exact = key.exact(seenDots);
         BitSet seen = new BitSet();
         key.events.forEach(event -> seen.set(event.number, exact.contains(event.dot)));
+        BitSet seenByAny = new BitSet();
+        BitSet seenBySurvivor = new BitSet();
+        for (WriteEvent event : key.events) {
+            seenByAny.or(event.seen);
+            if (seen.get(event.number)) {
+                seenBySurvivor.or(event.seen);
+            }
+        }
         for (WriteEvent event : key.events) {
             boolean isSeen = seen.get(event.number);
             boolean isPresent = present.contains(event.dot);
-            WriteEvent survivor = null;
-            WriteEvent anySuccessor = null;
-            for (WriteEvent later : key.events) {
-                if (later.seen.get(event.number)) {
-                    anySuccessor = later;
-                    survivor = seen.get(later.number) && (survivor == null || later.isDelete()) ? later : survivor;
-                }
-            }
-            if (isPresent && survivor != null) {
+            if (isPresent && seenBySurvivor.get(event.number)) {
+                WriteEvent survivor = survivingSuccessor(key, event, seen);
                 violations.add(
                         survivor.isDelete() ? Checker.CAME_BACK : Checker.FALSE_SIBLING,
                         event + " is still present after " + survivor + ", which had seen it");
@@ -60,7 +62,7 @@ public final class EventCheck {
             if (isSeen
                     && !isPresent
                     && !event.isDelete()
-                    && anySuccessor == null
+                    && !seenByAny.get(event.number)
                     && !history.expirationCheck().mayBeGone(key, event)) {
                 violations.add(
                         Checker.LOST_WRITE,
@@ -68,11 +70,19 @@ public final class EventCheck {
             }
             if (event.request.acknowledged
                     && !isSeen
-                    && survivor == null
+                    && !seenBySurvivor.get(event.number)
                     && !history.hints().anyHostHasHint(event)) {
                 checkLostWrite(event);
             }
         }
+    }
+
+    /** Returns an event in the seen-set that had seen the given one; a delete if there is one. */
+    private static WriteEvent survivingSuccessor(KeyHistory key, WriteEvent event, BitSet seen) {
+        List<WriteEvent> successors = key.events.stream()
+                .filter(later -> seen.get(later.number) && later.seen.get(event.number))
+                .toList();
+        return successors.stream().filter(WriteEvent::isDelete).findFirst().orElse(successors.get(0));
     }
 
     private void checkLostWrite(WriteEvent event) {
