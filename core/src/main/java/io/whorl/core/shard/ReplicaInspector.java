@@ -55,13 +55,7 @@ final class ReplicaInspector {
         List<ReplicaSnapshot> snapshots = new ArrayList<>();
         for (ReplicaId id : replicas.idleReplicas()) {
             snapshots.add(new ReplicaSnapshot(
-                    id,
-                    DotSet.empty(),
-                    DotSet.empty(),
-                    DotSet.empty(),
-                    DotSet.empty(),
-                    Collections.emptyList(),
-                    false));
+                    id, DotSet.empty(), DotSet.empty(), DotSet.empty(), Collections.emptyList(), false));
         }
         for (Replica replica : replicas.openReplicas()) {
             List<SnapshotRecord> records = new ArrayList<>();
@@ -76,7 +70,6 @@ final class ReplicaInspector {
                     replica.seen(),
                     replica.durable(),
                     replica.logged(),
-                    replica.owed(),
                     records,
                     replica.quarantineReason().isPresent()));
         }

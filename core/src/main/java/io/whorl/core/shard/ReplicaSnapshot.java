@@ -11,7 +11,6 @@ import java.util.List;
  * @param seen the seen-set
  * @param durable the part of the seen-set that is known to be on disk
  * @param logged the dots in the dot log
- * @param owed the logged dots that are not merely kept for followers
  * @param records all records in their stored, stripped form, in key order
  * @param quarantined true if the replica is quarantined: it found unreadable data, and serves no requests
  */
@@ -20,7 +19,6 @@ public record ReplicaSnapshot(
         DotSet seen,
         DotSet durable,
         DotSet logged,
-        DotSet owed,
         List<SnapshotRecord> records,
         boolean quarantined) {
 

@@ -210,6 +210,52 @@ public record SimulationOptions(
         return builder.build();
     }
 
+    /** Returns these options with {@linkplain #withSpareReplica buckets that survive the loss of a node}. */
+    SimulationOptions withSpareReplicas() {
+        return new SimulationOptions(
+                nodes,
+                lanes,
+                partitions,
+                buckets.stream().map(this::withSpareReplica).toList(),
+                keys,
+                clients,
+                latency,
+                thinkTime,
+                timeout,
+                repairInterval,
+                probeInterval,
+                syncInterval,
+                dotLogLimit,
+                repairBatchBytes,
+                repairBytesPerSecond,
+                hintBytes,
+                putPercent,
+                deletePercent,
+                longOutageFraction,
+                zones,
+                maxConcurrentMoves,
+                excludeAfter,
+                retirementInterval,
+                retirementThreshold);
+    }
+
+    /**
+     * Raises N and lowers R and W as far as needed for the bucket to keep its quorums without one node. That takes two
+     * nodes, or three for registers.
+     */
+    BucketOptions withSpareReplica(BucketOptions bucket) {
+        if (bucket.linearizable()) {
+            return BucketOptions.builder().linearizable().replicas(3).build();
+        }
+        int replicas = Math.max(bucket.replicas(), 2);
+        int maxQuorum = Math.min(replicas, nodes) - 1;
+        return bucket.toBuilder()
+                .replicas(replicas)
+                .readQuorum(Math.min(bucket.readQuorum(), maxQuorum))
+                .writeQuorum(Math.min(bucket.writeQuorum(), maxQuorum))
+                .build();
+    }
+
     /** Returns the zone of the host with the given index. */
     public String zone(int index) {
         return zones == 0 ? "" : "zone-" + index % zones;
@@ -289,7 +335,8 @@ public record SimulationOptions(
                     FaultClass.CLOG,
                     FaultClass.SPLIT,
                     FaultClass.HALF_OPEN,
-                    FaultClass.EXECUTED_BUT_FAILED));
+                    FaultClass.EXECUTED_BUT_FAILED,
+                    FaultClass.ROLLED_BACK_DISK));
         }
         return impossible;
     }

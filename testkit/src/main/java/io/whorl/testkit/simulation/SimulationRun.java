@@ -1,7 +1,6 @@
 package io.whorl.testkit.simulation;
 
 import io.whorl.api.BucketOptions;
-import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.config.Config;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
@@ -16,7 +15,6 @@ import io.whorl.testkit.simulation.clients.BatchingClients;
 import io.whorl.testkit.simulation.clients.CachingClients;
 import io.whorl.testkit.simulation.clients.CountingClients;
 import io.whorl.testkit.simulation.clients.ExpiringClients;
-import io.whorl.testkit.simulation.clients.FollowingClients;
 import io.whorl.testkit.simulation.clients.RegisterClients;
 import io.whorl.testkit.simulation.clients.ResizeReadClient;
 import io.whorl.testkit.simulation.clients.ScanningClients;
@@ -32,7 +30,6 @@ import io.whorl.testkit.simulation.world.SimulatedNetwork;
 import io.whorl.testkit.simulation.world.SplitMixRandom;
 import io.whorl.testkit.simulation.world.ViolationLog;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -44,7 +41,6 @@ final class SimulationRun {
     private static final double EXPIRY_PROBABILITY = 0.3;
     private static final double BOUND_PROBABILITY = 0.25;
     private static final double REGISTERS_PROBABILITY = 0.2;
-    private static final double FOLLOWERS_PROBABILITY = 0.4;
     /** The fraction of runs with a rolling upgrade, among those whose buckets the first release supports. */
     private static final double UPGRADE_PROBABILITY = 0.3;
     /** The fraction of runs in which faults may destroy enough copies of a write to void guarantee P1. */
@@ -67,7 +63,6 @@ final class SimulationRun {
     private final ExpiringClients expiringClients;
     private final CachingClients cachingClients;
     private final RegisterClients registerClients;
-    private final FollowingClients followingClients;
     private final FaultInjector injector;
     private final List<BucketDefinition> buckets = new ArrayList<>();
     private final ConvergencePhase convergence;
@@ -76,16 +71,20 @@ final class SimulationRun {
     private final boolean withExpiry;
     private final boolean withBound;
     private final boolean withRegisters;
+    private final boolean needsSpareReplicas;
 
     SimulationRun(Simulation simulation) {
         this.simulation = simulation;
         this.random = new SplitMixRandom(simulation.seed());
-        this.options = SimulationOptions.draw(random.fork("options"), simulation.nodes());
+        SplitMixRandom faultRandom = random.fork("faults");
+        FaultPlan plan = FaultPlan.draw(
+                simulation.faults(), SimulationOptions.draw(random.fork("options"), simulation.nodes()), faultRandom);
+        Set<FaultClass> enabled = plan.enabled();
+        this.options = plan.options();
+        this.needsSpareReplicas = plan.needsSpareReplicas();
         this.kernel = new Kernel(random);
         this.violations = new ViolationLog(kernel);
         this.history = new History(kernel, violations, hostRegistry);
-        SplitMixRandom faultRandom = random.fork("faults");
-        Set<FaultClass> enabled = faultClasses(faultRandom);
         boolean grows = enabled.contains(FaultClass.JOIN) || enabled.contains(FaultClass.REPLACE);
         int hostCount = options.nodes() + (grows ? MemberFaults.SPARE_HOSTS : 0);
         this.network = new SimulatedNetwork(kernel, random.fork("network"), hostCount, options.latency());
@@ -98,6 +97,7 @@ final class SimulationRun {
         this.withBound = random.fork("bound").chance(BOUND_PROBABILITY);
         // Registers cannot compensate for what a replica node forgets when its disk is rolled back.
         this.withRegisters = !enabled.contains(FaultClass.ROLLED_BACK_DISK)
+                && (!needsSpareReplicas || options.nodes() >= 3)
                 && random.fork("linearizable").chance(REGISTERS_PROBABILITY);
         configureInitialNodes(random.fork("versions"));
         this.outcomes = new OutcomeCheck(kernel, history, violations, options);
@@ -115,14 +115,6 @@ final class SimulationRun {
                 new BatchingClients(kernel, options, history, outcomes, violations, buckets, random.fork("batching"));
         this.expiringClients = new ExpiringClients(kernel, options, history, outcomes, random.fork("expiring"));
         this.cachingClients = new CachingClients(kernel, options, history, outcomes, random.fork("caching"));
-        this.followingClients = new FollowingClients(
-                kernel,
-                options,
-                history,
-                violations,
-                clients,
-                PlantedBugs.of(simulation.plantedBug()),
-                random.fork("following"));
         this.registerClients = new RegisterClients(kernel, options, hostRegistry, violations, random.fork("registers"));
         LossPolicy losses = LossPolicy.of(history);
         MemberFaults memberFaults =
@@ -170,29 +162,6 @@ final class SimulationRun {
         }
     }
 
-    /**
-     * Returns the fault classes of this run. Half of the swarm runs may move slots. Only runs without moves roll disks
-     * back, or lose disks without replacing them.
-     */
-    private Set<FaultClass> faultClasses(SplitMixRandom faultRandom) {
-        Set<FaultClass> enabled = simulation.faults().enabledClasses(faultRandom);
-        enabled.removeAll(options.impossibleFaults());
-        Set<FaultClass> permanentFaults = EnumSet.of(FaultClass.LOST_DISK, FaultClass.ROLLED_BACK_DISK);
-        if (simulation.faults().equals(Faults.swarm())
-                && faultRandom.fork("membership").chance(0.5)) {
-            enabled.removeAll(MemberFaults.SLOT_MOVING_FAULTS);
-        }
-        if (enabled.stream().anyMatch(MemberFaults.SLOT_MOVING_FAULTS::contains)) {
-            // In these runs a lost host is removed, and a node that has just joined cannot detect a rolled-back disk.
-            enabled.removeAll(permanentFaults);
-        }
-        if (enabled.contains(FaultClass.FLIPPED_BYTE)) {
-            // A quarantined replica needs more peers than remain after a host is permanently lost.
-            enabled.remove(FaultClass.LOST_DISK);
-        }
-        return enabled;
-    }
-
     private Config joiningConfig(int index, List<SimulatedHost> contactPoints, Optional<NodeId> replaces) {
         return options.joiningConfig(index, simulation.plantedBug(), contactPoints, replaces);
     }
@@ -209,11 +178,9 @@ final class SimulationRun {
             expiringClients.stop();
             cachingClients.stop();
             registerClients.stop();
-            followingClients.stop();
             // A message sent before the healing may still arrive, however late, and be executed.
             kernel.runUntil(Math.max(network.lastArrival(), kernel.now() + options.timeout()));
             if (convergence.settle("after the faults")
-                    && followingClients.check()
                     && registerClients.check(convergence::isLossAccepted)
                     && batchingClients.readAfterHealing()
                     && appendingClients.appendAfterHealing()
@@ -291,9 +258,10 @@ final class SimulationRun {
                 || reportViolation(Checker.UNAVAILABLE, "not every node has learned of every bucket");
     }
 
-    private boolean createBucket(String name, BucketOptions bucket, SimulatedHost host, List<BucketDefinition> target) {
+    private boolean createBucket(String name, BucketOptions drawn, SimulatedHost host, List<BucketDefinition> target) {
         List<BucketDefinition> created = new ArrayList<>(1);
         List<Failure> failures = new ArrayList<>(1);
+        BucketOptions bucket = needsSpareReplicas ? options.withSpareReplica(drawn) : drawn;
         host.node().createBucket(name, bucket, START_TIMEOUT_NANOS, new Callback<>() {
             @Override
             public void onSuccess(BucketDefinition result) {
@@ -335,9 +303,6 @@ final class SimulationRun {
         expiringClients.begin();
         cachingClients.begin();
         registerClients.begin();
-        if (random.fork("followers").chance(FOLLOWERS_PROBABILITY)) {
-            followingClients.begin(buckets);
-        }
         injector.begin();
         new RollingUpgrade(kernel, hostRegistry, index -> options.nodeConfig(index, simulation.plantedBug()))
                 .begin(simulation.duration().toNanos(), random.fork("upgrade"));
@@ -347,7 +312,6 @@ final class SimulationRun {
     }
 
     private boolean restart() {
-        followingClients.end();
         SplitMixRandom phaseRandom = random.fork("restart");
         for (SimulatedHost host : hostRegistry.surviving()) {
             if (!host.isRunning()) {

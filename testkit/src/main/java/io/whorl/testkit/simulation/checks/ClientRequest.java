@@ -57,6 +57,8 @@ public final class ClientRequest {
     public boolean touches;
     /** True for a read that asks for no values. */
     public boolean withoutValues;
+    /** True for a read that is checked by itself, but was sent as part of a request that is already counted. */
+    public boolean sharesRequest;
 
     public boolean ended;
     public boolean acknowledged;

@@ -118,8 +118,7 @@ public final class ConvergenceCheck {
                         "node " + node + (replica == null ? " lacks" : " has quarantined") + " replica " + id);
                 return;
             }
-            // Dots that all replicas have may stay only while the bucket has followers.
-            DotSet left = history.followedBuckets().contains(id.bucket()) ? replica.owed() : replica.logged();
+            DotSet left = replica.logged();
             if (complete && !left.isEmpty()) {
                 addDifference(
                         Checker.LOG_LEFT,

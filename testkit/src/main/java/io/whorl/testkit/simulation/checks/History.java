@@ -51,7 +51,6 @@ public final class History implements HostObserver {
     private final ViolationLog violations;
     private final HostRegistry hostRegistry;
     private final EpochHistory epochs;
-    private final Set<Long> followedBuckets = new TreeSet<>();
     private final Map<ReplicaId, ReplicaHistory> replicas = new TreeMap<>();
     /** The client requests by number. Never iterated. */
     private final Map<Long, ClientRequest> requests = new HashMap<>();
@@ -144,11 +143,6 @@ public final class History implements HostObserver {
 
     public List<SimulatedHost> hosts() {
         return hostRegistry.all();
-    }
-
-    /** Returns the numbers of the buckets that have followers, which the followers maintain. */
-    public Set<Long> followedBuckets() {
-        return followedBuckets;
     }
 
     public HostRegistry hostRegistry() {

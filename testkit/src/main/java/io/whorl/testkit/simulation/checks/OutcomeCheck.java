@@ -94,13 +94,17 @@ public final class OutcomeCheck {
     }
 
     public void onStarted(ClientRequest request) {
-        requests++;
+        requests += weight(request);
         request.startOrder = ++lastOrder;
         inFlight.put(request.number, request);
         if (request.kind == ClientRequestType.GET) {
             regularity.onReadStarted(key(request), request);
             absences.onReadStarted(replica(request), request);
         }
+    }
+
+    private static int weight(ClientRequest request) {
+        return request.sharesRequest ? 0 : 1;
     }
 
     /** Called when the client's node died before it responded. */
@@ -122,12 +126,12 @@ public final class OutcomeCheck {
      * page.
      */
     public void discard(ClientRequest request) {
-        requests--;
+        requests -= weight(request);
         inFlight.remove(request.number);
     }
 
     public void onSuccess(ClientRequest request, Object result) {
-        acknowledged++;
+        acknowledged += weight(request);
         request.acknowledged = true;
         complete(request);
         if (result instanceof WriteResult written) {

@@ -29,6 +29,7 @@ import io.whorl.testkit.simulation.world.SplitMixRandom;
 import io.whorl.testkit.simulation.world.ViolationLog;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -107,13 +108,17 @@ public final class ScanningClients {
                         requestOptions,
                         kernel.now());
                 read.withoutValues = !range.values();
-                outcomes.onStarted(read);
                 reads.add(read);
             }
         }
         if (reads.isEmpty()) {
             return;
         }
+        // A page is one request, however many keys remain in its range. The read of its first key stands for it.
+        Comparator<ClientRequest> ascending = Comparator.comparing(read -> read.key, Arrays::compareUnsigned);
+        reads.sort(range.descending() ? ascending.reversed() : ascending);
+        reads.stream().skip(1).forEach(read -> read.sharesRequest = true);
+        reads.forEach(outcomes::onStarted);
         kernel.causedBy(
                 reads.get(0).number,
                 () -> host.node().submit(bucket, new ScanRequest(partition, range), requestOptions, new Callback<>() {

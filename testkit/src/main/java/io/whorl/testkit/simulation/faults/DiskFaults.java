@@ -35,6 +35,9 @@ final class DiskFaults {
     private final SimulationOptions options;
     private final Consumer<FaultClass> faultCounter;
     private final SimulatedDiskImage[] images;
+    /** The image of each disk at the start of the fault phase. */
+    private final SimulatedDiskImage[] firstImages;
+
     private boolean active;
 
     /**
@@ -53,6 +56,7 @@ final class DiskFaults {
         this.options = options;
         this.faultCounter = faultCounter;
         this.images = new SimulatedDiskImage[hostRegistry.all().size()];
+        this.firstImages = new SimulatedDiskImage[images.length];
     }
 
     /** Starts the fault phase, during which images of the disks are taken for later rollbacks. */
@@ -72,6 +76,7 @@ final class DiskFaults {
                 kernel.after(outageNanos(random), stopped::startIfDown);
             });
             takeImages(host, random);
+            firstImages[host.index()] = images[host.index()];
         }
     }
 
@@ -152,7 +157,8 @@ final class DiskFaults {
         }
         // In the meantime the other nodes notice the crash, and store the disk position that the node last reported.
         kernel.after(random.between(Kernel.SECOND, MAX_SHORT_OUTAGE_NANOS), () -> {
-            SimulatedDiskImage image = images[host.index()];
+            SimulatedDiskImage latest = images[host.index()];
+            SimulatedDiskImage image = isRollbackDetectable(host, latest) ? latest : firstImages[host.index()];
             boolean anotherRolledBack = hostRegistry.all().stream().anyMatch(SimulatedHost::isRolledBack);
             if (active
                     && !anotherRolledBack

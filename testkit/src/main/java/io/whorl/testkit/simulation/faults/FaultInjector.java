@@ -23,6 +23,14 @@ import java.util.TreeMap;
  */
 public final class FaultInjector {
     private static final long MINUTE = 60 * Kernel.SECOND;
+    /** The pause after an attempt to inject a fault that was impossible at that moment. */
+    private static final long RETRY_NANOS = Kernel.SECOND;
+    /** That pause while the fault has not occurred yet. Some faults are possible only for moments. */
+    private static final long FIRST_RETRY_NANOS = 150 * Kernel.MILLI;
+    /** A fault that has never taken effect is injected again after this time. */
+    private static final long MAX_EFFECT_DELAY_NANOS = 20 * Kernel.SECOND;
+    /** After this part of the fault phase, no fault {@linkplain #mustWait waits} for another. */
+    private static final long MAX_WAIT_FOR_LOSS_NANOS = 75 * Kernel.SECOND;
     /** The faults that take effect some time after they were scheduled, and are counted only then. */
     private static final Set<FaultClass> COUNTED_LATER =
             EnumSet.of(FaultClass.HALF_OPEN, FaultClass.IO_ERROR, FaultClass.ROLLED_BACK_DISK);
@@ -40,6 +48,7 @@ public final class FaultInjector {
     private final DiskFaults diskFaults;
     private final MemberFaults memberFaults;
     private boolean active;
+    private long begunAt;
 
     /**
      * @param enabled the fault classes to inject
@@ -75,10 +84,12 @@ public final class FaultInjector {
     /** Returns how often each enabled fault class has occurred. */
     public Map<FaultClass, Long> faultCounts() {
         Map<FaultClass, Long> counts = new EnumMap<>(FaultClass.class);
-        enabled.forEach(faultClass -> counts.put(
-                faultClass,
-                faultCounts.getOrDefault(faultClass, 0L) + network.faultCounts().getOrDefault(faultClass, 0L)));
+        enabled.forEach(faultClass -> counts.put(faultClass, occurrences(faultClass)));
         return counts;
+    }
+
+    private long occurrences(FaultClass fault) {
+        return faultCounts.getOrDefault(fault, 0L) + network.faultCounts().getOrDefault(fault, 0L);
     }
 
     /** Returns the fault rates as text, for the report of a violation. */
@@ -111,6 +122,7 @@ public final class FaultInjector {
 
     public void begin() {
         active = true;
+        begunAt = kernel.now();
         NetworkConditions conditions = network.conditions();
         SplitMixRandom faultRandom = random.fork("weather");
         double loss = StrictMath.pow(10, -3 + 2.3 * faultRandom.nextDouble());
@@ -146,6 +158,7 @@ public final class FaultInjector {
         if (enabled.contains(FaultClass.EXECUTED_BUT_FAILED)) {
             conditions.breakAfterDelivery = breaks;
             rates.put(FaultClass.EXECUTED_BUT_FAILED, String.format(Locale.ROOT, "%.5f", breaks));
+            kernel.after(MAX_EFFECT_DELAY_NANOS, this::raiseBreakRateIfNoneOccurred);
         }
         scheduleRepeating(FaultClass.CLOG, 2 * Kernel.SECOND, 30 * Kernel.SECOND, this::clog);
         scheduleRepeating(FaultClass.SPLIT, 10 * Kernel.SECOND, MINUTE, this::partitionNetwork);
@@ -163,7 +176,7 @@ public final class FaultInjector {
         diskFaults.begin(random.fork("disks"));
         memberFaults.begin(diskFaults, random.fork("members"));
         scheduleRepeating(FaultClass.JOIN, 10 * Kernel.SECOND, MINUTE, memberFaults::join);
-        scheduleRepeating(FaultClass.LEAVE, 15 * Kernel.SECOND, MINUTE, memberFaults::leave);
+        scheduleRepeating(FaultClass.LEAVE, 10 * Kernel.SECOND, 40 * Kernel.SECOND, memberFaults::leave);
         scheduleRepeating(FaultClass.REMOVE, 20 * Kernel.SECOND, 2 * MINUTE, memberFaults::remove);
         scheduleRepeating(FaultClass.REPLACE, 20 * Kernel.SECOND, 2 * MINUTE, memberFaults::replace);
         scheduleRepeating(FaultClass.REJOIN_EMPTY, 20 * Kernel.SECOND, 2 * MINUTE, memberFaults::rejoinEmpty);
@@ -185,20 +198,49 @@ public final class FaultInjector {
         if (enabled.contains(fault)) {
             rates.put(fault, "every " + mean / Kernel.SECOND + " s");
             // The first fault comes early, so that even a short run has one.
-            scheduleNext(fault, faultRandom, faultRandom.between(0, minInterval), mean, body);
+            // A host can be lost only while no slots move, so the first loss comes before most other changes.
+            long latestFirst = MemberFaults.HOST_LOSSES.contains(fault) ? minInterval / 4 : minInterval;
+            scheduleNext(fault, faultRandom, faultRandom.between(0, latestFirst), mean, body);
         }
     }
 
     private void scheduleNext(FaultClass fault, SplitMixRandom faultRandom, long delay, long mean, FaultAction body) {
         kernel.after(delay, () -> {
             if (active) {
-                boolean injected = body.inject(faultRandom);
+                boolean injected = !mustWait(fault) && body.inject(faultRandom);
                 if (injected && !COUNTED_LATER.contains(fault)) {
                     count(fault);
                 }
-                scheduleNext(fault, faultRandom, injected ? faultRandom.exponential(mean) : Kernel.SECOND, mean, body);
+                long pause = injected ? faultRandom.exponential(mean) : RETRY_NANOS;
+                if (occurrences(fault) == 0) {
+                    pause = Math.min(pause, injected ? MAX_EFFECT_DELAY_NANOS : FIRST_RETRY_NANOS);
+                }
+                scheduleNext(fault, faultRandom, pause, mean, body);
             }
         });
+    }
+
+    /**
+     * Returns true if the fault would take away what the loss of a host needs, and that loss has not occurred yet. A loss
+     * needs enough other members, and a replacement also needs an unused host.
+     */
+    private boolean mustWait(FaultClass fault) {
+        List<FaultClass> earlier = switch (fault) {
+            case LEAVE -> List.of(FaultClass.REJOIN_EMPTY, FaultClass.REPLACE, FaultClass.REMOVE);
+            case REMOVE -> List.of(FaultClass.REJOIN_EMPTY, FaultClass.REPLACE);
+            case JOIN -> hostRegistry.unused().size() == 1 ? List.of(FaultClass.REPLACE) : List.of();
+            default -> List.of();
+        };
+        return kernel.now() < begunAt + MAX_WAIT_FOR_LOSS_NANOS
+                && earlier.stream().anyMatch(loss -> enabled.contains(loss) && occurrences(loss) == 0);
+    }
+
+    /** At the lowest rates, a run with few messages would otherwise end without a broken connection. */
+    private void raiseBreakRateIfNoneOccurred() {
+        if (active && occurrences(FaultClass.EXECUTED_BUT_FAILED) == 0) {
+            network.conditions().breakAfterDelivery *= 2;
+            kernel.after(MAX_EFFECT_DELAY_NANOS, this::raiseBreakRateIfNoneOccurred);
+        }
     }
 
     private boolean clog(SplitMixRandom faultRandom) {
@@ -210,7 +252,12 @@ public final class FaultInjector {
 
     private boolean halfOpen(SplitMixRandom faultRandom) {
         long until = kernel.now() + faultRandom.between(Kernel.SECOND, 40 * Kernel.SECOND);
-        network.halfOpen(faultRandom.pick(hostRegistry.inService()), faultRandom.pick(hostRegistry.inService()), until);
+        List<SimulatedHost> hosts = new ArrayList<>(hostRegistry.surviving());
+        if (hosts.size() < 2) {
+            return false;
+        }
+        SimulatedHost from = hosts.remove(faultRandom.below(hosts.size()));
+        network.halfOpen(from, faultRandom.pick(hosts), until);
         return true;
     }
 

@@ -3,6 +3,7 @@ package io.whorl.testkit.simulation.faults;
 import io.whorl.core.spi.Space;
 import io.whorl.core.state.ClusterState;
 import io.whorl.testkit.simulation.checks.History;
+import io.whorl.testkit.simulation.world.HostRegistry;
 import io.whorl.testkit.simulation.world.SimulatedHost;
 import java.util.Optional;
 
@@ -37,6 +38,19 @@ public interface LossPolicy {
             @Override
             public Optional<ClusterState> agreedState() {
                 return history.epochs().newest();
+            }
+        };
+    }
+
+    /**
+     * Returns the policy that spares no write. A disk may be lost whenever all nodes run, because one of them then knows
+     * the current voters.
+     */
+    static LossPolicy anyDisk(HostRegistry hosts) {
+        return new LossPolicy() {
+            @Override
+            public boolean mayLoseDisk(SimulatedHost host) {
+                return hosts.surviving().stream().allMatch(SimulatedHost::isRunning);
             }
         };
     }

@@ -42,6 +42,10 @@ public final class MemberFaults {
             FaultClass.WEIGHTS,
             FaultClass.BUCKETS);
 
+    /** The fault classes in which a member loses its disk, and an operator removes or replaces it. */
+    public static final Set<FaultClass> HOST_LOSSES =
+            EnumSet.of(FaultClass.REMOVE, FaultClass.REPLACE, FaultClass.REJOIN_EMPTY);
+
     /** The maximum number of hosts that join in one run. */
     public static final int SPARE_HOSTS = 4;
 
@@ -323,8 +327,7 @@ public final class MemberFaults {
         Optional<ClusterState> newest = hostRegistry.newestState();
         if (newest.isEmpty()
                 || !hostRegistry.allMembersHaveDisks()
-                || !pendingActions().isEmpty()
-                || !losses.mayLoseDisk(host)) {
+                || !pendingActions().isEmpty()) {
             return false;
         }
         ClusterState state = newest.get();
@@ -335,7 +338,8 @@ public final class MemberFaults {
         return stable
                 && hostRegistry.keepsVoterMajority(host, losses.agreedState())
                 && (losses.permitsExcuses()
-                        || state.buckets().stream().allMatch(bucket -> keepsQuorums(state, bucket, host)));
+                        || state.buckets().stream().allMatch(bucket -> keepsQuorums(state, bucket, host)))
+                && losses.mayLoseDisk(host);
     }
 
     private static boolean keepsQuorums(ClusterState state, BucketDefinition bucket, SimulatedHost lostHost) {

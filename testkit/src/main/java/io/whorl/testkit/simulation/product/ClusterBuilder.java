@@ -2,6 +2,7 @@ package io.whorl.testkit.simulation.product;
 
 import io.whorl.core.config.Config;
 import io.whorl.testkit.simulation.FaultClass;
+import io.whorl.testkit.simulation.faults.MemberFaults;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.OptionalInt;
@@ -16,6 +17,7 @@ public final class ClusterBuilder {
     OptionalInt nodes;
     UnaryOperator<Config> options = UnaryOperator.identity();
     boolean permitsDataLoss;
+    boolean permitsHostLoss;
 
     ClusterBuilder(World world, String name) {
         this.world = world;
@@ -44,6 +46,16 @@ public final class ClusterBuilder {
     public ClusterBuilder permitDataLoss() {
         permitsDataLoss = true;
         return this;
+    }
+
+    /**
+     * Like {@link #permitDataLoss}, and also lets hosts be lost with their disks. An operator then removes or replaces
+     * their nodes. Writes that only a lost host had are gone.
+     */
+    public ClusterBuilder permitHostLoss() {
+        excludedFaults.removeAll(MemberFaults.HOST_LOSSES);
+        permitsHostLoss = true;
+        return permitDataLoss();
     }
 
     /** Starts the nodes, and waits until they are ready. */

@@ -33,7 +33,7 @@ import java.util.function.UnaryOperator;
  */
 public final class SimulatedCluster {
     /**
-     * The faults that destroy synced data. They are never injected at random, because only the protocol's own runs know
+     * The faults that destroy synced data. By default they are not injected, because only the protocol's own runs know
      * which disks have which writes. A scenario that wants such a fault causes it, and knows what may be lost.
      */
     public static final Set<FaultClass> DESTRUCTIVE_FAULTS = Collections.unmodifiableSet(EnumSet.of(
@@ -81,10 +81,10 @@ public final class SimulatedCluster {
         Set<FaultClass> enabled = world.settings().faults().apply(faultRandom);
         enabled.removeAll(options.impossibleFaults());
         enabled.removeAll(builder.excludedFaults);
-        this.memberFaults =
-                new MemberFaults(kernel, registry, LossPolicy.NO_LOSS, options, List.of(), this::joiningConfig);
-        this.injector = new FaultInjector(
-                kernel, network, registry, LossPolicy.NO_LOSS, enabled, options, memberFaults, faultRandom);
+        LossPolicy losses = builder.permitsHostLoss ? LossPolicy.anyDisk(registry) : LossPolicy.NO_LOSS;
+        this.memberFaults = new MemberFaults(kernel, registry, losses, options, List.of(), this::joiningConfig);
+        this.injector =
+                new FaultInjector(kernel, network, registry, losses, enabled, options, memberFaults, faultRandom);
         this.machineFaults = new MachineFaults(kernel, this, enabled, faultRandom.fork("machines"));
         injector.setClocks();
     }

@@ -101,7 +101,7 @@ final class FollowerWorkload {
         this.world = world;
         this.random = world.random("workload");
         this.hasEpisodes = random.chance(0.75);
-        this.isStrict = random.chance(hasEpisodes ? 0.3 : 0.6);
+        this.isStrict = random.chance(hasEpisodes ? 0.3 : 0.5);
         this.largeFraction = random.chance(0.5) ? 0.5 : 0;
     }
 
@@ -143,7 +143,10 @@ final class FollowerWorkload {
                             .with(NodeOptions.RETIREMENT_INTERVAL, retirementInterval)
                             .with(NodeOptions.RETIREMENT_THRESHOLD, 1));
         }
-        return (isStrict ? builder : builder.permitDataLoss()).start();
+        if (!isStrict) {
+            builder = hasEpisodes ? builder.permitDataLoss() : builder.permitHostLoss();
+        }
+        return builder.start();
     }
 
     private void createBucket() throws InterruptedException {

@@ -1,0 +1,94 @@
+package io.whorl.testkit.simulation.product;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.api.Bucket;
+import io.whorl.api.BucketOptions;
+import io.whorl.api.Codec;
+import io.whorl.api.View;
+import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.config.NodeOptions;
+import io.whorl.core.message.HintMessage;
+import io.whorl.core.message.Message;
+import io.whorl.core.message.ReplicaMessage;
+import io.whorl.testkit.simulation.Checker;
+import io.whorl.testkit.simulation.FaultClass;
+import io.whorl.testkit.simulation.Violation;
+import io.whorl.testkit.simulation.world.Kernel;
+import io.whorl.testkit.simulation.world.NetworkConditions;
+import io.whorl.testkit.simulation.world.SimulatedHost;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.BiPredicate;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Scripts faults that random seeds seldom combine: a delete reaches the source of a view only through read repair, and its
+ * coordinator then loses it.
+ */
+class FollowerSchedulesTest {
+    private static final BiPredicate<SimulatedHost, Message> REPAIR =
+            (to, message) -> message instanceof ReplicaMessage.Pull || message instanceof HintMessage;
+
+    /** All ways in which a write reaches another replica. */
+    private static final BiPredicate<SimulatedHost, Message> REPLICATION =
+            REPAIR.or((to, message) -> message instanceof ReplicaMessage.Replicate);
+
+    @Test
+    void a_view_receives_a_delete_that_only_read_repair_has_kept() {
+        assertThat(violations(Optional.empty())).isEmpty();
+    }
+
+    @Test
+    void the_schedule_catches_a_source_that_does_not_send_that_delete() {
+        assertThat(violations(Optional.of(PlantedBug.REPAIRED_DELETE_NOT_DELIVERED)))
+                .extracting(Violation::checker)
+                .containsExactly(Checker.FOLLOWER_DIVERGED);
+    }
+
+    private static List<Violation> violations(Optional<PlantedBug> bug) {
+        RunSettings settings = new RunSettings(
+                1, OptionalInt.of(3), random -> EnumSet.noneOf(FaultClass.class), Duration.ofHours(1), bug);
+        return World.run(settings, FollowerSchedulesTest::loseRepairedDelete).violations();
+    }
+
+    private static void loseRepairedDelete(World world) throws InterruptedException {
+        SimulatedCluster cluster = world.cluster("simulated")
+                .options(config -> config.with(NodeOptions.PARTITIONS, 1)
+                        .with(NodeOptions.RETIREMENT_INTERVAL, Duration.ofHours(1)))
+                .start();
+        cluster.node(0).createBucket("b", BucketOptions.defaults());
+        cluster.awaitReady();
+        SimulatedHost coordinator = cluster.hosts().get(0);
+        NetworkConditions network = cluster.network().conditions();
+        bucket(cluster, 1).put("k", "v");
+        View<String, String> view = bucket(cluster, 1).view();
+        world.sleep(Duration.ofSeconds(5));
+
+        network.lostMessages = REPLICATION;
+        coordinator.disk().faults().holdSyncsUntil(world.now() + 2 * Kernel.SECOND);
+        bucket(cluster, 0).async().delete("k", bucket(cluster, 0).fetch("k").context());
+        world.sleep(Duration.ofMillis(100));
+        network.lostMessages = REPAIR;
+        assertThat(bucket(cluster, 0).get("k")).isEmpty();
+        world.sleep(Duration.ofMillis(100));
+
+        coordinator.crashAndLoseAllUnsynced();
+        world.sleep(Duration.ofSeconds(10));
+        assertThat(bucket(cluster, 2).get("k"))
+                .as("read repair has kept the delete")
+                .isEmpty();
+        cluster.network().heal();
+        cluster.startAll();
+        if (!world.holdsWithin(Duration.ofMinutes(2), () -> view.asMap().isEmpty())) {
+            world.fail(Checker.FOLLOWER_DIVERGED, "the view still has " + view.asMap());
+        }
+    }
+
+    private static Bucket<String, String> bucket(SimulatedCluster cluster, int node) {
+        return cluster.node(node).bucket("b", Codec.utf8(), Codec.utf8());
+    }
+}
