@@ -18,6 +18,7 @@
 
   <properties>
     <whorl.module.name>io.whorl.backup</whorl.module.name>
+    <whorl.test.forks>2</whorl.test.forks>
     <whorl.phase.module-info>verify</whorl.phase.module-info>
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
   </properties>
