@@ -42,6 +42,7 @@ class WhorlMetricsTest {
 
     @Test
     void every_metric_of_a_node_is_in_a_scrape() {
+        long startNanos = System.nanoTime();
         carts.put("alice", "book");
         new WhorlMetrics(node).bindTo(registry);
 
@@ -58,8 +59,15 @@ class WhorlMetricsTest {
                 .contains("whorl_requests_total{kind=\"put\",member=\"" + node.address() + "\",result=\"ok\"} 1.0")
                 .contains("whorl_gauge_members{member=\"" + node.address() + "\"} 2.0")
                 .containsPattern("whorl_gauge_lane_waiting\\{lane=\"0\",member=\"[^\"]+\"} \\d")
-                .containsPattern("whorl_latency_seconds\\{kind=\"put\",member=\"[^\"]+\",percentile=\"p99\"}"
-                        + " (0\\.|\\d\\.\\d+E-)\\d+");
+                .containsPattern("whorl_latency_seconds\\{kind=\"put\",member=\"[^\"]+\",percentile=\"p99\"} \\d");
+        double seconds = registry.get("whorl.latency")
+                .tags("kind", "put", "percentile", "p99")
+                .timeGauge()
+                .value();
+        assertThat(seconds)
+                .as("the latency in seconds")
+                .isPositive()
+                .isLessThan((System.nanoTime() - startNanos) / 1e9);
     }
 
     @Test
