@@ -99,7 +99,8 @@ class BoundedBucketTest {
             fill(pages, 0, 5);
             fill(pages.expireAfter(Duration.ofDays(1)), 5, 10);
             fill(pages.expireAfter(Duration.ofHours(1)), 10, 40);
-            cluster.advance(Duration.ofHours(2));
+            // Values that expired a minute ago could be swept, which would leave nothing to evict.
+            cluster.advance(Duration.ofHours(1).plusSeconds(10));
             fill(pages, 40, 60);
 
             await().until(() -> evictions(cluster.node(0)) >= 20);
