@@ -321,6 +321,9 @@ final class PeerRepair {
             open.remove(exchange);
             limiter.spend(bytes - settings.batchBytes());
             shard.meters().add(Counter.REPAIR_BYTES, bytes);
+        } else {
+            // The request has timed out, and its repetition will get the same records.
+            exchange.allowTransferOf(bytes);
         }
         return matches;
     }

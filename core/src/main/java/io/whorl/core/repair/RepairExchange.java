@@ -78,6 +78,9 @@ final class RepairExchange {
 
     private boolean interrupted;
     private long sentAt;
+    /** What {@link #allowTransferOf} has added to the timeouts. */
+    private long transferNanos;
+
     private long pushedUpTo;
     private long pushingUpTo;
 
@@ -275,12 +278,20 @@ final class RepairExchange {
                         || hasMissingDots());
     }
 
+    /**
+     * Lengthens the timeouts so that a message with this many bytes can cross a slow link. Otherwise every attempt to
+     * transfer a large record could time out, and the record would never be repaired.
+     */
+    void allowTransferOf(long bytes) {
+        transferNanos = Math.max(transferNanos, RepairSettings.transferNanos(bytes));
+    }
+
     /** Gives up a request or a stream that has timed out. */
     void expire(long now) {
-        if (phase != ExchangePhase.IDLE && now - sentAt > settings.timeout()) {
+        if (phase != ExchangePhase.IDLE && now - sentAt > settings.timeout() + transferNanos) {
             phase = ExchangePhase.IDLE;
         }
-        if (receiver.hasTimedOut(now, settings.streamTimeout())) {
+        if (receiver.hasTimedOut(now, settings.streamTimeout() + transferNanos)) {
             receiver.abandon();
         }
     }
@@ -362,6 +373,7 @@ final class RepairExchange {
             return false;
         }
         pushingUpTo = page.upTo();
+        allowTransferOf(RecordSizes.of(page.entries()));
         shard.meters().add(Counter.REMNANTS_PUSHED, page.entries().size());
         return send(
                 shard,

@@ -1,5 +1,7 @@
 package io.whorl.core.repair;
 
+import java.util.concurrent.TimeUnit;
+
 /**
  * The frequency and limits of anti-entropy.
  *
@@ -12,6 +14,14 @@ package io.whorl.core.repair;
 public record RepairSettings(long interval, int batchBytes, long bytesPerSecond, long dotLogLimit) {
     private static final int TIMEOUT_IN_INTERVALS = 4;
     private static final int STREAM_TIMEOUT_IN_INTERVALS = 30;
+
+    /** The slowest link over which large records are repaired. */
+    private static final long MIN_LINK_BYTES_PER_SECOND = 128 << 10;
+
+    /** Returns the nanoseconds that the slowest link needs for a message, rounded down to whole seconds. */
+    static long transferNanos(long bytes) {
+        return TimeUnit.SECONDS.toNanos(bytes / MIN_LINK_BYTES_PER_SECOND);
+    }
 
     /** Returns the timeout of a request, in nanoseconds. */
     long timeout() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.NodeEvent;
 import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.message.Message;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.repair.RepairTestCluster.RepairTestNode;
@@ -289,6 +290,47 @@ class StreamReceiverTest {
         cluster.run(40);
 
         assertThat(receiver.count(Counter.STREAMS_RESTARTED)).isOne();
+    }
+
+    @Test
+    void a_stream_passes_a_record_that_takes_longer_to_arrive_than_both_timeouts() {
+        cluster.batchBytes = 500;
+        fallBehind();
+        source.put(0, "k1100", "x".repeat(6 << 20));
+        for (int i = 0; i <= cluster.dotLogLimit; i++) {
+            source.put(0, "z" + i, "value");
+        }
+        cluster.run(3);
+        slowDownLink();
+        source.connect(receiver);
+        cluster.run(200);
+
+        assertConverged();
+    }
+
+    @Test
+    void a_pull_fetches_a_record_that_takes_longer_to_arrive_than_the_timeout() {
+        cluster.start();
+        slowDownLink();
+        cluster.sides.get(0).put(0, "a", "x".repeat(1 << 20));
+        cluster.run(30);
+
+        assertConverged();
+        assertThat(cluster.sides.get(1).count(Counter.REPAIR_PULLS)).isLessThanOrEqualTo(3);
+    }
+
+    /** Lets the records of each response travel at 160,000 bytes per interval. */
+    private void slowDownLink() {
+        cluster.delays = () -> {
+            Message message = cluster.sent.get(cluster.sent.size() - 1).message();
+            long bytes = 0;
+            if (message instanceof ReplicaMessage.PullResponse response) {
+                bytes = RecordSizes.of(response.entries());
+            } else if (message instanceof ReplicaMessage.StreamResponse response) {
+                bytes = RecordSizes.of(response.entries());
+            }
+            return new long[] {bytes * RepairTestCluster.INTERVAL / 160_000, -1};
+        };
     }
 
     /** The first page of the stream uses up the rate limit of a busy lane for 64 intervals, about twice the timeout. */
