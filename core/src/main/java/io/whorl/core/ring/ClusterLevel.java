@@ -29,12 +29,15 @@ public final class ClusterLevel {
     /** Adds change streams, bounded buckets, and the reads and writes that need new fields in messages. */
     public static final int CHANGES = 7;
 
+    /** Adds transactions on registers, and the other features that were released with them. */
+    public static final int TRANSACTIONS = 8;
+
     /** The highest level that this version supports. */
-    public static final int LATEST = CHANGES;
+    public static final int LATEST = TRANSACTIONS;
 
     /**
-     * The highest level that this version makes use of. A cluster is bootstrapped at this level if all its initial
-     * members support it.
+     * A cluster is bootstrapped at this level if all its initial members support it. The levels above it change nothing
+     * until their features are used, so a new cluster leaves them out and can still be rolled back.
      */
     static final int BOOTSTRAP_MAX = CHANGES;
 

@@ -25,10 +25,7 @@ public final class OlderClients {
             return result;
         }
         List<BucketDefinition> buckets = state.buckets().stream()
-                .map(bucket -> new BucketDefinition(
-                        bucket.number(),
-                        bucket.name(),
-                        bucket.options().toBuilder().unbounded().keepNoChanges().build()))
+                .map(bucket -> clientLevel < ClusterLevel.CHANGES ? withoutLimits(bucket) : bucket)
                 .toList();
         return new ClusterState(
                 state.id(),
@@ -42,6 +39,13 @@ public final class OlderClients {
                 state.voters(),
                 state.retirement(),
                 Math.max(clientLevel, ClusterLevel.JOURNAL));
+    }
+
+    private static BucketDefinition withoutLimits(BucketDefinition bucket) {
+        return new BucketDefinition(
+                bucket.number(),
+                bucket.name(),
+                bucket.options().toBuilder().unbounded().keepNoChanges().build());
     }
 
     /**

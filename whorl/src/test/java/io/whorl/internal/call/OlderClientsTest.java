@@ -54,6 +54,12 @@ class OlderClientsTest {
     }
 
     @Test
+    void a_client_of_level_7_gets_all_bucket_options_from_a_cluster_of_level_8() {
+        assertThat(OlderClients.translateResult(state(LIMITED, ClusterLevel.TRANSACTIONS), ClusterLevel.CHANGES))
+                .isEqualTo(state(LIMITED, ClusterLevel.CHANGES));
+    }
+
+    @Test
     void an_older_client_keeps_the_options_that_it_does_not_know() {
         ChangeBucketCall change =
                 new ChangeBucketCall("pages", PLAIN.toBuilder().replicas(5).build());
