@@ -1,5 +1,7 @@
 package io.whorl.api;
 
+import java.util.Collection;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -13,6 +15,11 @@ public interface AsyncRegisters<K, V> {
     /** Asynchronous form of {@link Registers#get}. */
     CompletableFuture<Optional<Held<V>>> get(K key);
 
+    /** Asynchronous form of {@link Registers#getAll}. */
+    default CompletableFuture<Map<K, Held<V>>> getAll(Collection<? extends K> keys) {
+        throw new UnsupportedOperationException("this implementation of AsyncRegisters does not support getAll");
+    }
+
     /** Asynchronous form of {@link Registers#putIfAbsent}. */
     CompletableFuture<Change<V>> putIfAbsent(K key, V value);
 
@@ -24,6 +31,11 @@ public interface AsyncRegisters<K, V> {
 
     /** Asynchronous form of {@link Registers#update}. The function runs on the callback executor. */
     CompletableFuture<Held<V>> update(K key, Function<? super Optional<V>, ? extends V> function);
+
+    /** Asynchronous form of {@link Registers#compute}. The function runs on the callback executor. */
+    default CompletableFuture<Change<V>> compute(K key, Function<? super Optional<V>, Optional<V>> function) {
+        throw new UnsupportedOperationException("this implementation of AsyncRegisters does not support compute");
+    }
 
     /** Asynchronous form of {@link Registers#scan}. */
     default AsyncScan<K, Held<V>> scan() {

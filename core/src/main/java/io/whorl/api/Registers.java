@@ -1,7 +1,9 @@
 package io.whorl.api;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Function;
@@ -33,6 +35,18 @@ public interface Registers<K, V> {
     /** Returns the value and version of a register, or empty if it has no value. */
     Optional<Held<V>> get(K key);
 
+    /**
+     * Reads several registers concurrently, each like {@link #get}. Registers without a value are omitted from the
+     * result. The result is not a snapshot: two registers may be from different instants of the call. The timeout applies
+     * to the whole call.
+     *
+     * @return an unmodifiable map, in the order of {@code keys}, whose keys are the objects that the caller passed in
+     * @throws PartialFailureException if the read of any register fails. The exception holds the other registers
+     */
+    default Map<K, Held<V>> getAll(Collection<? extends K> keys) {
+        throw new UnsupportedOperationException("this implementation of Registers does not support getAll");
+    }
+
     /** Sets a register's value if it has none. */
     Change<V> putIfAbsent(K key, V value);
 
@@ -57,6 +71,26 @@ public interface Registers<K, V> {
      *     not applied
      */
     Held<V> update(K key, Function<? super Optional<V>, ? extends V> function);
+
+    /**
+     * Like {@link #update}, but the function may also remove the value, by returning empty, or leave it unchanged. If the
+     * result is equal to the stored value, or encodes to the same bytes, nothing is written and the version stays the
+     * same. The function receives a copy, which it may modify and return.
+     *
+     * <pre>{@code
+     * boolean sold = stock.compute("book", left -> left.map(n -> n > 0 ? n - 1 : n)).applied();
+     * }</pre>
+     *
+     * <p>With a {@linkplain #with(Operation) token}, the change takes effect at most once. If an earlier attempt was
+     * applied, the function is not called, and the result is applied, with the register's current state.
+     *
+     * @return whether the register was changed, and its state afterwards
+     * @throws ReplicasFailedException if other callers changed the register first on every attempt until the timeout;
+     *     not applied
+     */
+    default Change<V> compute(K key, Function<? super Optional<V>, Optional<V>> function) {
+        throw new UnsupportedOperationException("this implementation of Registers does not support compute");
+    }
 
     /**
      * Returns a scan of the registers that have a value. Each register is returned as it was at some instant during the

@@ -5,6 +5,8 @@ import io.whorl.api.AsyncScan;
 import io.whorl.api.Change;
 import io.whorl.api.Held;
 import io.whorl.api.Registers;
+import java.util.Collection;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -20,6 +22,11 @@ final class AsyncRegistersHandle<K, V> implements AsyncRegisters<K, V> {
     @Override
     public CompletableFuture<Optional<Held<V>>> get(K key) {
         return ops.get(key).start();
+    }
+
+    @Override
+    public CompletableFuture<Map<K, Held<V>>> getAll(Collection<? extends K> keys) {
+        return ops.getAll(keys).start();
     }
 
     @Override
@@ -40,6 +47,11 @@ final class AsyncRegistersHandle<K, V> implements AsyncRegisters<K, V> {
     @Override
     public CompletableFuture<Held<V>> update(K key, Function<? super Optional<V>, ? extends V> function) {
         return ops.update(key, function).start();
+    }
+
+    @Override
+    public CompletableFuture<Change<V>> compute(K key, Function<? super Optional<V>, Optional<V>> function) {
+        return ops.compute(key, function).start();
     }
 
     @Override

@@ -6,14 +6,11 @@ import io.whorl.api.Held;
 import io.whorl.api.KeyTooLargeException;
 import io.whorl.api.RequestKind;
 import io.whorl.api.Scan;
-import io.whorl.api.ValueTooLargeException;
-import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.register.RegisterResult;
 import io.whorl.internal.request.Op;
 import io.whorl.internal.update.UpdateLoop;
 import java.util.AbstractMap;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.Map;
@@ -212,7 +209,7 @@ final class RegisterMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap
     private ValueTransition<V> changeIf(K key, Predicate<V> condition, Function<V, ? extends V> function) {
         requireNoToken();
         AtomicReference<ValueTransition<V>> lastAttempt = new AtomicReference<>();
-        RegisterUpdate.RegisterEdit<V> edit = current -> {
+        RegisterUpdate.RegisterEdit<V> edit = (current, stored) -> {
             V before = current.map(Held::value).orElse(null);
             boolean applies = condition.test(before);
             V after = applies ? function.apply(before) : before;
@@ -222,13 +219,7 @@ final class RegisterMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap
                 return Optional.empty();
             }
             return Optional.of(
-                    after == null
-                            ? ops.changeRequest(
-                                    RegisterOperationType.REMOVE,
-                                    key,
-                                    current.get().version(),
-                                    null)
-                            : ops.writeRequest(key, current, after));
+                    after == null ? ops.removeRequest(key, current.get()) : ops.writeRequest(key, current, after));
         };
         return Op.counted(
                         ops.requests(),
@@ -271,28 +262,7 @@ final class RegisterMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap
         }
     }
 
-    /**
-     * Returns true if the values are equal, or encode to the same bytes. A stored value is a copy, so an array or an
-     * object without {@code equals} could never match otherwise.
-     *
-     * @param stored the decoded value of a register; null for none
-     */
     boolean matches(V stored, Object candidate) {
-        if (stored == null || candidate == null) {
-            return false;
-        }
-        if (Objects.deepEquals(stored, candidate)) {
-            return true;
-        }
-        if (stored.getClass() != candidate.getClass()) {
-            return false;
-        }
-        @SuppressWarnings("unchecked") // it has the class of a V
-        V value = (V) candidate;
-        try {
-            return Arrays.equals(ops.encoding().value(stored), ops.encoding().value(value));
-        } catch (CodecException | ValueTooLargeException e) {
-            return false; // this handle could not have stored such a value
-        }
+        return ops.matches(stored, candidate);
     }
 }

@@ -1,10 +1,12 @@
 package io.whorl.internal.register;
 
 import io.whorl.api.Change;
+import io.whorl.api.CodecException;
 import io.whorl.api.Held;
 import io.whorl.api.Operation;
 import io.whorl.api.RequestKind;
 import io.whorl.api.RequestTimedOutException;
+import io.whorl.api.ValueTooLargeException;
 import io.whorl.api.WhorlException;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
@@ -26,6 +28,9 @@ import io.whorl.internal.request.RequestDispatcher;
 import io.whorl.internal.request.RequestSender;
 import io.whorl.internal.request.SingleRequest;
 import io.whorl.internal.update.UpdateLoop;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -100,6 +105,10 @@ public record RegisterOps<K, V>(
         });
     }
 
+    Op<Map<K, Held<V>>> getAll(Collection<? extends K> keys) {
+        return Op.countedPerKey(requests, RequestKind.GET, () -> new RegisterMultiGet<>(this, keys));
+    }
+
     Op<Change<V>> putIfAbsent(K key, V value) {
         return changeOp(RequestKind.PUT, RegisterOperationType.PUT_IF_ABSENT, key, 0, value);
     }
@@ -122,14 +131,61 @@ public record RegisterOps<K, V>(
 
     private PreparedOp<Held<V>> prepareUpdate(K key, Function<? super Optional<V>, ? extends V> function) {
         Objects.requireNonNull(function, "function");
+        RegisterEdit<V> edit =
+                (current, stored) -> Optional.of(writeRequest(key, current, function.apply(current.map(Held::value))));
+        return prepareEdit(key, edit, change -> change.current().orElseThrow(RegisterUpdate::removedSinceApplied));
+    }
+
+    Op<Change<V>> compute(K key, Function<? super Optional<V>, Optional<V>> function) {
+        return Op.counted(requests, RequestKind.UPDATE, () -> prepareCompute(key, function));
+    }
+
+    private PreparedOp<Change<V>> prepareCompute(K key, Function<? super Optional<V>, Optional<V>> function) {
+        Objects.requireNonNull(function, "function");
+        RegisterEdit<V> edit = (current, stored) -> {
+            Optional<V> result = Objects.requireNonNull(
+                    function.apply(current.map(Held::value)),
+                    "the function of compute returned null; return Optional.empty() to remove the value");
+            if (result.isEmpty()) {
+                return current.map(held -> removeRequest(key, held));
+            }
+            // The function may have modified its argument, so the stored value is decoded again.
+            boolean isUnchanged = stored != null && matches(encoding.decode(stored), result.get());
+            return isUnchanged ? Optional.empty() : Optional.of(writeRequest(key, current, result.get()));
+        };
+        return prepareEdit(key, edit, Function.identity());
+    }
+
+    private <R> PreparedOp<R> prepareEdit(K key, RegisterEdit<V> edit, Function<Change<V>, R> toResult) {
         if (repeatedOperation != null) {
             requireTokenForUpdate(encoding.key(key));
         }
-        RegisterEdit<V> edit =
-                current -> Optional.of(writeRequest(key, current, function.apply(current.map(Held::value))));
-        return new UpdateLoop<>(
-                requests,
-                new RegisterUpdate<K, V, Held<V>>(this, key, edit, Optional::orElseThrow, this::withRetryToken));
+        return new UpdateLoop<>(requests, new RegisterUpdate<>(this, key, edit, toResult, this::withRetryToken));
+    }
+
+    /**
+     * Returns true if the values are equal, or encode to the same bytes. A stored value is a copy, so an array or an
+     * object without {@code equals} could never match otherwise.
+     *
+     * @param stored the decoded value of a register; null for none
+     */
+    boolean matches(V stored, Object candidate) {
+        if (stored == null || candidate == null) {
+            return false;
+        }
+        if (Objects.deepEquals(stored, candidate)) {
+            return true;
+        }
+        if (stored.getClass() != candidate.getClass()) {
+            return false;
+        }
+        @SuppressWarnings("unchecked") // it has the class of a V
+        V value = (V) candidate;
+        try {
+            return Arrays.equals(encoding.value(stored), encoding.value(value));
+        } catch (CodecException | ValueTooLargeException e) {
+            return false; // this handle could not have stored such a value
+        }
     }
 
     /**
@@ -168,7 +224,11 @@ public record RegisterOps<K, V>(
     }
 
     RegisterOperation readRequest(K key) {
-        return new RegisterOperation(encoding.key(key), RegisterOperationType.GET, 0, 1, null, false);
+        return encodedReadRequest(encoding.key(key));
+    }
+
+    static RegisterOperation encodedReadRequest(byte[] key) {
+        return new RegisterOperation(key, RegisterOperationType.GET, 0, 1, null, false);
     }
 
     /** @param version the version to replace or remove; ignored for a {@code putIfAbsent} */
@@ -204,6 +264,11 @@ public record RegisterOps<K, V>(
                 ? changeRequest(
                         RegisterOperationType.REPLACE, key, current.get().version(), value)
                 : changeRequest(RegisterOperationType.PUT_IF_ABSENT, key, 0, value);
+    }
+
+    /** Returns the change that removes a value, on the condition that the register is still as it was read. */
+    RegisterOperation removeRequest(K key, Held<V> current) {
+        return changeRequest(RegisterOperationType.REMOVE, key, current.version(), null);
     }
 
     RequestSender<RegisterResult> sender(RegisterOperation request) {

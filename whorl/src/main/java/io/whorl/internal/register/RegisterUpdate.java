@@ -1,5 +1,6 @@
 package io.whorl.internal.register;
 
+import io.whorl.api.Change;
 import io.whorl.api.DurationText;
 import io.whorl.api.Held;
 import io.whorl.api.Outcome;
@@ -37,7 +38,7 @@ final class RegisterUpdate<K, V, R> implements KeyUpdate<R> {
     private final K key;
     private final RegisterOperation read;
     private final RegisterEdit<V> edit;
-    private final Function<Optional<Held<V>>, R> toResult;
+    private final Function<Change<V>, R> toResult;
     private final BiFunction<RuntimeException, RegisterOperation, RuntimeException> toFailure;
     private final long deadline;
     private UpdateTurn turn;
@@ -48,7 +49,8 @@ final class RegisterUpdate<K, V, R> implements KeyUpdate<R> {
     /** The request that asks for an earlier attempt; null unless one was needed. */
     private RegisterOperation inquiry;
 
-    private boolean appliedEarlier;
+    /** True once a write of this update, or of an earlier attempt with its token, is known to have been applied. */
+    private boolean applied;
 
     /** True if the update has queued behind another one, or has lost a write to one. */
     private boolean contended;
@@ -58,19 +60,23 @@ final class RegisterUpdate<K, V, R> implements KeyUpdate<R> {
 
     /** Decides what an attempt writes. */
     interface RegisterEdit<V> {
-        /** Returns a change that is conditional on the given state, or empty to leave the register as it is. */
-        Optional<RegisterOperation> change(Optional<Held<V>> current);
+        /**
+         * Returns a change that is conditional on the given state, or empty to leave the register as it is.
+         *
+         * @param stored the bytes from which the current value was decoded; null if there is none
+         */
+        Optional<RegisterOperation> change(Optional<Held<V>> current, byte[] stored);
     }
 
     /**
-     * @param toResult receives the state of the register after the update
+     * @param toResult receives whether the register was changed, and its state after the update
      * @param toFailure receives the exception of a request, with that request
      */
     RegisterUpdate(
             RegisterOps<K, V> ops,
             K key,
             RegisterEdit<V> edit,
-            Function<Optional<Held<V>>, R> toResult,
+            Function<Change<V>, R> toResult,
             BiFunction<RuntimeException, RegisterOperation, RuntimeException> toFailure) {
         this.key = key;
         this.toFailure = toFailure;
@@ -85,15 +91,12 @@ final class RegisterUpdate<K, V, R> implements KeyUpdate<R> {
     /** Returns the request that follows a response, or empty if the update is complete. */
     private Optional<RegisterOperation> next(RegisterOperation request, RegisterResult result) {
         current = ops.toHeld(request, result);
-        if (appliedEarlier) {
-            if (current.isEmpty()) {
-                throw removedSinceApplied();
-            }
+        if (applied) {
             return Optional.empty();
         }
         if (result.applied()) {
-            appliedEarlier = request == inquiry;
-            return appliedEarlier ? Optional.of(read) : Optional.empty();
+            applied = true;
+            return request == inquiry ? Optional.of(read) : Optional.empty();
         }
         if (request == read) {
             inquiry = ops.earlierAttemptRequest(key, result.version()).orElse(null);
@@ -102,17 +105,18 @@ final class RegisterUpdate<K, V, R> implements KeyUpdate<R> {
             }
         }
         contended |= request != read && request != inquiry;
-        return turn.callFunction(this::callFunction);
+        return turn.callFunction(() -> callFunction(result.value()));
     }
 
-    private Optional<RegisterOperation> callFunction() {
+    private Optional<RegisterOperation> callFunction(byte[] stored) {
         long startedAt = platform.nanoTime();
-        Optional<RegisterOperation> change = edit.change(current);
+        Optional<RegisterOperation> change = edit.change(current, stored);
         functionNanos = platform.nanoTime() - startedAt;
         return change;
     }
 
-    private static ReplicasFailedException removedSinceApplied() {
+    /** Returns the exception for a retried update that has no value to return. */
+    static ReplicasFailedException removedSinceApplied() {
         return new ReplicasFailedException(
                 Outcome.UNKNOWN,
                 0,
@@ -163,7 +167,7 @@ final class RegisterUpdate<K, V, R> implements KeyUpdate<R> {
             Optional<RegisterOperation> following = next(request, result);
             return following.isPresent()
                     ? new RegisterStep(following.get())
-                    : new ReturnStep<>(toResult.apply(current));
+                    : new ReturnStep<>(toResult.apply(new Change<>(applied, current)));
         }
 
         @Override

@@ -10,7 +10,9 @@ import io.whorl.api.Registers;
 import io.whorl.api.Scan;
 import io.whorl.internal.request.ReplicaLocator;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentMap;
@@ -43,6 +45,11 @@ public final class RegistersHandle<K, V> implements Registers<K, V> {
     }
 
     @Override
+    public Map<K, Held<V>> getAll(Collection<? extends K> keys) {
+        return ops.getAll(keys).await();
+    }
+
+    @Override
     public Change<V> putIfAbsent(K key, V value) {
         return ops.putIfAbsent(key, value).await();
     }
@@ -60,6 +67,11 @@ public final class RegistersHandle<K, V> implements Registers<K, V> {
     @Override
     public Held<V> update(K key, Function<? super Optional<V>, ? extends V> function) {
         return ops.update(key, function).await();
+    }
+
+    @Override
+    public Change<V> compute(K key, Function<? super Optional<V>, Optional<V>> function) {
+        return ops.compute(key, function).await();
     }
 
     @Override
