@@ -7,8 +7,8 @@ import io.whorl.benchmarks.footprint.ConsoleCost;
 import io.whorl.benchmarks.footprint.DiskUse;
 import io.whorl.benchmarks.footprint.Idling;
 import io.whorl.benchmarks.footprint.StartUp;
+import io.whorl.benchmarks.grow.GrowBenchmark;
 import io.whorl.benchmarks.growth.GrowthBenchmark;
-import io.whorl.benchmarks.join.JoinBenchmark;
 import io.whorl.benchmarks.many.BackupBenchmark;
 import io.whorl.benchmarks.many.ManyKeysBenchmark;
 import io.whorl.benchmarks.many.TogetherBenchmark;
@@ -50,7 +50,7 @@ enum BenchmarkSuite {
     BACKUP(BackupBenchmark.class, "-Xmx2g"),
     /** The options are the folder for the data, and the memory budgets in MiB. */
     OUTGROWN(OutgrownBenchmark.class, "-Xmx1g"),
-    JOIN(JoinBenchmark.class),
+    GROW(GrowBenchmark.class, "-Xmx1g"),
     JMH(Main.class);
 
     private static final String GROWTH_DIMENSIONS = "keys,callers,nodes,values,buckets,partitions";

@@ -1,0 +1,87 @@
+package io.whorl.benchmarks.process;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** A JVM whose main class runs a {@link CommandLoop}. This class is not thread-safe. */
+public final class ChildJvm implements AutoCloseable {
+    private static final long EXIT_TIMEOUT_SECONDS = 120;
+
+    private final Process process;
+    private final Path log;
+    private final PrintStream commands;
+    private final BufferedReader responses;
+
+    /**
+     * Starts the JVM, and does not wait for it.
+     *
+     * @param log the file that receives the JVM's standard error
+     */
+    public ChildJvm(List<String> flags, String classPath, Class<?> mainClass, List<String> arguments, Path log)
+            throws IOException {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        // The CPU time of a compiler thread that has exited could not be told from that of other threads.
+        command.add("-XX:-UseDynamicNumberOfCompilerThreads");
+        command.addAll(flags);
+        command.addAll(List.of("-classpath", classPath, mainClass.getName()));
+        command.addAll(arguments);
+        this.log = log;
+        process = new ProcessBuilder(command).redirectError(log.toFile()).start();
+        commands = new PrintStream(process.getOutputStream(), true, StandardCharsets.UTF_8);
+        responses = process.inputReader(StandardCharsets.UTF_8);
+    }
+
+    /** Sends a command and returns its response. */
+    public String execute(String command) throws IOException {
+        send(command);
+        return receive();
+    }
+
+    /** Sends a command whose response the caller will {@link #receive} later. */
+    public void send(String command) {
+        commands.println(command);
+    }
+
+    /**
+     * Waits for the next response.
+     *
+     * @throws IOException if the JVM exits instead
+     */
+    public String receive() throws IOException {
+        String line;
+        // The JVM itself also prints to standard output, for example when it starts a flight recording.
+        while ((line = responses.readLine()) != null) {
+            if (line.startsWith(CommandLoop.RESPONSE_PREFIX)) {
+                return line.substring(CommandLoop.RESPONSE_PREFIX.length());
+            }
+        }
+        throw new IOException("process " + process.pid() + " exited without a response; see " + log);
+    }
+
+    /** Returns what the JVM has used since it started. */
+    public ResourceUsage usage() throws IOException {
+        return ResourceUsage.of(process.toHandle());
+    }
+
+    /** Kills the JVM, and waits until it has exited. */
+    public void kill() {
+        process.destroyForcibly().onExit().join();
+    }
+
+    /** Lets the JVM exit normally, so that profilers write their files. Kills it if that takes too long. */
+    @Override
+    public void close() {
+        commands.close();
+        process.onExit()
+                .completeOnTimeout(process, EXIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .join();
+        kill();
+    }
+}
