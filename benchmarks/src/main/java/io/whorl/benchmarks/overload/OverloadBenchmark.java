@@ -1,5 +1,9 @@
 package io.whorl.benchmarks.overload;
 
+import io.whorl.Whorl;
+import io.whorl.WhorlClient;
+import io.whorl.api.Bucket;
+import io.whorl.api.Codec;
 import io.whorl.benchmarks.embedded.BenchmarkCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,34 +12,36 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Offers three nodes 0.5, 1, 3 and again 0.5 times their peak throughput. Prints the outcomes per second, and whether
- * the cluster meets the requirements for behaviour under overload. The nodes run in this JVM, on RocksDB and loopback
- * TCP.
+ * Offers three nodes 0.5, 1, 3 and again 0.5 times their peak throughput, and then a burst. Prints the outcomes per
+ * second, and whether the cluster meets the requirements for behaviour under overload. The nodes and the client run in
+ * this JVM, on RocksDB and loopback TCP.
  *
- * <p>Arguments: seconds per rate (default 60); the number of nodes that receive requests (default all).
+ * <p>Arguments: the seconds of overload and of each warm-up (default 30); where the requests enter, which is
+ * {@code client} or a number of nodes (default: all nodes, and then a client).
  */
 public final class OverloadBenchmark {
     private static final int NODES = 3;
+    private static final String BUCKET = "overload";
+    private static final String CLIENT = "client";
     private static final int[] IN_FLIGHT_LEVELS = {64, 256, 1_024};
-    private static final int PEAK_SECONDS = 4;
+    private static final int PEAK_SECONDS = 3;
+    private static final int CALM_SECONDS = 4;
+    private static final int IDLE_SECONDS = 2;
+    private static final int BURST = 10_000;
 
     private OverloadBenchmark() {}
 
-    public static void main(String[] arguments) throws IOException {
-        int seconds = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 60;
-        Path directory = Files.createTempDirectory("whorl-overload");
-        try (BenchmarkCluster cluster =
-                BenchmarkCluster.start(BenchmarkCluster.freeAddresses(NODES), directory, builder -> builder)) {
-            run(cluster, seconds, arguments.length > 1 ? Integer.parseInt(arguments[1]) : NODES);
-        } finally {
-            delete(directory);
+    public static void main(String[] arguments) throws IOException, InterruptedException {
+        int seconds = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 30;
+        if (seconds <= OverloadRequirement.ADAPTATION_SECONDS) {
+            throw new IllegalArgumentException("the overload must last more than "
+                    + OverloadRequirement.ADAPTATION_SECONDS + " s, but was given " + seconds + " s");
         }
-    }
-
-    private static void run(BenchmarkCluster cluster, int seconds, int targetNodes) {
+        List<String> entries = arguments.length > 1 ? List.of(arguments[1]) : List.of(String.valueOf(NODES), CLIENT);
         System.out.printf(
                 Locale.ROOT,
                 "Java %s, %d processors, heap up to %d MiB;"
@@ -43,28 +49,53 @@ public final class OverloadBenchmark {
                 Runtime.version(),
                 Runtime.getRuntime().availableProcessors(),
                 Runtime.getRuntime().maxMemory() >> 20);
-        OverloadGenerator load =
-                new OverloadGenerator(cluster.bucketHandles("overload").subList(0, targetNodes));
+        for (String entry : entries) {
+            run(entry, seconds);
+        }
+    }
+
+    private static void run(String entry, int seconds) throws IOException, InterruptedException {
+        Path directory = Files.createTempDirectory("whorl-overload");
+        List<String> addresses = BenchmarkCluster.freeAddresses(NODES);
+        try (BenchmarkCluster cluster = BenchmarkCluster.start(addresses, directory, builder -> builder)) {
+            if (entry.equals(CLIENT)) {
+                System.out.printf("%nthrough a client%n");
+                try (WhorlClient client = Whorl.builder()
+                        .clusterName(BenchmarkCluster.NAME)
+                        .contactPoints(addresses.toArray(String[]::new))
+                        .connect()) {
+                    run(cluster, List.of(client.bucket(BUCKET, Codec.bytes(), Codec.bytes())), seconds);
+                }
+            } else {
+                System.out.printf("%nthrough %s of %d nodes%n", entry, NODES);
+                run(cluster, cluster.bucketHandles(BUCKET).subList(0, Integer.parseInt(entry)), seconds);
+            }
+        } finally {
+            delete(directory);
+        }
+    }
+
+    private static void run(BenchmarkCluster cluster, List<Bucket<byte[], byte[]>> handles, int seconds)
+            throws InterruptedException {
+        OverloadGenerator load = new OverloadGenerator(handles);
         load.loadKeys();
-        load.runClosedLoop(IN_FLIGHT_LEVELS[1], PEAK_SECONDS);
+        load.runClosedLoop(IN_FLIGHT_LEVELS[1], seconds);
         double peak = 0;
         for (int inFlight : IN_FLIGHT_LEVELS) {
             double throughput = load.runClosedLoop(inFlight, PEAK_SECONDS);
             System.out.printf(Locale.ROOT, "closed loop, %4d in flight: %.0f requests/s%n", inFlight, throughput);
             peak = Math.max(peak, throughput);
         }
-        OverloadPhase before = runPhase(cluster, load, "0.5 x", 0.5 * peak, seconds);
-        runPhase(cluster, load, "1 x", peak, seconds);
+        OverloadPhase before = runPhase(cluster, load, "0.5 x", 0.5 * peak, CALM_SECONDS);
+        runPhase(cluster, load, "1 x", peak, CALM_SECONDS);
         OverloadPhase overloaded = runPhase(cluster, load, "3 x", 3 * peak, seconds);
-        OverloadPhase after = runPhase(cluster, load, "0.5 x", 0.5 * peak, seconds);
-        cluster.nodes().forEach(node -> System.out.println(node.metrics()));
+        OverloadPhase after = runPhase(cluster, load, "0.5 x", 0.5 * peak, CALM_SECONDS);
+        TimeUnit.SECONDS.sleep(IDLE_SECONDS);
+        OverloadRequirement burst = OverloadRequirement.ofBurst(BURST, load.runBurst(BURST));
         OverloadRequirement.evaluate(
-                        peak,
-                        before,
-                        overloaded,
-                        after,
-                        load.audit().compare(cluster.bucketHandles("overload").get(0)))
+                        peak, before, overloaded, after, load.audit().compare(handles.get(0)))
                 .forEach(System.out::println);
+        System.out.println(burst);
     }
 
     private static OverloadPhase runPhase(
@@ -108,6 +139,10 @@ public final class OverloadBenchmark {
             }
         }
         shown.forEach(second -> print(String.valueOf(second), phase.second(second), queues.at(second)));
+        if (phase.seconds() > OverloadRequirement.ADAPTATION_SECONDS) {
+            int first = OverloadRequirement.ADAPTATION_SECONDS;
+            print(first + "-" + (phase.seconds() - 1), phase.from(first), "");
+        }
         print("all", phase.from(0), "max " + queues.maxima());
     }
 

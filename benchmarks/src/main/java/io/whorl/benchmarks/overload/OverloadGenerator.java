@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Generates equal numbers of reads and writes of random keys, and sends them to the nodes round-robin. It uses a few
+ * Generates equal numbers of reads and writes of random keys, and sends them to the handles round-robin. It uses a few
  * threads and asynchronous requests to stay cheap, because it shares the CPU with the nodes that it measures.
  */
 final class OverloadGenerator {
@@ -92,15 +92,25 @@ final class OverloadGenerator {
                 phase.at(due).recordOffered();
                 sent.incrementAndGet();
                 long now = System.nanoTime();
-                request(i, random).whenComplete((result, failure) -> {
+                // whenComplete would create a second exception for each rejection.
+                request(i, random).handle((result, failure) -> {
                     recordOutcome(phase, due, now, failure);
-                    completed.incrementAndGet();
+                    return completed.incrementAndGet();
                 });
             }
         });
         while (completed.get() < sent.get()) {
             LockSupport.parkNanos(1_000_000);
         }
+    }
+
+    /** Sends puts all at once through the first handle, and returns how many succeed. */
+    int runBurst(int requests) {
+        List<CompletableFuture<Boolean>> outcomes = new ArrayList<>();
+        for (int i = 0; i < requests; i++) {
+            outcomes.add(buckets.get(0).put(key(0, i), value).handle((result, failure) -> failure == null));
+        }
+        return (int) outcomes.stream().filter(CompletableFuture::join).count();
     }
 
     private static void recordOutcome(OverloadPhase phase, long due, long sentNanos, Throwable failure) {

@@ -54,8 +54,8 @@ final class OverloadPhase {
         return combined;
     }
 
-    /** Returns the average number of successful requests per second. */
-    double acceptedPerSecond() {
-        return (double) from(0).acceptedCount() / seconds.size();
+    /** Returns the average number of successful requests per second, from the given second on. */
+    double acceptedPerSecondFrom(int second) {
+        return (double) from(second).acceptedCount() / (seconds.size() - second);
     }
 }

@@ -11,6 +11,9 @@ import java.util.Locale;
  * @param isMet whether the result meets the requirement
  */
 record OverloadRequirement(String description, String measured, boolean isMet) {
+    /** Throughput and latency are judged after this many seconds, in which an overload looks like a burst. */
+    static final int ADAPTATION_SECONDS = 4;
+
     private static final double MIN_SHARE_OF_PEAK = 0.8;
     private static final double MAX_REJECTION_MILLIS = 10;
     private static final double MAX_LATENCY_MILLIS = 250;
@@ -33,9 +36,9 @@ record OverloadRequirement(String description, String measured, boolean isMet) {
             OverloadPhase after,
             PutAudit.PutAuditResult audit) {
         OutcomeStats outcomes = overloaded.from(0);
-        double share = overloaded.acceptedPerSecond() / peak;
-        double rejectionP99 = outcomes.rejectedMillis(99);
-        double acceptedP99 = outcomes.acceptedMillis(99);
+        double share = overloaded.acceptedPerSecondFrom(ADAPTATION_SECONDS) / peak;
+        double rejectionP99 = overloaded.from(ADAPTATION_SECONDS).rejectedMillis(99);
+        double acceptedP99 = overloaded.from(ADAPTATION_SECONDS).acceptedMillis(99);
         OutcomeStats firstSecond = after.second(0);
         OutcomeStats laterSeconds = after.from(1);
         double acceptedShare = (double) laterSeconds.acceptedCount() / laterSeconds.offeredCount();
@@ -43,10 +46,10 @@ record OverloadRequirement(String description, String measured, boolean isMet) {
         double p99Before = before.from(1).acceptedMillis(99);
         return List.of(
                 new OverloadRequirement(
-                        "throughput within 20 % of the peak",
+                        "throughput from the fifth second on within 20 % of the peak",
                         format("%.0f %% of the peak", 100 * share), share >= MIN_SHARE_OF_PEAK),
                 new OverloadRequirement(
-                        "fast rejections: p99 within 10 ms",
+                        "fast rejections: p99 within 10 ms from the fifth second on",
                         format("p99 %.2f ms", rejectionP99),
                         rejectionP99 <= MAX_REJECTION_MILLIS),
                 new OverloadRequirement(
@@ -56,7 +59,7 @@ record OverloadRequirement(String description, String measured, boolean isMet) {
                                 audit.stored(), audit.rejected(), audit.lost(), audit.acknowledged()),
                         audit.isClean()),
                 new OverloadRequirement(
-                        "accepted requests complete in time: p99 within 250 ms, no timeouts or other failures",
+                        "accepted requests: p99 within 250 ms from the fifth second on, and never a failure",
                         format(
                                 "p99 %.1f ms, %d timed out, %d other",
                                 acceptedP99, outcomes.timedOutCount(), outcomes.otherFailureCount()),
@@ -70,6 +73,12 @@ record OverloadRequirement(String description, String measured, boolean isMet) {
                                 firstSecond.rejectedCount(), 100 * acceptedShare, p99After, p99Before),
                         acceptedShare >= MIN_ACCEPTED_SHARE
                                 && p99After <= Math.max(MAX_SLOWDOWN * p99Before, SLACK_MILLIS)));
+    }
+
+    /** Evaluates a burst on an idle cluster. */
+    static OverloadRequirement ofBurst(int sent, int succeeded) {
+        return new OverloadRequirement(
+                "a burst is accepted whole", format("%d of %d succeeded", succeeded, sent), succeeded == sent);
     }
 
     private static String format(String format, Object... values) {

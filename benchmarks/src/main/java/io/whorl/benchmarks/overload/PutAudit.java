@@ -1,6 +1,7 @@
 package io.whorl.benchmarks.overload;
 
 import io.whorl.api.Bucket;
+import io.whorl.api.BucketOptions;
 import io.whorl.api.OverloadedException;
 import io.whorl.api.ReadOptions;
 import java.util.ArrayList;
@@ -49,7 +50,7 @@ final class PutAudit {
 
     /** Reads every sampled key from all replicas, and compares the result with the reported outcome. */
     PutAuditResult compare(Bucket<byte[], byte[]> bucket) {
-        Bucket<byte[], byte[]> allReplicas = bucket.with(ReadOptions.quorum(Integer.MAX_VALUE));
+        Bucket<byte[], byte[]> allReplicas = bucket.with(ReadOptions.quorum(BucketOptions.MAX_REPLICAS));
         int stored = countPresent(allReplicas, List.copyOf(rejected));
         int kept = countPresent(allReplicas, List.copyOf(acknowledged));
         return new PutAuditResult(rejected.size(), stored, acknowledged.size(), acknowledged.size() - kept);

@@ -49,7 +49,7 @@ class OverloadPhaseTest {
         assertThat(combined.acceptedCount()).isEqualTo(100);
         assertThat(combined.acceptedMillis(50)).isCloseTo(50, within(1.0));
         assertThat(combined.acceptedMillis(99)).isCloseTo(99, within(1.5));
-        assertThat(phase.acceptedPerSecond()).isEqualTo(50);
+        assertThat(phase.acceptedPerSecondFrom(0)).isEqualTo(50);
         assertThat(phase.from(1).acceptedCount()).isEqualTo(50);
     }
 
@@ -58,26 +58,37 @@ class OverloadPhaseTest {
         PutAudit.PutAuditResult cleanAudit = new PutAudit.PutAuditResult(10, 0, 10, 0);
         List<OverloadRequirement> requirements = OverloadRequirement.evaluate(
                 100,
-                phase(3, 50, MILLISECOND, 0),
-                phase(3, 90, 100 * MILLISECOND, 210),
-                phase(3, 50, MILLISECOND, 0),
+                phase(6, 50, MILLISECOND, 0),
+                phase(6, 90, 100 * MILLISECOND, 210),
+                phase(6, 50, MILLISECOND, 0),
                 cleanAudit);
         assertThat(requirements).allMatch(OverloadRequirement::isMet);
     }
 
     @Test
-    void reports_each_requirement_that_is_not_met() {
-        OverloadPhase normal = phase(3, 50, MILLISECOND, 0);
-        OverloadPhase overloaded = phase(3, 90, 100 * MILLISECOND, 210);
+    void latencies_of_the_first_four_seconds_of_an_overload_are_not_judged() {
+        OverloadPhase normal = phase(6, 50, MILLISECOND, 0);
+        OverloadPhase overloaded = phase(6, 90, 100 * MILLISECOND, 210);
         PutAudit.PutAuditResult cleanAudit = new PutAudit.PutAuditResult(10, 0, 10, 0);
-        assertThat(unmetRequirements(normal, phase(3, 70, MILLISECOND, 0), normal, cleanAudit))
+        IntStream.range(0, 50).forEach(i -> overloaded.second(3).recordSuccess(SECOND));
+        assertThat(unmetRequirements(normal, overloaded, normal, cleanAudit)).isEmpty();
+        IntStream.range(0, 50).forEach(i -> overloaded.second(4).recordSuccess(SECOND));
+        assertThat(unmetRequirements(normal, overloaded, normal, cleanAudit)).containsExactly(3);
+    }
+
+    @Test
+    void reports_each_requirement_that_is_not_met() {
+        OverloadPhase normal = phase(6, 50, MILLISECOND, 0);
+        OverloadPhase overloaded = phase(6, 90, 100 * MILLISECOND, 210);
+        PutAudit.PutAuditResult cleanAudit = new PutAudit.PutAuditResult(10, 0, 10, 0);
+        assertThat(unmetRequirements(normal, phase(6, 70, MILLISECOND, 0), normal, cleanAudit))
                 .containsExactly(0);
-        OverloadPhase slow = phase(3, 90, 600 * MILLISECOND, 210);
+        OverloadPhase slow = phase(6, 90, 600 * MILLISECOND, 210);
         assertThat(unmetRequirements(normal, slow, normal, cleanAudit)).containsExactly(3);
 
-        assertThat(unmetRequirements(normal, overloaded, phase(3, 40, MILLISECOND, 10), cleanAudit))
+        assertThat(unmetRequirements(normal, overloaded, phase(6, 40, MILLISECOND, 10), cleanAudit))
                 .containsExactly(4);
-        assertThat(unmetRequirements(normal, overloaded, phase(3, 50, 50 * MILLISECOND, 0), cleanAudit))
+        assertThat(unmetRequirements(normal, overloaded, phase(6, 50, 50 * MILLISECOND, 0), cleanAudit))
                 .containsExactly(4);
         assertThat(unmetRequirements(normal, overloaded, normal, new PutAudit.PutAuditResult(10, 1, 10, 0)))
                 .containsExactly(2);
