@@ -12,6 +12,7 @@ import io.whorl.benchmarks.growth.GrowthBenchmark;
 import io.whorl.benchmarks.many.BackupBenchmark;
 import io.whorl.benchmarks.many.ManyKeysBenchmark;
 import io.whorl.benchmarks.many.TogetherBenchmark;
+import io.whorl.benchmarks.nodes.ManyNodesBenchmark;
 import io.whorl.benchmarks.outgrown.OutgrownBenchmark;
 import io.whorl.benchmarks.overload.OverloadBenchmark;
 import io.whorl.benchmarks.sidebyside.CountsSuite;
@@ -51,6 +52,7 @@ enum BenchmarkSuite {
     /** The options are the folder for the data, and the memory budgets in MiB. */
     OUTGROWN(OutgrownBenchmark.class, "-Xmx1g"),
     GROW(GrowBenchmark.class, "-Xmx1g"),
+    NODES(ManyNodesBenchmark.class, "-Xms4g", "-Xmx4g"),
     JMH(Main.class);
 
     private static final String GROWTH_DIMENSIONS = "keys,callers,nodes,values,buckets,partitions";

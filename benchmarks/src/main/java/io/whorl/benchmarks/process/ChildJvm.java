@@ -67,7 +67,25 @@ public final class ChildJvm implements AutoCloseable {
 
     /** Returns what the JVM has used since it started. */
     public ResourceUsage usage() throws IOException {
+        checkAlive();
         return ResourceUsage.of(process.toHandle());
+    }
+
+    /** Returns the CPU time of the JVM. Much cheaper than {@link #usage}, which visits every thread. */
+    public long cpuMillis() {
+        return ResourceUsage.cpuMillis(process.toHandle());
+    }
+
+    /** Returns the id of the process. Fails if the process has exited, because another one may then have its id. */
+    long runningPid() throws IOException {
+        checkAlive();
+        return process.pid();
+    }
+
+    private void checkAlive() throws IOException {
+        if (!process.isAlive()) {
+            throw new IOException("process " + process.pid() + " has exited; see " + log);
+        }
     }
 
     /** Kills the JVM, and waits until it has exited. */

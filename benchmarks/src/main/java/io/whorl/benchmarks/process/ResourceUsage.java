@@ -27,7 +27,7 @@ public record ResourceUsage(long cpuMillis, long compilerMillis, long compaction
 
     /** Returns what a running process has used since it started. */
     public static ResourceUsage of(ProcessHandle process) throws IOException {
-        long cpuMillis = process.info().totalCpuDuration().orElse(Duration.ZERO).toMillis();
+        long cpuMillis = cpuMillis(process);
         Path proc = Path.of("/proc", String.valueOf(process.pid()));
         if (!Files.exists(proc.resolve("io"))) {
             return new ResourceUsage(cpuMillis, 0, 0, 0);
@@ -42,6 +42,10 @@ public record ResourceUsage(long cpuMillis, long compilerMillis, long compaction
                 .sum();
         return new ResourceUsage(
                 cpuMillis, threadMillis(threads, " CompilerThre"), threadMillis(threads, "(rocksdb:"), writtenBytes);
+    }
+
+    static long cpuMillis(ProcessHandle process) {
+        return process.info().totalCpuDuration().orElse(Duration.ZERO).toMillis();
     }
 
     private static String readThread(Path task) {
@@ -67,6 +71,11 @@ public record ResourceUsage(long cpuMillis, long compilerMillis, long compaction
     /** Returns the CPU time without that of the JIT compiler, which a process that has run for long does not need. */
     public long workMillis() {
         return cpuMillis - compilerMillis;
+    }
+
+    /** Returns the fraction of the CPU time that the JIT compiler used. */
+    public double compilerShare() {
+        return (double) compilerMillis / Math.max(1, cpuMillis);
     }
 
     /** Returns the usage since an earlier snapshot. */

@@ -9,11 +9,11 @@ import java.util.List;
  * in the machine's speed favours no contender. Every pair of rounds starts with another contender, so that all of them
  * take every position.
  */
-final class TurnOrder {
+public final class TurnOrder {
     private TurnOrder() {}
 
     /** Returns the order of a round, counted from 0. For three contenders, the rounds are ABC, CBA, BCA, ACB, CAB, BAC. */
-    static <T> List<T> of(List<T> contenders, int round) {
+    public static <T> List<T> of(List<T> contenders, int round) {
         List<T> order = new ArrayList<>(contenders);
         Collections.rotate(order, -(round / 2));
         if (round % 2 == 1) {

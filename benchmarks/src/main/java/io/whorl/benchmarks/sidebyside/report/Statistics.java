@@ -4,14 +4,14 @@ import java.util.List;
 import java.util.OptionalDouble;
 
 /** Summary statistics over the rounds. */
-final class Statistics {
+public final class Statistics {
     private Statistics() {}
 
     /**
      * Returns the median, or an empty result if there are no values. For an even count, this is the mean of the two
      * middle values.
      */
-    static OptionalDouble median(List<Double> values) {
+    public static OptionalDouble median(List<Double> values) {
         if (values.isEmpty()) {
             return OptionalDouble.empty();
         }
@@ -25,7 +25,7 @@ final class Statistics {
      * Returns the smallest value that is greater than or equal to the given fraction of the values, or an empty result if
      * there are no values.
      */
-    static OptionalDouble quantile(List<Double> values, double fraction) {
+    public static OptionalDouble quantile(List<Double> values, double fraction) {
         int rank = Math.max(1, (int) Math.ceil(fraction * values.size()));
         return values.stream()
                 .mapToDouble(Double::doubleValue)
