@@ -22,6 +22,7 @@
     <maven.source.skip>true</maven.source.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
 
+    <cassandra-driver.version>3.12.1</cassandra-driver.version>
     <hazelcast.version>5.6.0</hazelcast.version>
     <ignite.version>2.17.0</ignite.version>
     <ycsb.version>0.17.0</ycsb.version>
@@ -55,6 +56,24 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- For the compiler only. At run time, the driver comes with Cassandra's class path. -->
+    <dependency>
+      <groupId>org.apache.cassandra</groupId>
+      <artifactId>cassandra-driver-core</artifactId>
+      <version>${cassandra-driver.version}</version>
+      <classifier>shaded</classifier>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>io.netty</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>com.github.jnr</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 
   <build>
@@ -79,4 +98,31 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Makes Maven write Cassandra's class path before it runs the suite, and adds nothing to this class path. -->
+    <profile>
+      <id>ycsb</id>
+      <activation>
+        <property>
+          <name>suite</name>
+          <value>ycsb</value>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.whorl</groupId>
+          <artifactId>whorl-benchmarks-cassandra</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

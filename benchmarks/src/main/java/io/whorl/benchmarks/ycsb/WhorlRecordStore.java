@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * A table in a Whorl bucket with the default options: N=3, R=W=2. The ordered table has composite keys whose partition
+ * A table in a Whorl bucket. The ordered table has composite keys whose partition
  * part is the {@linkplain KeyGroups key group}, so the scan of a group is a sorted range read of one partition.
  *
  * @param <K> the type of the bucket's keys
@@ -31,11 +31,12 @@ public final class WhorlRecordStore<K> implements RecordStore {
     }
 
     /** Opens a table, and creates its bucket if necessary. */
-    public static RecordStore open(BucketOperations whorl, String table) {
+    public static RecordStore open(BucketOperations whorl, String table, BucketOptions options) {
         if (!table.equals(YcsbWorkload.ORDERED_TABLE)) {
+            whorl.createBucket(table, options);
             return new WhorlRecordStore<>(whorl.bucket(table, Codec.utf8(), Codec.bytes()), key -> key, key -> key);
         }
-        whorl.createBucket(table, BucketOptions.builder().partitionKeys().build());
+        whorl.createBucket(table, options.toBuilder().partitionKeys().build());
         return new WhorlRecordStore<>(
                 whorl.bucket(table, Codec.composite(Codec.utf8(), Codec.utf8()), Codec.bytes()),
                 key -> CompositeKey.of(KeyGroups.groupOf(key), key),

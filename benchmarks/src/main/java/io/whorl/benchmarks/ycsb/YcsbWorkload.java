@@ -15,12 +15,12 @@ import java.util.TreeMap;
  * see the data as it was loaded.
  */
 public enum YcsbWorkload {
-    A("50 % reads, 50 % updates", "READ", "zipfian", Map.of("read", 0.5, "update", 0.5)),
-    B("95 % reads, 5 % updates", "READ", "zipfian", Map.of("read", 0.95, "update", 0.05)),
-    C("only reads", "READ", "zipfian", Map.of("read", 1.0)),
-    F("50 % reads, 50 % read-modify-writes", "READ", "zipfian", Map.of("read", 0.5, "readmodifywrite", 0.5)),
-    D("95 % reads of recent records, 5 % inserts", "READ", "latest", Map.of("read", 0.95, "insert", 0.05)),
-    E("95 % scans of 1 to 100 records, 5 % inserts", "SCAN", "zipfian", Map.of("scan", 0.95, "insert", 0.05));
+    A("50 % reads, 50 % updates", "zipfian", Map.of("read", 0.5, "update", 0.5)),
+    B("95 % reads, 5 % updates", "zipfian", Map.of("read", 0.95, "update", 0.05)),
+    C("only reads", "zipfian", Map.of("read", 1.0)),
+    F("50 % reads, 50 % read-modify-writes", "zipfian", Map.of("read", 0.5, "readmodifywrite", 0.5)),
+    D("95 % reads of recent records, 5 % inserts", "latest", Map.of("read", 0.95, "insert", 0.05)),
+    E("95 % scans of 1 to 100 records, 5 % inserts", "zipfian", Map.of("scan", 0.95, "insert", 0.05));
 
     /** The name of the table that supports ordered scans. Only workload E uses it. */
     public static final String ORDERED_TABLE = "ordered";
@@ -28,13 +28,11 @@ public enum YcsbWorkload {
     private static final List<String> OPERATIONS = List.of("read", "update", "insert", "scan", "readmodifywrite");
 
     private final String description;
-    private final String readOperation;
     private final String distribution;
     private final Map<String, Double> proportions;
 
-    YcsbWorkload(String description, String readOperation, String distribution, Map<String, Double> proportions) {
+    YcsbWorkload(String description, String distribution, Map<String, Double> proportions) {
         this.description = description;
-        this.readOperation = readOperation;
         this.distribution = distribution;
         this.proportions = proportions;
     }
@@ -59,27 +57,17 @@ public enum YcsbWorkload {
         return description;
     }
 
-    /** Returns the name under which YCSB reports the reads of this workload. */
-    String readOperation() {
-        return readOperation;
-    }
-
-    /** Returns the name under which YCSB reports the writes of this workload. */
-    String writeOperation() {
-        return proportions.containsKey("insert") ? "INSERT" : "UPDATE";
-    }
-
     /** Returns the name of the table that this workload uses. */
     public String table() {
         return proportions.containsKey("scan") ? ORDERED_TABLE : "unordered";
     }
 
     /**
-     * Returns the operation count. A run is meant to end by time, but YCSB requires a count. In workload E, YCSB widens
+     * Returns the operation count that YCSB's generator expects; a turn ends by time. In workload E, the generator widens
      * the key range by the inserts that it expects from the count, and draws keys until it finds one that exists. A huge
      * count would make the client spend its time in that loop.
      */
-    private int maxOperations(int records) {
+    private int expectedOperations(int records) {
         return this == E ? (int) Math.min(10L * records, Integer.MAX_VALUE) : Integer.MAX_VALUE;
     }
 
@@ -89,7 +77,7 @@ public enum YcsbWorkload {
         properties.put("workload", "site.ycsb.workloads.CoreWorkload");
         properties.put("table", table());
         properties.put("recordcount", String.valueOf(records));
-        properties.put("operationcount", String.valueOf(maxOperations(records)));
+        properties.put("operationcount", String.valueOf(expectedOperations(records)));
         properties.put("fieldcount", "10");
         properties.put("fieldlength", "100");
         properties.put("readallfields", "true");

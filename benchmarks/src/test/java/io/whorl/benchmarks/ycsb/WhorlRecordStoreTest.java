@@ -3,6 +3,7 @@ package io.whorl.benchmarks.ycsb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.Whorl;
+import io.whorl.api.BucketOptions;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -22,7 +23,7 @@ class WhorlRecordStoreTest {
                 .sorted()
                 .toList();
         try (Whorl node = Whorl.builder().start()) {
-            RecordStore store = WhorlRecordStore.open(node, YcsbWorkload.E.table());
+            RecordStore store = WhorlRecordStore.open(node, YcsbWorkload.E.table(), BucketOptions.defaults());
             keys.forEach(key -> store.put(key, RECORD));
             for (int first : new int[] {0, 17, 150, 290, 299}) {
                 for (int count : new int[] {1, 2, 100}) {
@@ -38,8 +39,8 @@ class WhorlRecordStoreTest {
     @ValueSource(strings = {"unordered", YcsbWorkload.ORDERED_TABLE})
     void a_reopened_table_returns_a_record_until_it_is_deleted(String table) {
         try (Whorl node = Whorl.builder().start()) {
-            WhorlRecordStore.open(node, table).put("user0123", RECORD);
-            RecordStore store = WhorlRecordStore.open(node, table);
+            WhorlRecordStore.open(node, table, BucketOptions.defaults()).put("user0123", RECORD);
+            RecordStore store = WhorlRecordStore.open(node, table, BucketOptions.defaults());
             assertThat(store.get("user0123")).isEqualTo(RECORD);
             store.delete("user0123");
             assertThat(store.get("user0123")).isNull();

@@ -3,50 +3,50 @@ package io.whorl.benchmarks.peers.ycsb;
 import io.whorl.benchmarks.ycsb.KeyGroups;
 import io.whorl.benchmarks.ycsb.RecordFields;
 import io.whorl.benchmarks.ycsb.RecordStore;
+import io.whorl.benchmarks.ycsb.YcsbTurn;
 import io.whorl.benchmarks.ycsb.YcsbWorkload;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.Vector;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import org.HdrHistogram.Recorder;
 import site.ycsb.ByteArrayByteIterator;
 import site.ycsb.ByteIterator;
-import site.ycsb.Client;
 import site.ycsb.DB;
 import site.ycsb.Status;
 
 /**
- * The YCSB binding for every {@link RecordStore}. YCSB creates one instance per thread, and all of them share one client,
- * as the threads of an application would.
- *
- * <p>This is also the main class of the client process. It connects before it starts YCSB's client, which would otherwise
- * count the time to connect as part of the run. Arguments: the store, the comma-separated ports of its nodes, the table,
- * and then the arguments of YCSB's client.
+ * The YCSB binding for every {@link RecordStore}. It records the latencies and the failures of one turn. All threads share
+ * one instance and one client, as the threads of an application would.
  */
-public final class YcsbBinding extends DB {
-    private static final int OWN_ARGUMENTS = 3;
+final class YcsbBinding extends DB {
+    private static final int MAX_PRINTED_FAILURES = 10;
 
-    private static volatile RecordStore store;
+    private final RecordStore store;
+    private final Recorder readMicros = new Recorder(2);
+    private final Recorder writeMicros = new Recorder(2);
+    private final AtomicLong failures = new AtomicLong();
 
-    /** Called by YCSB. */
-    public YcsbBinding() {}
+    YcsbBinding(RecordStore store) {
+        this.store = store;
+    }
 
-    public static void main(String[] arguments) {
-        try {
-            store = YcsbStore.named(arguments[0]).connect(YcsbStore.parsePorts(arguments[1]), arguments[2]);
-            Client.main(Arrays.copyOfRange(arguments, OWN_ARGUMENTS, arguments.length));
-        } catch (RuntimeException | Error failure) {
-            failure.printStackTrace();
-            // The threads of a connected client would keep this JVM alive.
-            System.exit(1);
-        }
+    /** Returns the measurements, after all threads have finished. */
+    YcsbTurn turn(long operations, double seconds) {
+        return new YcsbTurn(
+                operations,
+                failures.get(),
+                seconds,
+                readMicros.getIntervalHistogram(),
+                writeMicros.getIntervalHistogram());
     }
 
     @Override
     public Status read(String table, String key, Set<String> fields, Map<String, ByteIterator> result) {
-        return attempt(() -> {
+        return attempt(readMicros, () -> {
             byte[] record = store.get(key);
             if (record == null) {
                 return Status.NOT_FOUND;
@@ -59,7 +59,7 @@ public final class YcsbBinding extends DB {
     @Override
     public Status scan(
             String table, String from, int count, Set<String> fields, Vector<HashMap<String, ByteIterator>> result) {
-        return attempt(() -> {
+        return attempt(readMicros, () -> {
             List<Map.Entry<String, byte[]>> records = KeyGroups.scan(store, from, count);
             records.forEach(record -> result.add(select(record.getValue(), fields)));
             // YCSB starts every scan at a key that it has inserted.
@@ -70,13 +70,12 @@ public final class YcsbBinding extends DB {
     /** Replaces the record, which is correct only if YCSB supplies all fields. Every {@link YcsbWorkload} does. */
     @Override
     public Status update(String table, String key, Map<String, ByteIterator> values) {
-        boolean hasAllFields = Boolean.parseBoolean(getProperties().getProperty("writeallfields"));
-        return hasAllFields ? insert(table, key, values) : Status.NOT_IMPLEMENTED;
+        return insert(table, key, values);
     }
 
     @Override
     public Status insert(String table, String key, Map<String, ByteIterator> values) {
-        return attempt(() -> {
+        return attempt(writeMicros, () -> {
             Map<String, byte[]> fields = new HashMap<>();
             values.forEach((name, content) -> fields.put(name, content.toArray()));
             store.put(key, RecordFields.encode(fields));
@@ -86,7 +85,7 @@ public final class YcsbBinding extends DB {
 
     @Override
     public Status delete(String table, String key) {
-        return attempt(() -> {
+        return attempt(writeMicros, () -> {
             store.delete(key);
             return Status.OK;
         });
@@ -103,13 +102,19 @@ public final class YcsbBinding extends DB {
         return selected;
     }
 
-    /** Turns an exception into a failed operation, because YCSB would end the run without a report. */
-    private static Status attempt(Supplier<Status> operation) {
+    /** Runs an operation, and counts it as failed if it throws an exception or does not find its record. */
+    private Status attempt(Recorder latencies, Supplier<Status> operation) {
+        long startNanos = System.nanoTime();
+        Status status;
         try {
-            return operation.get();
+            status = operation.get();
         } catch (RuntimeException e) {
-            System.err.println("an operation failed: " + e);
-            return Status.ERROR;
+            status = new Status(Status.ERROR.getName(), e.toString());
         }
+        latencies.recordValue((System.nanoTime() - startNanos) / 1_000);
+        if (!status.isOk() && failures.incrementAndGet() <= MAX_PRINTED_FAILURES) {
+            System.err.println("an operation failed: " + status);
+        }
+        return status;
     }
 }

@@ -1,9 +1,10 @@
 package io.whorl.benchmarks.peers.ycsb;
 
-import io.whorl.benchmarks.peers.PeerPortFinder;
+import io.whorl.benchmarks.process.ChildJvm;
+import io.whorl.benchmarks.process.ResourceUsage;
 import io.whorl.benchmarks.sidebyside.EngineFiles;
 import io.whorl.benchmarks.sidebyside.JvmFlags;
-import io.whorl.benchmarks.ycsb.YcsbOutput;
+import io.whorl.benchmarks.ycsb.YcsbTurn;
 import io.whorl.benchmarks.ycsb.YcsbWorkload;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,125 +12,134 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** The three node processes of one store. Each run of a workload starts a client process. */
+/** The three node processes and the client process of one store. */
 final class YcsbCluster implements AutoCloseable {
-    private static final int NODES = 3;
+    private static final long IDLE_CHECK_MILLIS = 250;
+
+    /** The CPU time in one check below which the four processes count as idle: about an eighth of a core. */
+    private static final long MAX_IDLE_CPU_MILLIS = 30;
+
+    private static final int MAX_IDLE_CHECKS = 120;
 
     private final YcsbStore store;
     private final YcsbOptions options;
     private final Path directory;
-    private final List<Process> nodes = new ArrayList<>();
-    private final Set<String> loadedTables = new HashSet<>();
-    private final List<Integer> ports = PeerPortFinder.find(NODES);
+    private final List<ChildJvm> nodes = new ArrayList<>();
+    private ChildJvm client;
 
-    private YcsbCluster(YcsbStore store, YcsbOptions options) throws IOException {
+    YcsbCluster(YcsbStore store, YcsbOptions options) {
         this.store = store;
         this.options = options;
         this.directory = options.output().resolve(store.toString());
-    }
-
-    /** Starts the nodes, and waits until they have formed a cluster. */
-    static YcsbCluster start(YcsbStore store, YcsbOptions options) throws IOException {
-        System.out.println("starting " + store);
-        YcsbCluster cluster = new YcsbCluster(store, options);
-        try {
-            cluster.startNodes();
-            return cluster;
-        } catch (IOException | RuntimeException e) {
-            cluster.close();
-            throw e;
-        }
-    }
-
-    private void startNodes() throws IOException {
-        EngineFiles.delete(directory);
-        for (int i = 0; i < NODES; i++) {
-            List<String> arguments = List.of(
-                    store.toString(),
-                    ports.get(i).toString(),
-                    portList(),
-                    directory.resolve("node-" + i).toString());
-            nodes.add(java(YcsbNodeProcess.class, arguments)
-                    .redirectError(log("node-" + i).toFile())
-                    .start());
-        }
-        for (int i = 0; i < NODES; i++) {
-            if (!YcsbNodeProcess.READY.equals(nodes.get(i).inputReader().readLine())) {
-                throw new IOException("a node of " + store + " failed to start; see " + log("node-" + i));
-            }
-        }
     }
 
     YcsbStore store() {
         return store;
     }
 
-    /** Loads the table of a workload, unless it is already loaded. */
-    void load(YcsbWorkload workload) throws IOException, InterruptedException {
-        if (loadedTables.add(workload.table())) {
-            String name = "load-" + workload.table();
-            long inserted = runClient(name, "-load", workload.table(), workload.properties(options.records()))
-                    .successes();
-            if (inserted != options.records()) {
-                throw new IOException(
-                        store + " stored " + inserted + " of " + options.records() + " records; see " + log(name));
+    /** Starts the nodes, and then the client. */
+    void start() throws IOException {
+        EngineFiles.delete(directory);
+        StoreDeployment deployment = store.deployment();
+        String ports = YcsbPorts.find().toString();
+        for (int i = 0; i < YcsbPorts.NODES; i++) {
+            String name = "node-" + i;
+            List<String> flags = flags(name);
+            flags.addAll(deployment.nodeFlags(options));
+            List<String> arguments = List.of(
+                    store.toString(),
+                    String.valueOf(i),
+                    ports,
+                    directory.resolve(name).toString());
+            nodes.add(new ChildJvm(flags, deployment.nodeClassPath(options), YcsbNodeMain.class, arguments, log(name)));
+        }
+        nodes.forEach(node -> node.send("start"));
+        for (ChildJvm node : nodes) {
+            node.receive();
+        }
+        List<String> arguments =
+                List.of(store.toString(), ports, String.valueOf(options.records()), String.valueOf(options.threads()));
+        client = new ChildJvm(
+                flags("client"), deployment.clientClassPath(options), YcsbClientMain.class, arguments, log("client"));
+    }
+
+    private List<String> flags(String process) throws IOException {
+        List<String> flags = JvmFlags.common(options.heap());
+        // Libraries look up host names. With a hosts file, the JVM asks no name server.
+        Path hosts = Files.createDirectories(directory).resolve(process + ".hosts");
+        flags.add("-Djdk.net.hosts.file=" + Files.writeString(hosts, YcsbPorts.HOST + " localhost\n"));
+        return flags;
+    }
+
+    private Path log(String process) {
+        return options.output().resolve(store + "-" + process + ".log");
+    }
+
+    /** Loads the tables of the selected workloads. */
+    void load() throws IOException {
+        Set<String> tables = new HashSet<>();
+        for (YcsbWorkload workload : options.workloads()) {
+            if (tables.add(workload.table())) {
+                long failures =
+                        YcsbTurn.parse(client.execute("load " + workload)).failures();
+                if (failures > 0) {
+                    throw new IOException(store + " failed to store " + failures + " records; see " + log("client"));
+                }
             }
         }
     }
 
-    /** Runs a workload whose table is loaded. The name identifies the run in the logs. */
-    YcsbOutput run(String name, YcsbWorkload workload, int seconds) throws IOException, InterruptedException {
-        Map<String, String> properties = workload.properties(options.records());
-        properties.put("maxexecutiontime", String.valueOf(seconds));
-        return runClient(name, "-t", workload.table(), properties);
+    /** Runs a workload for one turn. */
+    YcsbTurn run(YcsbWorkload workload) throws IOException {
+        return YcsbTurn.parse(client.execute("run " + workload + " " + options.seconds()));
     }
 
-    private YcsbOutput runClient(String name, String phase, String table, Map<String, String> properties)
-            throws IOException, InterruptedException {
-        System.out.println(store + ": " + name);
-        List<String> arguments = new ArrayList<>(List.of(store.toString(), portList(), table, phase));
-        arguments.addAll(List.of("-db", YcsbBinding.class.getName(), "-threads", String.valueOf(options.threads())));
-        properties.forEach((key, value) -> arguments.addAll(List.of("-p", key + "=" + value)));
-        Process client = java(YcsbBinding.class, arguments)
-                .redirectErrorStream(true)
-                .redirectOutput(log(name).toFile())
-                .start();
-        try {
-            client.waitFor();
-            return YcsbOutput.parse(Files.readString(log(name)));
-        } catch (IllegalArgumentException e) {
-            throw new IOException(e.getMessage() + "; see " + log(name), e);
-        } finally {
-            client.destroyForcibly();
+    /** Waits, for at most 30 s, until the store has finished its background work: compilation, flushes and compactions. */
+    void awaitIdle() throws IOException, InterruptedException {
+        for (int check = 0; check < MAX_IDLE_CHECKS; check++) {
+            long before = cpuMillis();
+            Thread.sleep(IDLE_CHECK_MILLIS);
+            if (cpuMillis() - before <= MAX_IDLE_CPU_MILLIS) {
+                return;
+            }
         }
     }
 
-    private ProcessBuilder java(Class<?> mainClass, List<String> arguments) {
-        List<String> command = new ArrayList<>(
-                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
-        command.addAll(JvmFlags.common(options.heap()));
-        command.addAll(List.of("-classpath", System.getProperty("java.class.path"), mainClass.getName()));
-        command.addAll(arguments);
-        return new ProcessBuilder(command);
+    private long cpuMillis() {
+        return processes().stream().mapToLong(ChildJvm::cpuMillis).sum();
     }
 
-    private String portList() {
-        return ports.stream().map(String::valueOf).collect(Collectors.joining(","));
+    /** Returns the nodes and the client. */
+    List<ChildJvm> processes() {
+        return Stream.concat(nodes.stream(), Stream.of(client)).toList();
     }
 
-    private Path log(String name) {
-        return options.output().resolve(store + "-" + name + ".log");
+    ResourceUsage usage() throws IOException {
+        return nodeUsage().plus(clientUsage());
     }
 
-    /** Kills the nodes and deletes their files. */
+    ResourceUsage nodeUsage() throws IOException {
+        ResourceUsage usage = ResourceUsage.NONE;
+        for (ChildJvm node : nodes) {
+            usage = usage.plus(node.usage());
+        }
+        return usage;
+    }
+
+    ResourceUsage clientUsage() throws IOException {
+        return client.usage();
+    }
+
+    /** Kills the processes and deletes their files. */
     @Override
     public void close() throws IOException {
-        nodes.forEach(Process::destroyForcibly);
-        nodes.forEach(node -> node.onExit().join());
+        if (client != null) {
+            client.kill();
+        }
+        nodes.forEach(ChildJvm::kill);
         EngineFiles.delete(directory);
     }
 }

@@ -2,6 +2,7 @@ package io.whorl.benchmarks.peers.ycsb;
 
 import io.whorl.benchmarks.options.NamedArguments;
 import io.whorl.benchmarks.ycsb.YcsbWorkload;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -12,9 +13,11 @@ import java.util.List;
  * @param workloads the workloads, in the order in which they run
  * @param records the number of records that are loaded
  * @param threads the number of threads in the client
- * @param seconds the duration of each run
- * @param warmUp the duration of an unmeasured run of workload A, which warms up the nodes; 0 for none
+ * @param rounds the number of turns that each store has in each workload
+ * @param seconds the duration of a turn
+ * @param warmUp the seconds after which a store's warm-up ends even if its JIT compilers are still busy; 0 for none
  * @param heap the heap size of each JVM, such as {@code 1g}
+ * @param cassandraClassPath the file to which the module {@code cassandra} has written its class path
  * @param output the directory for the logs and the nodes' files
  * @param write whether to write the table into the manual
  * @param docs the folder of the manual
@@ -24,19 +27,26 @@ record YcsbOptions(
         List<YcsbWorkload> workloads,
         int records,
         int threads,
-        int seconds,
+        int rounds,
+        double seconds,
         int warmUp,
         String heap,
+        Path cassandraClassPath,
         Path output,
         boolean write,
         Path docs) {
-    private static final String DEFAULTS = "--stores whorl,hazelcast --workloads a,b,c,d,e,f --records 100000"
-            + " --threads 16 --seconds 45 --warmup 30 --heap 1g --output target/ycsb --write false --docs ../../docs";
+    private static final String DEFAULTS = "--stores whorl,whorl-w3r1,hazelcast,cassandra --workloads a,b,c,d,e,f"
+            + " --records 100000 --threads 16 --rounds 20 --seconds 1 --warmup 400 --heap 1g"
+            + " --cassandra ../cassandra/target/classpath.txt --output target/ycsb --write false --docs ../../docs";
 
     YcsbOptions {
-        if (threads < 1 || records < threads || seconds < 1 || warmUp < 0) {
-            throw new IllegalArgumentException(
-                    "--threads and --seconds must be positive, --records must be at least --threads, and --warmup must not be negative");
+        if (threads < 1 || rounds < 1 || !(seconds > 0) || records < threads || warmUp < 0) {
+            throw new IllegalArgumentException("--threads, --rounds and --seconds must be positive,"
+                    + " --records must be at least --threads, and --warmup must not be negative");
+        }
+        if (stores.contains(YcsbStore.CASSANDRA) && !Files.isRegularFile(cassandraClassPath)) {
+            throw new IllegalArgumentException("expected Cassandra's class path in " + cassandraClassPath
+                    + ", but there is no such file; run the suite with mvn -Pbenchmark -Dsuite=ycsb");
         }
     }
 
@@ -52,9 +62,11 @@ record YcsbOptions(
                 YcsbWorkload.named(values.list("--workloads")),
                 values.integer("--records"),
                 values.integer("--threads"),
-                values.integer("--seconds"),
+                values.integer("--rounds"),
+                values.number("--seconds"),
                 values.integer("--warmup"),
                 values.text("--heap"),
+                values.path("--cassandra"),
                 values.path("--output"),
                 values.flag("--write"),
                 values.path("--docs"));

@@ -1,21 +1,40 @@
 package io.whorl.benchmarks.peers.ycsb;
 
+import io.whorl.benchmarks.process.ChildJvm;
+import io.whorl.benchmarks.process.ProcessPause;
+import io.whorl.benchmarks.process.ResourceUsage;
+import io.whorl.benchmarks.sidebyside.TurnOrder;
 import io.whorl.benchmarks.sidebyside.report.MarkedPage;
+import io.whorl.benchmarks.ycsb.TurnCost;
 import io.whorl.benchmarks.ycsb.YcsbReport;
+import io.whorl.benchmarks.ycsb.YcsbTurn;
 import io.whorl.benchmarks.ycsb.YcsbWorkload;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 
 /**
- * Runs the YCSB workloads and prints their table. All clusters run for the whole suite. The stores run each workload one
- * after the other, and their order is reversed for the next workload. See {@link YcsbOptions} for the arguments.
+ * Runs the YCSB workloads and prints their table. Each store is started, loaded and warmed up. Then the stores take short
+ * turns. During a turn the other stores are suspended, and the next turn starts only when the store is idle again. See
+ * {@link YcsbOptions} for the arguments.
  */
 public final class YcsbSuite {
-    private YcsbSuite() {}
+    /** The JIT compiler works in bursts, so a warm-up step must be long enough to include some. */
+    private static final int WARM_UP_STEP_SECONDS = 20;
+
+    /** In a longer turn the other stores are not suspended, because their failure detectors would react. */
+    private static final double MAX_PAUSE_SECONDS = 2;
+
+    private final YcsbOptions options;
+    private final List<YcsbCluster> clusters;
+
+    private YcsbSuite(YcsbOptions options) {
+        this.options = options;
+        this.clusters = options.stores().stream()
+                .map(store -> new YcsbCluster(store, options))
+                .toList();
+    }
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
         YcsbOptions options;
@@ -26,14 +45,20 @@ public final class YcsbSuite {
             System.exit(2);
             return;
         }
+        new YcsbSuite(options).run();
+    }
+
+    private void run() throws IOException, InterruptedException {
         Files.createDirectories(options.output());
-        List<YcsbCluster> clusters = new ArrayList<>();
         try {
-            for (YcsbStore store : options.stores()) {
-                clusters.add(YcsbCluster.start(store, options));
+            for (YcsbCluster cluster : clusters) {
+                System.out.println("starting, loading and warming up " + cluster.store());
+                cluster.start();
+                cluster.load();
+                warmUp(cluster);
+                cluster.awaitIdle();
             }
-            warmUp(clusters, options);
-            publish(measure(clusters, options), options);
+            publish(measure());
         } finally {
             for (YcsbCluster cluster : clusters) {
                 cluster.close();
@@ -41,42 +66,78 @@ public final class YcsbSuite {
         }
     }
 
-    private static void warmUp(List<YcsbCluster> clusters, YcsbOptions options)
-            throws IOException, InterruptedException {
-        if (options.warmUp() > 0) {
-            for (YcsbCluster cluster : clusters) {
-                cluster.load(YcsbWorkload.A);
-                cluster.run("warm-up", YcsbWorkload.A, options.warmUp());
+    /** Alternates the workloads until the JIT compilers of the nodes and the client are almost idle. */
+    private void warmUp(YcsbCluster cluster) throws IOException {
+        double seconds = 0;
+        while (seconds < options.warmUp()) {
+            ResourceUsage before = cluster.usage();
+            double stepEnd = Math.min(options.warmUp(), seconds + WARM_UP_STEP_SECONDS);
+            while (seconds < stepEnd) {
+                for (YcsbWorkload workload : options.workloads()) {
+                    seconds += cluster.run(workload).seconds();
+                }
+            }
+            ResourceUsage after = cluster.usage();
+            double compilerShare = after.since(before).compilerShare();
+            System.out.printf(Locale.ROOT, "  %.0f s: JIT %.1f %% of the CPU time%n", seconds, 100 * compilerShare);
+            boolean isCompilerTimeKnown = after.compilerMillis() > 0;
+            if (isCompilerTimeKnown && compilerShare < YcsbReport.MAX_DISTURBANCE / 2) {
+                return;
             }
         }
     }
 
-    private static YcsbReport measure(List<YcsbCluster> clusters, YcsbOptions options)
-            throws IOException, InterruptedException {
+    private YcsbReport measure() throws IOException, InterruptedException {
         YcsbReport report = new YcsbReport(
-                options.stores().stream().map(YcsbStore::toString).toList());
-        List<YcsbCluster> order = new ArrayList<>(clusters);
+                options.stores().stream().map(YcsbStore::toString).toList(),
+                options.stores().stream()
+                        .filter(YcsbStore::isBaseline)
+                        .map(YcsbStore::toString)
+                        .toList());
         for (YcsbWorkload workload : options.workloads()) {
-            for (YcsbCluster cluster : order) {
-                cluster.load(workload);
+            System.out.println("measuring workload " + workload);
+            for (int round = 0; round < options.rounds(); round++) {
+                for (YcsbCluster cluster : TurnOrder.of(clusters, round)) {
+                    takeTurn(cluster, workload, report);
+                }
             }
-            for (YcsbCluster cluster : order) {
-                report.add(
-                        workload,
-                        cluster.store().toString(),
-                        cluster.run("workload-" + workload, workload, options.seconds()));
-            }
-            Collections.reverse(order);
         }
         return report;
     }
 
-    private static void publish(YcsbReport report, YcsbOptions options) throws IOException {
+    private void takeTurn(YcsbCluster cluster, YcsbWorkload workload, YcsbReport report)
+            throws IOException, InterruptedException {
+        List<ChildJvm> others = clusters.stream()
+                .filter(other -> other != cluster)
+                .flatMap(other -> other.processes().stream())
+                .toList();
+        ResourceUsage nodesBefore = cluster.nodeUsage();
+        ResourceUsage clientBefore = cluster.clientUsage();
+        YcsbTurn turn;
+        long othersMillis;
+        ProcessPause pause = ProcessPause.of(options.seconds() <= MAX_PAUSE_SECONDS ? others : List.of());
+        try (pause) {
+            long othersBefore = cpuMillis(others);
+            turn = cluster.run(workload);
+            othersMillis = cpuMillis(others) - othersBefore;
+        }
+        cluster.awaitIdle();
+        TurnCost cost = new TurnCost(
+                cluster.nodeUsage().since(nodesBefore), cluster.clientUsage().since(clientBefore), othersMillis);
+        report.add(workload, cluster.store().toString(), turn, cost);
+    }
+
+    private static long cpuMillis(List<ChildJvm> processes) {
+        return processes.stream().mapToLong(ChildJvm::cpuMillis).sum();
+    }
+
+    private void publish(YcsbReport report) throws IOException {
         String text = String.format(
                         Locale.ROOT,
-                        "Measured with %,d records and %d threads, for at most %d s per workload and store.\n",
+                        "Measured with %,d records and %d threads, in %d rounds with turns of %.1f s.\n",
                         options.records(),
                         options.threads(),
+                        options.rounds(),
                         options.seconds())
                 + report.text();
         System.out.println(text);

@@ -1,0 +1,39 @@
+package io.whorl.benchmarks.peers.ycsb;
+
+import io.whorl.Whorl;
+import io.whorl.WhorlBuilder;
+import io.whorl.WhorlClient;
+import io.whorl.api.BucketOptions;
+import io.whorl.benchmarks.ycsb.RecordStore;
+import io.whorl.benchmarks.ycsb.WhorlRecordStore;
+import java.nio.file.Path;
+import java.util.function.Function;
+
+/** Whorl on RocksDB, with three replicas and the given quorums. */
+record WhorlDeployment(int writeQuorum, int readQuorum) implements StoreDeployment {
+    @Override
+    public void startNode(int index, YcsbPorts ports, Path directory) {
+        builder(ports)
+                .listen(YcsbPorts.HOST, ports.forClients().get(index))
+                .foundingNodes(YcsbPorts.NODES)
+                .dataDirectory(directory)
+                .start();
+    }
+
+    @Override
+    public Function<String, RecordStore> connect(YcsbPorts ports) {
+        WhorlClient client = builder(ports).connect();
+        BucketOptions options = BucketOptions.builder()
+                .writeQuorum(writeQuorum)
+                .readQuorum(readQuorum)
+                .build();
+        return table -> WhorlRecordStore.open(client, table, options);
+    }
+
+    private static WhorlBuilder builder(YcsbPorts ports) {
+        return Whorl.builder()
+                .contactPoints(YcsbPorts.addresses(ports.forClients()))
+                .startTimeout(START_TIMEOUT)
+                .requestTimeout(REQUEST_TIMEOUT);
+    }
+}
