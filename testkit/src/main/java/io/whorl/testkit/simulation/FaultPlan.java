@@ -15,10 +15,10 @@ import java.util.Set;
  */
 record FaultPlan(Set<FaultClass> enabled, SimulationOptions options, boolean needsSpareReplicas) {
     /**
-     * Among the swarm runs that may lose hosts, the fraction whose buckets all have a spare replica. In the others, a quorum
-     * may need every replica, and a host is lost only if no such quorum includes it.
+     * Among the swarm runs whose faults need a spare replica, the fraction whose buckets all get one. In the others, a
+     * quorum may need every replica, and a host is lost only if no such quorum includes it.
      */
-    private static final double SPARE_REPLICA_PROBABILITY = 0.7;
+    private static final double SPARE_REPLICA_PROBABILITY = 0.85;
 
     /**
      * Draws the plan. Half of the swarm runs may move slots. Only runs without moves roll disks back, or lose disks without
@@ -43,9 +43,16 @@ record FaultPlan(Set<FaultClass> enabled, SimulationOptions options, boolean nee
             enabled.remove(FaultClass.LEAVE);
             enabled.removeAll(MemberFaults.HOST_LOSSES);
         }
-        boolean needsSpareReplicas = !Collections.disjoint(enabled, MemberFaults.HOST_LOSSES)
+        boolean needsSpareReplicas = destroysCopies(enabled, drawn)
                 && drawn.nodes() > 1
                 && (!isSwarm || random.fork("spare").chance(SPARE_REPLICA_PROBABILITY));
         return new FaultPlan(enabled, needsSpareReplicas ? drawn.withSpareReplicas() : drawn, needsSpareReplicas);
+    }
+
+    /** Returns true if the faults lose hosts, or would corrupt the only replica of a bucket. */
+    private static boolean destroysCopies(Set<FaultClass> enabled, SimulationOptions options) {
+        return !Collections.disjoint(enabled, MemberFaults.HOST_LOSSES)
+                || (enabled.contains(FaultClass.FLIPPED_BYTE)
+                        && options.buckets().stream().anyMatch(bucket -> bucket.replicas() == 1));
     }
 }
