@@ -43,6 +43,8 @@ public enum PlantedBug {
     STRICT_READ_BEFORE_CAUGHT_UP,
     /** A merge ignores the seen-sets that unfinished streams have reported for the key ranges they covered. */
     FORGOTTEN_ABSENCE,
+    /** A streamed record is read without the context of its range. */
+    RANGE_CONTEXT_OMITTED,
     /** A merge keeps only the newest sibling. */
     LAST_WRITE_WINS_IN_JOIN,
     /** A replica that merges a delete does not add the delete's dot to its seen-set. */

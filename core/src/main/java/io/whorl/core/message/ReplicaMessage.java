@@ -627,8 +627,11 @@ public sealed interface ReplicaMessage extends Message
      * The response to {@link Stream}: all records after the requested key and up to {@code upTo}, and the complete
      * seen-set, read at the same instant. A null {@code upTo} means that the range extends to the last key. A key in
      * the range that is not among the entries does not exist on the sender.
+     *
+     * @param replicated the dots of {@code seen} that the sender does not owe to any replica; empty from older nodes
      */
-    record StreamResponse(long request, ReplicaId replica, DotSet seen, List<KeyedRecord> entries, byte[] upTo)
+    record StreamResponse(
+            long request, ReplicaId replica, DotSet seen, List<KeyedRecord> entries, byte[] upTo, DotSet replicated)
             implements ReplicaResponse {
         @Override
         public long bytes() {
@@ -642,7 +645,8 @@ public sealed interface ReplicaMessage extends Message
                     replica,
                     mapper.apply(seen),
                     DotMapping.mapAll(entries, entry -> entry.mapDots(mapper)),
-                    upTo);
+                    upTo,
+                    mapper.apply(replicated));
         }
 
         @Override

@@ -33,7 +33,7 @@ public final class AntiEntropy {
     private final PruningSchedule pruning;
     private final RepairResponder responder;
     private final SweepScheduler sweeps;
-    private final StreamLimiter streams = new StreamLimiter();
+    private final CatchUpLimiter permits;
     private final RepairRateLimiter receiveLimiter;
     private final RepairThrottle throttle;
     private final Map<ReplicaId, LocalReplica> replicas = new TreeMap<>();
@@ -50,10 +50,11 @@ public final class AntiEntropy {
         this.shard = shard;
         this.requestIds = requestIds;
         this.settings = settings;
+        this.permits = new CatchUpLimiter(shard::execute);
         this.receiveLimiter = new RepairRateLimiter(settings.bytesPerSecond(), settings.batchBytes());
         this.throttle = new RepairThrottle(
                 shard.lane(), () -> shard.commits().served(), shard::requestsInFlight, settings.batchBytes());
-        this.maintenance = new MaintenanceScheduler(shard, throttle, settings.dotLogLimit());
+        this.maintenance = new MaintenanceScheduler(shard, throttle, this::isCatchingUp, settings.dotLogLimit());
         this.spacing = new RepairRoundSpacing(() -> shard.commits().served());
         this.pruning = new PruningSchedule(() -> shard.commits().served());
         this.sweeps = new SweepScheduler(
@@ -185,9 +186,15 @@ public final class AntiEntropy {
         return peerRepair(peer).hasSummary(id);
     }
 
+    /** Returns true if a large transfer to the replica is running, or is waiting for its turn. */
+    private boolean isCatchingUp(ReplicaId id) {
+        return exchanges.get(id).entrySet().stream()
+                .anyMatch(byPeer -> byPeer.getValue().isCatchingUp() && shard.isReachable(byPeer.getKey()));
+    }
+
     private PeerRepair peerRepair(NodeId peer) {
         return peerRepairs.computeIfAbsent(
-                peer, peerId -> new PeerRepair(peerId, shard, requestIds, settings, streams, receiveLimiter, throttle));
+                peer, peerId -> new PeerRepair(peerId, shard, requestIds, settings, permits, receiveLimiter, throttle));
     }
 
     /**

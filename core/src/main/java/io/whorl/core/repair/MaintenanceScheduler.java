@@ -3,6 +3,7 @@ package io.whorl.core.repair;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaContext;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.store.index.SizeLedger;
 import io.whorl.core.version.DotSet;
 import java.util.ArrayList;
@@ -10,25 +11,31 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
- * Runs the periodic tasks of a replica in small steps: pruning its dot log, stripping records again, and settling
- * abandoned streams.
+ * Runs the periodic tasks of a replica in small steps: pruning its dot log, stripping records again, and cleaning up after
+ * streams.
+ *
+ * <p>Everything but pruning waits while the replica is catching up. Its seen-set then grows with every response, so the
+ * same records would be written again and again.
  */
 final class MaintenanceScheduler {
     private static final long MIN_BOUNDED_LOG_LIMIT = 64;
-    private static final int MAX_RESTRIPPED_PER_STEP = 64;
+    private static final int MAX_REWRITTEN_PER_STEP = 64;
     private static final int MAX_SETTLED_PER_STEP = 256;
 
     private final ReplicaContext shard;
     private final RepairThrottle throttle;
     private final long dotLogLimit;
+    private final Predicate<ReplicaId> catchingUp;
+
     /** The replicas whose next step is already scheduled. */
-    private final Set<LocalReplica> settling = new LinkedHashSet<>();
+    private final Set<LocalReplica> scheduled = new LinkedHashSet<>();
 
-    private final Set<LocalReplica> stripping = new LinkedHashSet<>();
-
-    MaintenanceScheduler(ReplicaContext shard, RepairThrottle throttle, long dotLogLimit) {
+    MaintenanceScheduler(
+            ReplicaContext shard, RepairThrottle throttle, Predicate<ReplicaId> catchingUp, long dotLogLimit) {
+        this.catchingUp = catchingUp;
         this.shard = shard;
         this.throttle = throttle;
         this.dotLogLimit = dotLogLimit;
@@ -45,15 +52,9 @@ final class MaintenanceScheduler {
         }
         // An owed dot is one that a peer may lack or has not reported as durable, so it needs further rounds.
         boolean busy = local.startRound() | !replica.owed().isEmpty();
-        if (replica.repair().isUnsettled()) {
-            if (settling.add(local)) {
-                settle(local);
-            }
-            busy = true;
-        }
-        if (replica.maintenance().canRestrip()) {
-            if (stripping.add(local)) {
-                restrip(local);
+        if (hasWork(replica)) {
+            if (scheduled.add(local)) {
+                step(local);
             }
             busy = true;
         }
@@ -92,33 +93,30 @@ final class MaintenanceScheduler {
         return allUp ? dotLogLimit : Math.min(dotLogLimit, Math.max(MIN_BOUNDED_LOG_LIMIT, ledger.keys()));
     }
 
-    /** Adds the dots of values from abandoned streams to the seen-set. */
-    private void settle(LocalReplica local) {
-        Replica replica = local.replica();
-        settling.remove(local);
-        if (!local.isRepairable() || !replica.repair().isUnsettled()) {
-            return;
-        }
-        long startedAt = shard.now();
-        boolean more = replica.repair().settle(MAX_SETTLED_PER_STEP);
-        throttle.recordStep(startedAt);
-        if (more) {
-            settling.add(local);
-            throttle.afterPause(() -> settle(local));
-        }
+    private static boolean hasWork(Replica replica) {
+        return replica.repair().isUnsettled()
+                || replica.repair().canDissolveRanges()
+                || replica.maintenance().canRestrip();
     }
 
-    private void restrip(LocalReplica local) {
-        stripping.remove(local);
-        if (!local.isRepairable()) {
+    private void step(LocalReplica local) {
+        Replica replica = local.replica();
+        scheduled.remove(local);
+        if (!local.isRepairable() || !hasWork(replica) || catchingUp.test(replica.id())) {
             return;
         }
         long startedAt = shard.now();
-        boolean more = local.replica().maintenance().restrip(MAX_RESTRIPPED_PER_STEP);
+        if (replica.repair().isUnsettled()) {
+            replica.repair().settle(MAX_SETTLED_PER_STEP);
+        } else if (replica.repair().canDissolveRanges()) {
+            replica.repair().dissolveRanges(MAX_REWRITTEN_PER_STEP);
+        } else {
+            replica.maintenance().restrip(MAX_REWRITTEN_PER_STEP);
+        }
         throttle.recordStep(startedAt);
-        if (more) {
-            stripping.add(local);
-            throttle.afterPause(() -> restrip(local));
+        if (hasWork(replica)) {
+            scheduled.add(local);
+            throttle.afterPause(() -> step(local));
         }
     }
 }

@@ -31,7 +31,7 @@ final class PeerRepair {
     private final PlantedBugs bugs;
     private final LongSupplier requestIds;
     private final RepairSettings settings;
-    private final StreamLimiter streams;
+    private final CatchUpLimiter permits;
     private final RepairRateLimiter limiter;
     private final RepairThrottle throttle;
     private final SummaryExchange summaries;
@@ -53,7 +53,7 @@ final class PeerRepair {
             ReplicaContext shard,
             LongSupplier requestIds,
             RepairSettings settings,
-            StreamLimiter streams,
+            CatchUpLimiter permits,
             RepairRateLimiter limiter,
             RepairThrottle throttle) {
         this.peer = peer;
@@ -61,7 +61,7 @@ final class PeerRepair {
         this.bugs = shard.bugs();
         this.requestIds = requestIds;
         this.settings = settings;
-        this.streams = streams;
+        this.permits = permits;
         this.limiter = limiter;
         this.throttle = throttle;
         this.summaries = new SummaryExchange(peer, shard, requestIds, settings);
@@ -78,7 +78,7 @@ final class PeerRepair {
             }
             exchange.reset(false);
             exchange.verify(true);
-            streams.release(replica, peer);
+            permits.release(replica, peer);
             summaries.resetReplica(replica);
             runRound();
         }
@@ -133,7 +133,7 @@ final class PeerRepair {
         } else {
             exchange.receiver().discard();
         }
-        streams.release(id, peer);
+        permits.release(id, peer);
         summaries.remove(id);
     }
 
@@ -179,7 +179,7 @@ final class PeerRepair {
             for (RepairExchange exchange : exchanges.values()) {
                 count(exchange.receiver().isOpen() && !resumes, Counter.STREAMS_RESTARTED);
                 exchange.reset(resumes);
-                streams.release(exchange.replica().id(), peer);
+                permits.release(exchange.replica().id(), peer);
             }
             summaries.reset();
         }
@@ -195,7 +195,7 @@ final class PeerRepair {
         release();
         for (RepairExchange exchange : exchanges.values()) {
             exchange.onDisconnected();
-            streams.release(exchange.replica().id(), peer);
+            permits.release(exchange.replica().id(), peer);
         }
         summaries.onDisconnected();
     }
@@ -258,8 +258,8 @@ final class PeerRepair {
         if (!exchange.isOpen() && open.remove(exchange)) {
             limiter.spend(-settings.batchBytes());
         }
-        if (!exchange.receiver().isOpen()) {
-            streams.release(exchange.replica().id(), peer);
+        if (!exchange.receiver().isOpen() && !exchange.isOpen()) {
+            permits.release(exchange.replica().id(), peer);
         }
     }
 
@@ -298,10 +298,25 @@ final class PeerRepair {
                 scheduleRetry();
                 return;
             }
-            if (exchange.sendNextRequest(shard, requestIds.getAsLong(), streams)) {
+            boolean permitted = !exchange.isCatchingUp()
+                    || tryAcquirePermit(exchange.replica().id());
+            if (permitted && exchange.sendNextRequest(shard, requestIds.getAsLong())) {
                 open.add(exchange);
                 limiter.spend(settings.batchBytes());
             }
+        }
+    }
+
+    private boolean tryAcquirePermit(ReplicaId id) {
+        return permits.tryAcquire(id, peer, () -> onPermitGranted(id));
+    }
+
+    private void onPermitGranted(ReplicaId id) {
+        RepairExchange exchange = exchanges.get(id);
+        if (exchange != null && shard.isReachable(peer)) {
+            continueWith(exchange);
+        } else {
+            permits.release(id, peer);
         }
     }
 
@@ -330,6 +345,9 @@ final class PeerRepair {
 
     /** Sends the next requests, giving priority to the exchange that has just received a response. */
     private void continueWith(RepairExchange exchange) {
+        if (!exchange.isCatchingUp()) {
+            permits.release(exchange.replica().id(), peer);
+        }
         if (exchange.isDue()) {
             due.addFirst(exchange);
         }
@@ -342,7 +360,7 @@ final class PeerRepair {
             long startedAt = shard.now();
             boolean isPruned = exchange.onPullResponse(shard, response);
             throttle.recordStep(startedAt);
-            if (isPruned && streams.tryAcquire(id, peer)) {
+            if (isPruned && tryAcquirePermit(id)) {
                 shard.meters().add(Counter.STREAMS_BEGUN);
                 exchange.startStream(shard.now());
             }
@@ -377,8 +395,7 @@ final class PeerRepair {
         }
         open.remove(exchange);
         if (!exchange.receiver().isOpen()) {
-            streams.release(response.replica(), peer);
-            exchange.catchUp().markCaughtUp(exchange.replica(), shard);
+            exchange.onStreamFinished(shard, response.seen());
         }
         continueWith(exchange);
     }
@@ -402,12 +419,15 @@ final class PeerRepair {
         } else if (exchange.receiver().isOpen()) {
             abandonStream(exchange);
         }
+        if (!exchange.receiver().isOpen()) {
+            permits.release(exchange.replica().id(), peer);
+        }
         sendDueRequests();
     }
 
     private void abandonStream(RepairExchange exchange) {
         shard.meters().add(Counter.STREAMS_RESTARTED);
         exchange.receiver().abandon();
-        streams.release(exchange.replica().id(), peer);
+        permits.release(exchange.replica().id(), peer);
     }
 }

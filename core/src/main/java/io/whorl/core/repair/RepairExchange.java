@@ -48,6 +48,9 @@ import java.util.OptionalLong;
  */
 final class RepairExchange {
 
+    /** The number of missing dots above which a pull counts as a large transfer. */
+    private static final long MAX_DOTS_OF_SMALL_PULL = 64;
+
     private enum ExchangePhase {
         IDLE,
         PULLING,
@@ -305,6 +308,11 @@ final class RepairExchange {
         return pullWanted && (catchUp.isVerifying() || hasMissingDots());
     }
 
+    /** Returns true if this exchange has a stream or a large pull to do, which needs a {@link CatchUpLimiter permit}. */
+    boolean isCatchingUp() {
+        return peerIsSource && (receiver.isOpen() || (pullWanted && dotsBehind() > MAX_DOTS_OF_SMALL_PULL));
+    }
+
     /** Returns true if a record with its own context may still have to be pushed to the peer. */
     boolean hasToPush() {
         return pushedUpTo < replica.repair().lastOwnContext()
@@ -322,9 +330,9 @@ final class RepairExchange {
     }
 
     /** Sends the most urgent request. Returns false if nothing was sent. */
-    boolean sendNextRequest(ReplicaContext shard, long id, StreamLimiter streams) {
+    boolean sendNextRequest(ReplicaContext shard, long id) {
         if (peerIsSource && receiver.isOpen()) {
-            return streams.tryAcquire(replica.id(), peer) && stream(shard, id);
+            return stream(shard, id);
         }
         return peerIsSource && mayPull() ? pull(shard, id) : push(shard, id);
     }
@@ -431,6 +439,13 @@ final class RepairExchange {
     /** Called when the peer has merged the pushed records. */
     void onPushAcknowledged() {
         pushedUpTo = pushingUpTo;
+    }
+
+    /** Called after the last page of a stream. The writes that the peer has seen meanwhile are pulled next. */
+    void onStreamFinished(ReplicaContext shard, DotSet peerSeen) {
+        catchUp.markCaughtUp(replica, shard);
+        marks.addPeerDots(peerSeen, DotSet.empty());
+        checkForMissing(true);
     }
 
     /** Called when the request was rejected. It is retried in a later round. */

@@ -83,7 +83,12 @@ final class RepairResponder {
         shard.respond(
                 delivery,
                 new ReplicaMessage.StreamResponse(
-                        stream.request(), replica.id(), replica.seen(), entries, page.upTo()));
+                        stream.request(),
+                        replica.id(),
+                        replica.seen(),
+                        entries,
+                        page.upTo(),
+                        replica.seen().minus(replica.owed())));
         throttle.recordStep(startedAt);
     }
 

@@ -6,9 +6,9 @@ import java.util.function.LongSupplier;
 
 /**
  * Limits the share of its lane's time that repair uses. Repair works in small steps, so that a caller's request never
- * waits long behind one. While the lane has callers, repair pauses after each step in proportion to the step's
- * duration, so that callers keep most of the lane even on a slow machine. Pauses are bounded, so repairs and moves
- * finish under any load.
+ * waits long behind one. After each step it pauses in proportion to the requests that the lane has served since the
+ * previous step. Repair thus gets what a light load leaves, while a heavy load keeps most of the lane. Pauses are bounded,
+ * so repairs and moves finish under any load.
  */
 final class RepairThrottle {
     /** The target duration of a step. */
@@ -16,12 +16,17 @@ final class RepairThrottle {
 
     private static final int MIN_STEP_BYTES = 4 << 10;
     private static final int INITIAL_STEP_BYTES = 32 << 10;
-    /** The ratio of a pause to the preceding step's duration, if the lane has callers. */
-    private static final int PAUSE_FACTOR = 4;
+
+    /**
+     * The pause that each request earns. It is about ten times what a small request takes, so that repair backs off long
+     * before requests queue up.
+     */
+    private static final long PAUSE_PER_REQUEST_NANOS = 200_000L;
+
+    /** The maximum ratio of a pause to the preceding step's duration. */
+    private static final int MAX_PAUSE_FACTOR = 4;
 
     private static final long MAX_PAUSE_NANOS = 250_000_000L;
-    /** The lane counts as having callers for this long after a request. */
-    private static final long RECENT_REQUEST_NANOS = 250_000_000L;
 
     private final Lane lane;
     private final LongSupplier requests;
@@ -29,8 +34,6 @@ final class RepairThrottle {
     private final int maxStepBytes;
     private int stepBytes;
     private long served;
-    private long servedAt;
-    private boolean recentlyUsed;
     private long pauseUntil;
     private boolean pausing;
 
@@ -91,21 +94,18 @@ final class RepairThrottle {
         } else if (elapsed < STEP_NANOS / 2) {
             stepBytes = Math.min(maxStepBytes, stepBytes + stepBytes / 4 + 1);
         }
-        if (hasCallers(now) && elapsed > 0) {
+        long pause = Math.min(MAX_PAUSE_FACTOR * elapsed, PAUSE_PER_REQUEST_NANOS * takeRequests());
+        if (pause > 0) {
             long from = pauseNanos() > 0 ? pauseUntil : now;
-            pauseUntil = Math.min(now + MAX_PAUSE_NANOS, from + PAUSE_FACTOR * elapsed);
+            pauseUntil = Math.min(now + MAX_PAUSE_NANOS, from + pause);
             pausing = true;
         }
     }
 
-    private boolean hasCallers(long now) {
-        long count = requests.getAsLong();
-        if (count != served) {
-            served = count;
-            servedAt = now;
-            recentlyUsed = true;
-        }
-        recentlyUsed = recentlyUsed && now - servedAt < RECENT_REQUEST_NANOS;
-        return recentlyUsed || inFlight.getAsInt() > 0;
+    /** Returns the number of requests that were served since the last call, or are in flight. */
+    private long takeRequests() {
+        long before = served;
+        served = requests.getAsLong();
+        return served - before + inFlight.getAsInt();
     }
 }

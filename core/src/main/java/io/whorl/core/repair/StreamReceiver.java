@@ -4,13 +4,11 @@ import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.meter.Counter;
-import io.whorl.core.replica.IncomingRecord;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaContext;
+import io.whorl.core.replica.StreamedRange;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.version.DotSet;
-import io.whorl.core.version.Record;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -157,16 +155,25 @@ final class StreamReceiver {
         byte[] stepUpTo = isFull ? localKeys.get(localKeys.size() - 1) : last;
         boolean more = isFull || isLong;
         int mergedBefore = mergedEntries;
-        List<IncomingRecord> records = recordsToMerge(localKeys, stepUpTo);
+        while (mergedEntries < entries.size()
+                && isWithin(entries.get(mergedEntries).key(), stepUpTo)) {
+            mergedEntries++;
+        }
+        StreamedRange range = new StreamedRange(
+                upTo,
+                stepUpTo,
+                entries.subList(mergedBefore, mergedEntries),
+                localKeys,
+                page.seen(),
+                page.replicated());
         try {
-            replica.repair().receiveStreamed(peer, initialSeen, records);
-            shard.meters().add(Counter.REPAIR_ENTRIES, mergedEntries - mergedBefore);
+            replica.repair().receiveStreamed(peer, initialSeen, range);
+            shard.meters().add(Counter.REPAIR_ENTRIES, range.entries().size());
         } catch (RuntimeException e) {
             dropPage();
             throw e;
         }
         if (stepUpTo != null) {
-            replica.repair().markRangeStreamed(peer, page.seen(), stepUpTo);
             upTo = stepUpTo;
         }
         if (more) {
@@ -178,37 +185,6 @@ final class StreamReceiver {
             close();
         }
         return false;
-    }
-
-    /**
-     * Returns the peer's filled records up to the given key. A key that only this replica has gets an empty record
-     * filled with the peer's seen-set, which deletes the values that the peer has seen.
-     */
-    private List<IncomingRecord> recordsToMerge(List<byte[]> localKeys, byte[] stepUpTo) {
-        List<IncomingRecord> records = new ArrayList<>();
-        List<ReplicaMessage.KeyedRecord> entries = page.entries();
-        Record absent = Record.empty().fill(page.seen());
-        int index = 0;
-        while (mergedEntries < entries.size()
-                && isWithin(entries.get(mergedEntries).key(), stepUpTo)) {
-            ReplicaMessage.KeyedRecord entry = entries.get(mergedEntries++);
-            for (; index < localKeys.size() && Arrays.compareUnsigned(localKeys.get(index), entry.key()) < 0; index++) {
-                records.add(new IncomingRecord(localKeys.get(index), absent, DotSet.empty()));
-            }
-            index += index < localKeys.size() && Arrays.equals(localKeys.get(index), entry.key()) ? 1 : 0;
-            records.add(new IncomingRecord(entry.key(), entry.record().fill(page.seen()), DotSet.empty()));
-        }
-        for (; index < localKeys.size(); index++) {
-            records.add(new IncomingRecord(localKeys.get(index), absent, DotSet.empty()));
-        }
-        if (bugs.has(PlantedBug.RESURRECT_ON_STREAM)) {
-            records.removeIf(incoming -> incoming.record() == absent);
-        }
-        if (bugs.has(PlantedBug.SKIPPED_ABSENCE)) {
-            records.removeIf(incoming ->
-                    incoming.record() == absent && replica.quarantineReason().isPresent());
-        }
-        return records;
     }
 
     private static boolean isWithin(byte[] key, byte[] upTo) {

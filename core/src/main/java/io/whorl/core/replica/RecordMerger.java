@@ -4,9 +4,6 @@ import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.AcknowledgementContent;
 import io.whorl.core.message.ReplicaMessage;
-import io.whorl.core.ring.NodeId;
-import io.whorl.core.ring.ReplicaId;
-import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.store.ReplicaStore;
 import io.whorl.core.store.seen.UnsettledStreams;
@@ -20,54 +17,33 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 
-/** Merges records received from other nodes, individually or in streams, into the local replica. */
+/** Merges records received from other nodes into the local replica. {@link StreamMerger} merges whole replicas. */
 final class RecordMerger {
     private final ReplicaStore store;
     private final DotGenerator dots;
+    private final RecentMerges recentMerges;
+    private final UnsettledStreams unsettled;
     private final PlantedBugs bugs;
-    private final ReplicaId id;
-    private final StorageEngine storage;
-    private final RecentMerges recentMerges = new RecentMerges();
-    private StreamedRanges streamedRanges = new StreamedRanges();
-    private UnsettledStreams unsettled;
 
-    RecordMerger(ReplicaId id, StorageEngine storage, ReplicaStore store, DotGenerator dots, PlantedBugs bugs) {
+    RecordMerger(
+            ReplicaStore store,
+            DotGenerator dots,
+            RecentMerges recentMerges,
+            UnsettledStreams unsettled,
+            PlantedBugs bugs) {
         this.store = store;
         this.dots = dots;
+        this.recentMerges = recentMerges;
+        this.unsettled = unsettled;
         this.bugs = bugs;
-        this.id = id;
-        this.storage = storage;
-        this.unsettled = new UnsettledStreams(id, storage);
-        store.onRollback(recentMerges::clear);
-    }
-
-    /** Loads the state from disk. Interrupted streams are not resumed. */
-    void recover() {
-        initialize();
-        unsettled.recover();
-    }
-
-    /** Initializes the state of a replica that has nothing on disk. */
-    void initialize() {
-        streamedRanges = new StreamedRanges();
-        unsettled = new UnsettledStreams(id, storage);
     }
 
     boolean receive(List<IncomingRecord> records) {
-        return receive(records, DotSet.empty(), false);
-    }
-
-    boolean receiveStreamed(NodeId peer, DotSet initialSeen, List<IncomingRecord> records) {
-        unsettled.begin(peer);
-        return receive(records, initialSeen, true);
-    }
-
-    private boolean receive(List<IncomingRecord> records, DotSet deferredDots, boolean streamed) {
         // A repair may deliver the copy of a touch before the coordinator's message does, so its merge has to be
         // remembered.
-        return records.size() == 1 && !streamed && !records.get(0).record().hasExpiringValue()
+        return records.size() == 1 && !records.get(0).record().hasExpiringValue()
                 ? receive(records.get(0)).changed()
-                : receiveAll(records, deferredDots, streamed);
+                : !mergeAll(records).isEmpty();
     }
 
     /**
@@ -105,7 +81,7 @@ final class RecordMerger {
             return false;
         }
         Dot dot = stripped.onlyDot();
-        if (!bases.isExtensionOf(store.seen(), dot) || !streamedRanges.isEmpty() || !isCoveredBySeenSet(key)) {
+        if (!bases.isExtensionOf(store.seen(), dot) || !isCoveredBySeenSet(key)) {
             return false;
         }
         dots.requirePossible(bases);
@@ -125,7 +101,7 @@ final class RecordMerger {
         }
         dots.requirePossible(incoming);
         Record stored = readStored(incoming);
-        Record filled = stored.fill(knownDots(incoming.key(), store.seen()));
+        Record filled = stored.fill(store.knownDots(incoming.key()));
         boolean changed = receive(incoming, stored).changed();
         Record reported = report == AcknowledgementContent.PREVIOUS_RECORD
                 ? beforeTouch(incoming, filled)
@@ -184,7 +160,7 @@ final class RecordMerger {
         List<Sibling> siblings = incoming.record().siblings();
         if (siblings.size() != 1
                 || !stored.context().isEmpty()
-                || !streamedRanges.isEmpty()
+                || !store.records().rangeContexts().isEmpty()
                 || !replaces(stored, incoming)) {
             return false;
         }
@@ -222,7 +198,7 @@ final class RecordMerger {
 
     private MergeResult receive(IncomingRecord incoming, Record stored) {
         DotSet seen = store.seen();
-        Record filled = stored.fill(knownDots(incoming.key(), seen));
+        Record filled = stored.fill(store.knownDots(incoming.key()));
         Record merged = merge(filled, incoming);
         DotSet newDots = carriedDots(incoming).minus(seen);
         if (merged == filled && newDots.isEmpty()) {
@@ -289,17 +265,13 @@ final class RecordMerger {
         }
     }
 
-    private boolean receiveAll(List<IncomingRecord> records, DotSet deferredDots, boolean streamed) {
-        return !mergeAll(records, deferredDots, streamed).isEmpty();
-    }
-
     /** Merges the records of one batch, each as {@link #receive(IncomingRecord)} does. */
     BatchMergeResult receiveBatch(List<IncomingRecord> records) {
         List<ReplicaMessage.KeyedRecord> concurrent = new ArrayList<>();
         for (IncomingRecord incoming : records) {
             addIfOvertaken(incoming, concurrent);
         }
-        List<MergedRecord> merges = mergeAll(records, DotSet.empty(), false);
+        List<MergedRecord> merges = mergeAll(records);
         for (MergedRecord merge : merges) {
             DotSet announced = merge.incoming.announced();
             if (!hasNoConcurrent(merge.merged, announced)
@@ -323,18 +295,17 @@ final class RecordMerger {
     }
 
     /** Merges records in one step. Returns those that changed a stored record or carried an unseen dot. */
-    private List<MergedRecord> mergeAll(List<IncomingRecord> records, DotSet deferredDots, boolean streamed) {
+    private List<MergedRecord> mergeAll(List<IncomingRecord> records) {
         List<MergedRecord> merges = new ArrayList<>(records.size());
         WriteBatch batch = new WriteBatch();
-        DotSet seen = store.seen();
-        DotSet after = seen;
+        DotSet after = store.seen();
         for (IncomingRecord incoming : records) {
             dots.requirePossible(incoming);
             Record stored = readStored(incoming);
-            Record filled = stored.fill(knownDots(incoming.key(), seen));
+            Record filled = stored.fill(store.knownDots(incoming.key()));
             Record merged = merge(filled, incoming);
             DotSet carried = carriedDots(incoming);
-            DotSet newDots = carried.minus(after).minus(deferredDots);
+            DotSet newDots = carried.minus(after);
             log(newDots, incoming.key(), batch);
             after = after.join(newDots);
             if (merged != filled || !newDots.isEmpty()) {
@@ -350,21 +321,8 @@ final class RecordMerger {
             recentMerges.remember(merge.key(), merge.filled, merge.merged);
             keys.add(new ByteKey(merge.key()));
         }
-        if (streamed) {
-            unsettled.mark(batch);
-        }
         store.commit(batch, after, keys);
-        if (streamed) {
-            unsettled.onMarked();
-        }
         return merges;
-    }
-
-    private DotSet knownDots(byte[] key, DotSet seen) {
-        if (bugs.has(PlantedBug.FORGOTTEN_ABSENCE)) {
-            return seen;
-        }
-        return streamedRanges.knownDots(key, seen);
     }
 
     private Record merge(Record filled, IncomingRecord incoming) {
@@ -390,48 +348,5 @@ final class RecordMerger {
         byte[] key() {
             return incoming.key();
         }
-    }
-
-    void markRangeStreamed(NodeId peer, DotSet peerSeen, byte[] upTo) {
-        streamedRanges.add(peer, peerSeen, upTo);
-    }
-
-    void abandonStream(NodeId peer) {
-        streamedRanges.remove(peer);
-        unsettled.abandon(peer);
-    }
-
-    void finishStream(NodeId peer, DotSet initialSeen) {
-        WriteBatch batch = new WriteBatch();
-        unsettled.finish(peer, batch);
-        joinSeen(initialSeen, batch);
-        unsettled.onFinished(peer);
-        streamedRanges.remove(peer);
-    }
-
-    void joinSeen(DotSet peerSeen) {
-        joinSeen(peerSeen, new WriteBatch());
-    }
-
-    private void joinSeen(DotSet peerSeen, WriteBatch batch) {
-        dots.requirePossible(peerSeen);
-        store.joinSeen(peerSeen, batch);
-    }
-
-    boolean isUnsettled() {
-        return unsettled.isDue();
-    }
-
-    /** Returns true if a stream is in progress, or an abandoned stream is not settled yet. */
-    boolean hasUnfinishedStream() {
-        return !unsettled.isSettled();
-    }
-
-    boolean settle(int maxKeys) {
-        WriteBatch batch = new WriteBatch();
-        UnsettledStreams.SettleStep step = unsettled.scan(maxKeys, store.seen(), store.records(), store.log(), batch);
-        store.commit(batch, store.seen().join(step.newDots()), List.of());
-        unsettled.onScanned(step);
-        return unsettled.isDue();
     }
 }

@@ -22,6 +22,7 @@ import io.whorl.core.store.layout.ReplicaHealth;
 import io.whorl.core.store.layout.StoredValueCodec.LaneRecordCodec;
 import io.whorl.core.store.records.RecordPage;
 import io.whorl.core.store.records.RecordRange;
+import io.whorl.core.store.seen.UnsettledStreams;
 import io.whorl.core.version.Actor;
 import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.DotSet;
@@ -79,11 +80,16 @@ public final class Replica implements SyncScheduler.Participant {
         this.counterWriter = new CounterWriter(store, dots, bugs);
         this.batchWriter = new BatchWriter(store, dots);
         this.steps = new StepRunner(store, dots);
-        this.merger = new RecordMerger(id, storage, store, dots, bugs);
-        this.repair = new ReplicaRepair(store, steps, merger);
+        RecentMerges recentMerges = new RecentMerges();
+        store.onRollback(recentMerges::clear);
+        UnsettledStreams unsettled =
+                new UnsettledStreams(id, storage, store.records().rangeContexts());
+        this.merger = new RecordMerger(store, dots, recentMerges, unsettled, bugs);
+        StreamMerger streams = new StreamMerger(store, dots, recentMerges, unsettled, bugs);
+        this.repair = new ReplicaRepair(store, steps, streams);
         LogRetention retention = new LogRetention();
         this.maintenance = new ReplicaMaintenance(
-                store, steps, dots, merger, retention, new ExpirySweeper(bucket, store, retention, keyWriter, bugs));
+                store, steps, dots, streams, retention, new ExpirySweeper(bucket, store, retention, keyWriter, bugs));
     }
 
     /**
@@ -120,7 +126,6 @@ public final class Replica implements SyncScheduler.Participant {
             PlantedBugs bugs) {
         Replica replica = new Replica(id, bucket, storage, actor, bugs);
         replica.store.records().updateRetiredActors(retired);
-        replica.merger.initialize();
         replica.store.resumeLockFreeReads();
         return replica;
     }
@@ -257,7 +262,7 @@ public final class Replica implements SyncScheduler.Participant {
                 && health() == ReplicaHealth.HEALTHY
                 && healthTracker.removedCount() == 0
                 && dots.isUntouched()
-                && !merger.hasUnfinishedStream();
+                && !repair.hasUnfinishedStream();
     }
 
     /** Returns the generation: how often the replica has started to rebuild itself in this incarnation. */

@@ -24,7 +24,7 @@ public final class ReplicaMaintenance {
     private final HealthTracker healthTracker;
     private final StepRunner steps;
     private final DotGenerator dots;
-    private final RecordMerger merger;
+    private final StreamMerger streams;
     private final LogRetention retention;
     private final ExpirySweeper sweeper;
 
@@ -32,14 +32,14 @@ public final class ReplicaMaintenance {
             ReplicaStore store,
             StepRunner steps,
             DotGenerator dots,
-            RecordMerger merger,
+            StreamMerger streams,
             LogRetention retention,
             ExpirySweeper sweeper) {
         this.store = store;
         this.healthTracker = store.healthTracker();
         this.steps = steps;
         this.dots = dots;
-        this.merger = merger;
+        this.streams = streams;
         this.retention = retention;
         this.sweeper = sweeper;
     }
@@ -60,7 +60,7 @@ public final class ReplicaMaintenance {
     private void recover() {
         steps.run(() -> {
             store.recover(!healthTracker.health().isQuarantined());
-            merger.recover();
+            streams.recover();
         });
     }
 
@@ -263,7 +263,7 @@ public final class ReplicaMaintenance {
      *     seen-set yet
      */
     public Optional<Long> retirementReport(long freeze, LongPredicate incarnations) {
-        if (healthTracker.health().isQuarantined() || merger.hasUnfinishedStream() || merger.isUnsettled()) {
+        if (healthTracker.health().isQuarantined() || streams.hasUnfinishedStream()) {
             return Optional.empty();
         }
         return Optional.of(steps.call(() -> store.retirementReport(freeze, incarnations)));

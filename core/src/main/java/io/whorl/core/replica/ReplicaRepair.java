@@ -1,6 +1,7 @@
 package io.whorl.core.replica;
 
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.store.PlantedUnstoredWrite;
 import io.whorl.core.store.ReplicaStore;
 import io.whorl.core.store.RetirementHistory;
@@ -23,13 +24,13 @@ public final class ReplicaRepair {
     private final ReplicaStore store;
     private final HealthTracker healthTracker;
     private final StepRunner steps;
-    private final RecordMerger merger;
+    private final StreamMerger streams;
 
-    ReplicaRepair(ReplicaStore store, StepRunner steps, RecordMerger merger) {
+    ReplicaRepair(ReplicaStore store, StepRunner steps, StreamMerger streams) {
         this.store = store;
         this.healthTracker = store.healthTracker();
         this.steps = steps;
-        this.merger = merger;
+        this.streams = streams;
     }
 
     /**
@@ -74,25 +75,16 @@ public final class ReplicaRepair {
     }
 
     /**
-     * Merges records of a stream. Dots that the peer had seen at the start of the stream are not added to the seen-set
-     * one by one, which would leave it full of gaps. {@link #finishStream} adds them all at the end.
+     * Merges the next key range of a stream. Dots that the peer had seen at the start of the stream are not added to the
+     * seen-set one by one, which would leave it full of gaps. {@link #finishStream} adds them all at the end.
+     *
+     * <p>The replica remembers what the peer had seen of the range, even for keys that are absent on both sides. This
+     * matters because an older write may arrive from another node before the seen-set covers it.
      *
      * @param initialSeen the peer's seen-set at the start of the stream
      */
-    public boolean receiveStreamed(NodeId peer, DotSet initialSeen, List<IncomingRecord> records) {
-        return steps.call(() -> merger.receiveStreamed(peer, initialSeen, records));
-    }
-
-    /**
-     * Records that a peer's stream has covered the next key range, which ends at {@code upTo}. The replica remembers
-     * what the peer had seen of that range, including keys that are absent on both sides and so have no record to store
-     * a context in. This matters because an older write may arrive from another node before the stream ends and the
-     * seen-set covers it.
-     *
-     * @param peerSeen the peer's seen-set at the instant when it read the key range
-     */
-    public void markRangeStreamed(NodeId peer, DotSet peerSeen, byte[] upTo) {
-        merger.markRangeStreamed(peer, peerSeen, upTo);
+    public void receiveStreamed(NodeId peer, DotSet initialSeen, StreamedRange range) {
+        steps.run(() -> streams.receive(peer, initialSeen, range));
     }
 
     /**
@@ -100,12 +92,12 @@ public final class ReplicaRepair {
      * {@linkplain #settle settled}.
      */
     public void abandonStream(NodeId peer) {
-        merger.abandonStream(peer);
+        streams.abandon(peer);
     }
 
     /** Completes the stream from a peer, and adds the peer's seen-set at the start of the stream to the local one. */
     public void finishStream(NodeId peer, DotSet initialSeen) {
-        steps.run(() -> merger.finishStream(peer, initialSeen));
+        steps.run(() -> streams.finish(peer, initialSeen));
     }
 
     /**
@@ -113,12 +105,12 @@ public final class ReplicaRepair {
      * being rebuilt gets nearly all of these dots from its peers, and settles the rest afterwards.
      */
     public boolean isUnsettled() {
-        return healthTracker.health() != ReplicaHealth.SALVAGED && merger.isUnsettled();
+        return healthTracker.health() != ReplicaHealth.SALVAGED && streams.isUnsettled();
     }
 
-    /** Returns true if a stream is in progress, or an abandoned stream is not settled yet. */
+    /** Returns true if a stream is in progress, or has left anything to settle or dissolve. */
     public boolean hasUnfinishedStream() {
-        return merger.hasUnfinishedStream();
+        return streams.hasUnfinishedStream();
     }
 
     /**
@@ -129,15 +121,27 @@ public final class ReplicaRepair {
      * @return true if there are more keys
      */
     public boolean settle(int maxKeys) {
-        return steps.call(() -> merger.settle(maxKeys));
+        return steps.call(() -> streams.settle(maxKeys));
+    }
+
+    /** Returns true if {@link #dissolveRanges} has work to do. */
+    public boolean canDissolveRanges() {
+        return streams.canDissolveRanges();
     }
 
     /**
-     * Adds a peer's whole seen-set to the local one. Every record that carries its effects must have been merged
-     * before.
+     * Removes the contexts of ranges that ended streams have left. If the seen-set does not cover a range's context, the
+     * next {@code maxKeys} records in the range store it themselves.
+     *
+     * @return true if ranges remain
      */
+    public boolean dissolveRanges(int maxKeys) {
+        return steps.call(() -> streams.dissolveRanges(maxKeys));
+    }
+
+    /** Adds a peer's whole seen-set to the local one, without its records. Used only by a planted bug. */
     public void joinSeen(DotSet peerSeen) {
-        steps.run(() -> merger.joinSeen(peerSeen));
+        steps.run(() -> store.joinSeen(peerSeen, new WriteBatch()));
     }
 
     /** Returns null unless a bug is planted; see {@link PlantedUnstoredWrite}. */

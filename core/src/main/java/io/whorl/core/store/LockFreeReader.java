@@ -76,10 +76,16 @@ public final class LockFreeReader {
         }
     }
 
-    /** Publishes a new view, unless the replica has staged changes, is quarantined or is closed. Called on the lane. */
+    /**
+     * Publishes a new view, unless the replica has staged changes, is quarantined or is closed. A replica with contexts
+     * of ranges has no view either, because only the lane may read those. Called on the lane.
+     */
     void publish() {
         ReplicaHealth health = healthTracker.health();
-        boolean hidden = closed || health.isQuarantined() || store.hasStagedChanges();
+        boolean hidden = closed
+                || health.isQuarantined()
+                || store.hasStagedChanges()
+                || !store.records().rangeContexts().isEmpty();
         withdraw();
         if (!hidden) {
             publish(health);

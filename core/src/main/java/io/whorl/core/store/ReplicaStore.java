@@ -202,6 +202,7 @@ public final class ReplicaStore {
             ledger.undo();
         }
         ownContexts.clear();
+        records.rangeContexts().recover();
         recoverOwnContexts();
     }
 
@@ -229,6 +230,7 @@ public final class ReplicaStore {
                     StorageErrorType.CORRUPTION,
                     "it has been used on this node before, and its seen-set is gone from the disk");
         }
+        records.rangeContexts().recover();
         recoverOwnContexts();
         unsweptExpiry = expiryIndex.earliest();
         hasExpiries = unsweptExpiry != Long.MAX_VALUE;
@@ -269,6 +271,14 @@ public final class ReplicaStore {
 
     public DotSet seen() {
         return seen;
+    }
+
+    /** Returns the dots that a merge fills a key's record with: the seen-set, and the context of the key's range. */
+    public DotSet knownDots(byte[] key) {
+        if (records.rangeContexts().isEmpty() || bugs.has(PlantedBug.FORGOTTEN_ABSENCE)) {
+            return seen;
+        }
+        return seen.bases().join(records.rangeContext(key));
     }
 
     /** Returns true if the store is empty and has been throughout this incarnation. */

@@ -24,12 +24,19 @@ class RepairThrottleTest {
     }
 
     @Test
-    void with_callers_pauses_are_longer_than_steps_but_bounded() {
-        requests++;
+    void a_light_load_leaves_most_of_the_lane_to_repair() {
+        requests += 2;
+        work(2 * MILLI);
+        assertThat(throttle.pauseNanos()).isBetween(1L, MILLI / 2);
+    }
+
+    @Test
+    void under_a_heavy_load_pauses_are_longer_than_steps_but_bounded() {
+        requests += 100;
         work(3 * MILLI);
         assertThat(throttle.pauseNanos()).isBetween(3 * MILLI, 100 * MILLI);
         for (int i = 0; i < 1_000; i++) {
-            requests++;
+            requests += 10_000;
             work(100 * MILLI);
             assertThat(throttle.pauseNanos()).isLessThan(1_000 * MILLI);
         }

@@ -8,6 +8,10 @@ import java.util.TreeSet;
 /** A reference replica that ignores space: it stores the values and the complete set of known dots for each key. */
 final class NaiveReplica {
     final TreeSet<Dot> seen = new TreeSet<>();
+
+    /** The dots that streams have reported for keys that were absent on both sides. Reads do not see them. */
+    final TreeMap<String, TreeSet<Dot>> absentKeyDots = new TreeMap<>();
+
     private final TreeMap<String, NaiveRecord> entries = new TreeMap<>();
 
     /** A key's values, and the dots of all writes whose effect they reflect. */
@@ -36,6 +40,11 @@ final class NaiveReplica {
         return entries.computeIfAbsent(key, k -> new NaiveRecord());
     }
 
+    /** Adds the dots that streams have reported for an absent key to its record. */
+    void learnAbsentKeyDots(String key) {
+        entry(key).known.addAll(absentKeyDots.getOrDefault(key, new TreeSet<>()));
+    }
+
     void write(String key, Collection<Dot> context, Dot dot, String value) {
         NaiveRecord entry = entry(key);
         entry.values.keySet().removeAll(context);
@@ -48,6 +57,7 @@ final class NaiveReplica {
     }
 
     void receive(String key, NaiveRecord other, Collection<Dot> announced) {
+        learnAbsentKeyDots(key);
         entry(key).join(other);
         seen.addAll(announced);
         seen.addAll(other.values.keySet());
@@ -57,6 +67,7 @@ final class NaiveReplica {
         NaiveReplica copy = new NaiveReplica();
         copy.seen.addAll(seen);
         entries.forEach((key, entry) -> copy.entries.put(key, entry.copy()));
+        absentKeyDots.forEach((key, dots) -> copy.absentKeyDots.put(key, new TreeSet<>(dots)));
         return copy;
     }
 }

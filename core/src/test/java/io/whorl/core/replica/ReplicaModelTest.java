@@ -15,7 +15,6 @@ import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine.SyncCallback;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.store.layout.ReplicaHealth;
-import io.whorl.core.store.records.RecordPage;
 import io.whorl.core.store.seen.MissingRecords;
 import io.whorl.core.testing.TestStorage;
 import io.whorl.core.version.Actor;
@@ -151,6 +150,8 @@ class ReplicaModelTest {
                     loseRecord(node);
                 } else if (dice < 95) {
                     node.replica.maintenance().restrip(random.nextInt(1, 3));
+                } else if (dice < 96) {
+                    dissolveRanges(node);
                 } else {
                     crash(node);
                 }
@@ -176,6 +177,9 @@ class ReplicaModelTest {
             node.naive.write(key, context, written.dot(), value);
             network.add(new ModelMessage(
                     key, written.excerpt().filled(), node.naive.entry(key).copy(), List.of(written.dot())));
+            if (!node.replica.excerpt(bytes(key)).record().isEmpty()) {
+                node.naive.learnAbsentKeyDots(key);
+            }
         }
 
         private void deliver(ModelledNode node) {
@@ -189,12 +193,6 @@ class ReplicaModelTest {
         private void receive(ModelledNode node, ModelMessage message) {
             node.replica.receive(
                     List.of(new IncomingRecord(bytes(message.key), message.record, DotSet.of(message.announced))));
-            NaiveReplica.NaiveRecord entry = node.naive.entry(message.key);
-            node.streams.values().forEach(stream -> {
-                TreeSet<Dot> reported = stream.absentKeyDots.getOrDefault(message.key, new TreeSet<>());
-                entry.values().keySet().removeIf(reported::contains);
-                entry.known().addAll(reported);
-            });
             node.naive.receive(message.key, message.naive, message.announced);
             remember(node);
         }
@@ -242,38 +240,37 @@ class ReplicaModelTest {
             if (stream == null) {
                 return;
             }
-            RecordPage page = other.replica.repair().page(stream.upTo, maxBytes);
+            DotSet replicated = random.nextInt(4) == 0 ? DotSet.empty() : other.replica.seen();
+            StreamedRange page = StreamPages.next(other.replica, node.replica, stream.upTo, maxBytes, replicated);
             if (stream.initialSeen == null) {
                 stream.initialSeen = other.replica.seen();
                 stream.naiveInitialSeen = new TreeSet<>(other.naive.seen);
             }
-            DotSet peerSeen = other.replica.seen();
-            List<IncomingRecord> records = new ArrayList<>();
             for (String key : KEYS) {
                 boolean after = stream.upTo == null || key.compareTo(text(stream.upTo)) > 0;
                 if (after && (page.upTo() == null || key.compareTo(text(page.upTo())) <= 0)) {
                     Record peerRecord = other.replica.excerpt(bytes(key)).record();
                     if (peerRecord.isEmpty()
                             && node.replica.excerpt(bytes(key)).record().isEmpty()) {
-                        stream.absentKeyDots.put(
-                                key, new TreeSet<>(other.naive.entry(key).known()));
+                        TreeSet<Dot> reported = new TreeSet<>(other.naive.entry(key).known());
+                        stream.absentKeyDots.put(key, reported);
+                        node.naive.absentKeyDots.computeIfAbsent(key, absent -> new TreeSet<>()).addAll(reported);
                     } else {
-                        records.add(new IncomingRecord(bytes(key), peerRecord.fill(peerSeen), DotSet.empty()));
+                        node.naive.learnAbsentKeyDots(key);
                         node.naive.entry(key).join(other.naive.entry(key));
                     }
                 }
             }
-            node.replica.repair().receiveStreamed(other.id, stream.initialSeen, records);
-            records.forEach(incoming -> incoming.record().siblingDots().dots().forEach(dot -> {
-                if (!stream.naiveInitialSeen.contains(dot)) {
-                    node.naive.seen.add(dot);
-                }
-            }));
+            node.replica.repair().receiveStreamed(other.id, stream.initialSeen, page);
+            page.entries()
+                    .forEach(entry -> entry.record().siblingDots().dots().forEach(dot -> {
+                        if (!stream.naiveInitialSeen.contains(dot)) {
+                            node.naive.seen.add(dot);
+                        }
+                    }));
             remember(node);
             stream.upTo = page.upTo();
-            if (stream.upTo != null) {
-                node.replica.repair().markRangeStreamed(other.id, peerSeen, stream.upTo);
-            } else {
+            if (stream.upTo == null) {
                 node.replica.repair().finishStream(other.id, stream.initialSeen);
                 node.naive.seen.addAll(stream.naiveInitialSeen);
                 stream.absentKeyDots.forEach((key, dots) -> dots.stream()
@@ -331,6 +328,7 @@ class ReplicaModelTest {
                     node.naive.entry(key).known().clear();
                 }
             }
+            node.naive.absentKeyDots.clear();
             node.naive.seen.clear();
             node.replica.seen().dots().forEach(dot -> {
                 assertThat(node.naive.entry(events.get(dot).key).known())
@@ -347,6 +345,16 @@ class ReplicaModelTest {
                 }
                 KEYS.forEach(key ->
                         node.naive.seen.addAll(node.naive.entry(key).values().keySet()));
+            }
+        }
+
+        private void dissolveRanges(ModelledNode node) {
+            if (node.replica.repair().canDissolveRanges()) {
+                while (node.replica.repair().dissolveRanges(random.nextInt(1, 3))) {
+                    compare(node);
+                }
+                node.naive.absentKeyDots.clear();
+                sync(node); // The naive replica forgets all absent keys at once, so no crash may undo a part of this.
             }
         }
 

@@ -14,7 +14,6 @@ import io.whorl.core.spi.Space;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.store.StoredReplicas;
 import io.whorl.core.store.layout.StoredValueCodec;
-import io.whorl.core.store.records.RecordPage;
 import io.whorl.core.store.seen.MissingRecords;
 import io.whorl.core.testing.TestStorage;
 import io.whorl.core.version.Actor;
@@ -114,8 +113,8 @@ class ReplicaTest {
     void a_received_write_becomes_a_sibling_of_a_streamed_value_missing_from_the_seen_set() {
         Replica streaming = open(new TestStorage(), 2);
         Replica source = open(new TestStorage(), 3);
-        Dot streamed = put(streaming, "k", "streamed").dot();
-        replica.repair().receiveStreamed(PEER, streaming.seen(), List.of(incoming(streaming, "k", streamed)));
+        put(streaming, "k", "streamed");
+        replica.repair().receiveStreamed(PEER, streaming.seen(), StreamPages.whole(streaming, replica));
         replica = open(storage, 4);
         assertThat(replica.seen().isEmpty()).isTrue();
 
@@ -236,12 +235,7 @@ class ReplicaTest {
         Replica source = open(new TestStorage(), 2);
         put(source, "a", "v");
         put(source, "b", "v");
-        RecordPage page = source.repair().page(null, LARGE_PAGE_BYTES);
-        List<IncomingRecord> records = new ArrayList<>();
-        page.entries()
-                .forEach(entry -> records.add(
-                        new IncomingRecord(entry.key(), entry.record().fill(source.seen()), DotSet.empty())));
-        replica.repair().receiveStreamed(PEER, source.seen(), records);
+        replica.repair().receiveStreamed(PEER, source.seen(), StreamPages.whole(source, replica));
         replica.repair().finishStream(PEER, source.seen());
         for (int i = 0; i < 30; i++) {
             put(replica, "k" + i, "v");
@@ -499,7 +493,7 @@ class ReplicaTest {
         Replica source = open(new TestStorage(), 2);
         put(source, "a", "v");
         put(source, "b", "v");
-        replica.repair().receiveStreamed(PEER, source.seen(), List.of(streamed(source, "a")));
+        replica.repair().receiveStreamed(PEER, source.seen(), StreamPages.next(source, replica, null, 1));
         assertThat(storage.entries(Space.META).keySet()).anyMatch(key -> key.bytes()[0] == 't');
         Replica reopened = open(storage, 3);
         assertThat(reopened.repair().isUnsettled()).isTrue();
@@ -508,12 +502,11 @@ class ReplicaTest {
             assertThat(reopened.repair().isUnsettled()).isTrue();
         }
         assertThat(reopened.seen()).isEqualTo(DotSet.range(new Actor(2, 0, ActorRole.REPLICA), 1, 1));
+        while (reopened.repair().dissolveRanges(1)) {
+            assertThat(reopened.repair().hasUnfinishedStream()).isTrue();
+        }
         assertThat(storage.entries(Space.META).keySet()).noneMatch(key -> key.bytes()[0] == 't');
         assertThat(open(storage, 4).repair().isUnsettled()).isFalse();
-    }
-
-    private static IncomingRecord streamed(Replica source, String key) {
-        return new IncomingRecord(bytes(key), source.excerpt(bytes(key)).filled(), DotSet.empty());
     }
 
     private static List<Record> records(TestStorage storage) {

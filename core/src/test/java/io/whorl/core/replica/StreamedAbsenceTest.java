@@ -8,13 +8,10 @@ import io.whorl.core.message.Mutation;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
-import io.whorl.core.store.records.RecordPage;
-import io.whorl.core.store.records.RecordPage.StoredRecord;
 import io.whorl.core.testing.TestStorage;
 import io.whorl.core.version.Actor;
 import io.whorl.core.version.ActorRole;
 import io.whorl.core.version.DotSet;
-import io.whorl.core.version.Record;
 import io.whorl.core.version.RetiredIncarnations;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -85,13 +82,14 @@ class StreamedAbsenceTest {
     }
 
     @Test
-    void an_abandoned_stream_does_not_affect_later_merges() {
+    void an_abandoned_stream_does_not_affect_merges_once_its_ranges_are_dissolved() {
         deletedAtTheSourceButNotBehind("a");
         put(source, "b");
         put(source, "c");
         receivePage(null, ONE_KEY);
         receiver.repair().abandonStream(OTHER_PEER);
         receiver.repair().abandonStream(PEER);
+        assertThat(receiver.repair().dissolveRanges(10)).isFalse();
 
         receiver.receive(List.of(incoming(behind, "a", behind.seen())));
 
@@ -109,17 +107,9 @@ class StreamedAbsenceTest {
 
     /** Receives the next page of a stream as anti-entropy does. Returns the page's last key, or null at the end. */
     private byte[] receivePage(byte[] after, int maxBytes) {
-        RecordPage page = source.repair().page(after, maxBytes);
-        DotSet seen = source.seen();
-        for (StoredRecord entry : page.entries()) {
-            Record filled = entry.record().fill(seen);
-            receiver.repair()
-                    .receiveStreamed(PEER, seen, List.of(new IncomingRecord(entry.key(), filled, DotSet.empty())));
-        }
-        if (page.upTo() != null) {
-            receiver.repair().markRangeStreamed(PEER, seen, page.upTo());
-        }
-        return page.upTo();
+        StreamedRange range = StreamPages.next(source, receiver, after, maxBytes);
+        receiver.repair().receiveStreamed(PEER, source.seen(), range);
+        return range.upTo();
     }
 
     private static Replica open(long run) {

@@ -9,6 +9,8 @@ import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.replica.IncomingRecord;
 import io.whorl.core.replica.Replica;
+import io.whorl.core.replica.StreamPages;
+import io.whorl.core.replica.StreamedRange;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
@@ -84,10 +86,9 @@ class FullDiskReplicaTest {
     void finishes_a_stream() {
         Replica source = open(new TestStorage(), 3);
         put(source, "a", 1, 0);
-        IncomingRecord streamed =
-                new IncomingRecord(bytes("a"), source.excerpt(bytes("a")).filled(), DotSet.empty());
-        assertRejectedByFullDisk(() -> replica.repair().receiveStreamed(PEER, source.seen(), List.of(streamed)));
-        replica.repair().receiveStreamed(PEER, source.seen(), List.of(streamed));
+        StreamedRange streamed = StreamPages.whole(source, replica);
+        assertRejectedByFullDisk(() -> replica.repair().receiveStreamed(PEER, source.seen(), streamed));
+        replica.repair().receiveStreamed(PEER, source.seen(), streamed);
         assertRejectedByFullDisk(() -> replica.repair().finishStream(PEER, source.seen()));
         assertThat(replica.repair().hasUnfinishedStream()).isTrue();
         assertThat(replica.repair().isUnsettled())
@@ -103,9 +104,8 @@ class FullDiskReplicaTest {
     void settles_an_abandoned_stream() {
         Replica source = open(new TestStorage(), 3);
         put(source, "a", 1, 0);
-        IncomingRecord streamed =
-                new IncomingRecord(bytes("a"), source.excerpt(bytes("a")).filled(), DotSet.empty());
-        replica.repair().receiveStreamed(PEER, source.seen(), List.of(streamed));
+        StreamedRange streamed = StreamPages.whole(source, replica);
+        replica.repair().receiveStreamed(PEER, source.seen(), streamed);
         replica.repair().abandonStream(PEER);
         assertRejectedByFullDisk(() -> replica.repair().settle(10));
         assertThat(replica.repair().isUnsettled()).isTrue();

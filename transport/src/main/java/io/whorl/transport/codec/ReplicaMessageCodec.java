@@ -17,6 +17,7 @@ import io.whorl.core.message.ReplicaMessage.ScanResponse;
 import io.whorl.core.message.ReplicaMessage.Stream;
 import io.whorl.core.message.ReplicaMessage.StreamResponse;
 import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.version.DotSet;
 import io.whorl.transport.wire.Wire;
 import io.whorl.transport.wire.Wire.Envelope.MessageCase;
 import java.util.List;
@@ -194,6 +195,9 @@ final class ReplicaMessageCodec {
                 .addAllEntries(FieldCodec.entries(m.entries()));
         if (m.upTo() != null) {
             response.setUpTo(FieldCodec.bytes(m.upTo()));
+        }
+        if (!m.replicated().isEmpty()) {
+            response.setReplicated(FieldCodec.dots(m.replicated()));
         }
         return response;
     }
@@ -390,6 +394,7 @@ final class ReplicaMessageCodec {
                 FieldCodec.replica(m.hasReplica(), m.getReplica()),
                 FieldCodec.dots(m.getSeen()),
                 FieldCodec.decodeEntries(m.getEntriesList()),
-                m.hasUpTo() ? m.getUpTo().toByteArray() : null);
+                m.hasUpTo() ? m.getUpTo().toByteArray() : null,
+                m.hasReplicated() ? FieldCodec.dots(m.getReplicated()) : DotSet.empty());
     }
 }

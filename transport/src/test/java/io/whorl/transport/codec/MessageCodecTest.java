@@ -275,7 +275,12 @@ class MessageCodecTest {
                 .hasMessageContaining("fields");
         ReplicaMessage.KeyedRecord entry = new MessageGenerator(3).entry();
         ReplicaMessage tooMany = new ReplicaMessage.StreamResponse(
-                1, new ReplicaId(1, 1), entry.dots(), Collections.nCopies(MessageCodec.MAX_ENTRIES + 1, entry), null);
+                1,
+                new ReplicaId(1, 1),
+                entry.dots(),
+                Collections.nCopies(MessageCodec.MAX_ENTRIES + 1, entry),
+                null,
+                entry.dots());
         assertThatThrownBy(() -> MessageCodec.encode(new Envelope(0, 0, tooMany)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("entries");

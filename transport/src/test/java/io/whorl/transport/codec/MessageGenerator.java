@@ -123,7 +123,8 @@ public final class MessageGenerator {
             () -> new ReplicaMessage.Pull(number(), replica(), number(), dots(), dots(), upTo(1 << 24)),
             () -> new ReplicaMessage.PullResponse(number(), replica(), dots(), dots(), entries(), flag(), flag()),
             () -> new ReplicaMessage.Stream(number(), replica(), number(), flag() ? null : bytes(), upTo(1 << 24)),
-            () -> new ReplicaMessage.StreamResponse(number(), replica(), dots(), entries(), flag() ? null : bytes()),
+            () -> new ReplicaMessage.StreamResponse(
+                    number(), replica(), dots(), entries(), flag() ? null : bytes(), dots()),
             () -> new ReplicaMessage.ScanKeys(
                     number(),
                     replica(),

@@ -10,6 +10,7 @@ import io.whorl.core.store.layout.HealthMark;
 import io.whorl.core.store.layout.HealthMark.Stage;
 import io.whorl.core.store.layout.ReplicaKeys;
 import io.whorl.core.store.layout.StoredValueCodec;
+import io.whorl.core.store.records.RangeContexts;
 import io.whorl.core.store.records.StoredRecords;
 import io.whorl.core.store.seen.RetirementMark;
 import io.whorl.core.store.seen.SeenSetCheckpoints;
@@ -85,10 +86,11 @@ final class ReplicaSalvager {
         }
         if (oldSeen == null) {
             oldSeen = readableSeen();
+            loadReadableRanges();
         }
         byte[] last = scan(Space.RECORDS, maxEntries, batch, (stored, value) -> {
             byte[] key = ReplicaKeys.keyOfRecord(stored);
-            Record full = records.open(value).fill(oldSeen).strip(DotSet.empty());
+            Record full = records.open(key, value).fill(oldSeen).strip(DotSet.empty());
             if (!full.context().isEmpty()) {
                 StoredValueCodec.putRecord(batch, stored, full);
                 batch.put(Space.META, ReplicaKeys.ownContext(id, key), StoredValueCodec.sealKey(new byte[0]));
@@ -97,6 +99,7 @@ final class ReplicaSalvager {
         });
         if (last == null) {
             checkpoints.remove(batch);
+            RangeContexts.removeStored(id, batch);
             RetirementMark.remove(id, batch);
         }
         apply(batch, last == null ? mark.advanceTo(Stage.DOTS) : mark.advanceTo(last));
@@ -181,10 +184,21 @@ final class ReplicaSalvager {
         if (closed > 0) {
             seen.join(DotSet.ofRetired(closed, records.retiredActors()));
         }
-        return seen.join(checkpoints.readable(this::onUnreadableCheckpoint)).build();
+        return seen.join(checkpoints.readable(this::onUnreadableMetadata)).build();
     }
 
-    private void onUnreadableCheckpoint(MalformedBytesException failure) {
+    /** Loads the contexts of ranges, as far as they are readable, so that the records are filled with them too. */
+    private void loadReadableRanges() {
+        try {
+            records.rangeContexts().recover();
+        } catch (MalformedBytesException e) {
+            onUnreadableMetadata(e);
+        } catch (StorageException e) {
+            StorageFailure.requireCorruption(e);
+        }
+    }
+
+    private void onUnreadableMetadata(MalformedBytesException failure) {
         StoredValueCodec.rejectNewerFormat(failure);
         removed++;
     }

@@ -27,7 +27,9 @@ import java.util.TreeSet;
  * s, actor        checkpoint of the seen-set: the dots of this actor that were seen when it was written
  * u, actor        second copy of the checkpoint: no peer can restore it, so it must survive a single corruption
  * r, key          empty: the key's record has its own context, that is, its stripped context is not empty
- * t               empty: a stream has delivered values whose dots may not be in the seen-set yet
+ * t               a stream has delivered values whose dots may not be in the seen-set yet: u8 1 if the following
+ *                 entries are valid, otherwise empty
+ * t, 0, key       the context of the range that begins at the key: bytes of its end (exclusive; empty: none), dot set
  * o               empty: the replica has had a seen-set; if none is found, it was lost and the replica is quarantined
  * e, minute, key  empty: when to check the key for expired values; minutes since 1970, i32
  * d               the replica may lack data: u8 stage of its recovery (0 behind, 1 salvaging records, 2 filtering the
@@ -49,7 +51,7 @@ public final class ReplicaKeys {
     private static final byte OWN_CONTEXT = 'r';
     /**
      * Tag of the mark that a stream has delivered values whose dots are not in the seen-set yet. Key layout: tag,
-     * replica.
+     * replica. The contexts of ranges follow the mark, so that every release erases them with the replica.
      */
     private static final byte STREAMED = 't';
 
@@ -152,6 +154,13 @@ public final class ReplicaKeys {
         return tagged(STREAMED, replica, 0);
     }
 
+    /** Returns the key of the context of the range that begins at {@code from}. */
+    public static byte[] rangeContext(ReplicaId replica, byte[] from) {
+        byte[] bytes = tagged(STREAMED, replica, 1 + from.length);
+        System.arraycopy(from, 0, bytes, 2 + REPLICA_BYTES, from.length);
+        return bytes;
+    }
+
     public static byte[] retirement(ReplicaId replica, boolean second) {
         byte[] bytes = tagged(RETIREMENT, replica, 1);
         bytes[1 + REPLICA_BYTES] = (byte) (second ? 1 : 0);
@@ -252,12 +261,13 @@ public final class ReplicaKeys {
 
     /**
      * Returns all replicas that have had a seen-set, have reported for a freeze (even with an empty seen-set), store
-     * registers, or know only of other replicas' deletes.
+     * registers, have begun to receive a stream, or know only of other replicas' deletes.
      */
     public static List<ReplicaId> stored(StorageEngine storage) {
         TreeSet<ReplicaId> stored = new TreeSet<>();
         collectOwnContexts(storage, stored);
         collect(storage, USED, 1 + REPLICA_BYTES, stored);
+        collect(storage, STREAMED, 1 + REPLICA_BYTES, stored);
         collect(storage, RETIREMENT, 1 + REPLICA_BYTES + 1, stored);
         collect(storage, PROMISE, 1 + REPLICA_BYTES, stored);
         return List.copyOf(stored);
@@ -266,6 +276,7 @@ public final class ReplicaKeys {
     /** Returns true if {@link #stored} would include the replica. */
     public static boolean isStored(StorageEngine storage, ReplicaId replica) {
         return storage.get(Space.META, used(replica)) != null
+                || storage.get(Space.META, streamed(replica)) != null
                 || storage.get(Space.META, promise(replica)) != null
                 || storage.get(Space.META, retirement(replica, false)) != null
                 || storage.get(Space.META, retirement(replica, true)) != null

@@ -15,6 +15,7 @@ import io.whorl.core.store.layout.StoredValueCodec.LaneRecordCodec;
 import io.whorl.core.store.records.RecordPage.StoredRecord;
 import io.whorl.core.store.records.RecordRange.RecordDetail;
 import io.whorl.core.version.ByteReader;
+import io.whorl.core.version.DotSet;
 import io.whorl.core.version.MalformedBytesException;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.RecordCodec;
@@ -23,7 +24,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Reads a replica's stored records. An unreadable record causes an exception, and is never treated as absent. */
+/**
+ * Reads a replica's stored records. An unreadable record causes an exception, and is never treated as absent. A record
+ * in a {@linkplain RangeContexts range with a context} is returned as if it stored that context itself.
+ */
 public final class StoredRecords {
     /**
      * A request for at least this many keys without an upper bound is treated as a read of the whole bucket, such as a
@@ -40,6 +44,7 @@ public final class StoredRecords {
     private final ReplicaId replica;
     private final StorageEngine storage;
     private final PlantedBugs bugs;
+    private final RangeContexts rangeContexts;
     private LaneRecordCodec codec = new LaneRecordCodec();
     // The record that a staged step has written last, and its key. Null if there is none.
     private byte[] stagedKey;
@@ -74,6 +79,7 @@ public final class StoredRecords {
         this.replica = replica;
         this.storage = storage;
         this.bugs = bugs;
+        this.rangeContexts = new RangeContexts(replica, storage);
     }
 
     /** Uses the codec that the other replicas of the lane use. */
@@ -101,7 +107,7 @@ public final class StoredRecords {
         if (staged == null) {
             return read(key, withValues);
         }
-        return withValues ? staged : staged.withheld();
+        return complete(key, withValues ? staged : staged.withheld());
     }
 
     /**
@@ -112,7 +118,7 @@ public final class StoredRecords {
         if (staged(key) == null) {
             Record head = codec.cachedHead(storage, storageKey(key));
             if (head != null) {
-                return head.resolved(retiredActors);
+                return complete(key, head);
             }
         }
         return get(key);
@@ -128,18 +134,18 @@ public final class StoredRecords {
             return get(key, false);
         }
         ValuePrefix prefix = storage.getPrefix(Space.RECORDS, storageKey(key));
-        Record record = prefix == null ? Record.empty() : open(prefix);
+        Record record = prefix == null ? Record.empty() : open(key, prefix);
         return record == null ? read(key, false) : record;
     }
 
     /** Returns the record without its values, or null if the prefix is too short for that. */
-    private Record open(ValuePrefix prefix) {
+    private Record open(byte[] key, ValuePrefix prefix) {
         if (prefix.isWhole()) {
-            return open(prefix.bytes(), false);
+            return open(key, prefix.bytes(), false);
         }
         Record head = StoredValueCodec.headOfRecord(new ByteReader(prefix.bytes()));
         // Only a verified record may say that the key has no value.
-        return head == null || head.siblings().isEmpty() ? null : head.resolved(retiredActors);
+        return head == null || head.siblings().isEmpty() ? null : complete(key, head);
     }
 
     /** Must be called before a record is put into a batch, unless the key is known to have a stored record. */
@@ -200,7 +206,7 @@ public final class StoredRecords {
 
     private Record read(byte[] key, boolean withValues) {
         try {
-            return codec.read(storage, lookupKey(key), withValues).resolved(retiredActors);
+            return complete(key, codec.read(storage, lookupKey(key), withValues));
         } catch (MalformedBytesException e) {
             return onUnreadable(e);
         }
@@ -238,13 +244,39 @@ public final class StoredRecords {
         return retiredActors;
     }
 
-    public Record open(byte[] stored) {
-        return open(stored, true);
+    public RangeContexts rangeContexts() {
+        return rangeContexts;
     }
 
-    private Record open(byte[] stored, boolean withValues) {
+    /** Returns the context of the range that contains the key, or the empty set. */
+    public DotSet rangeContext(byte[] key) {
+        return rangeContexts.isEmpty()
+                ? DotSet.empty()
+                : rangeContexts.contextOf(key).resolved(retiredActors);
+    }
+
+    /** Adds a context to all keys of a range. */
+    public void addRangeContext(RangeContexts.Range range, WriteBatch batch) {
+        rangeContexts.add(range, retiredActors, batch);
+    }
+
+    /** Resolves a decoded record, and adds the context of its range. */
+    private Record complete(byte[] key, Record decoded) {
+        Record record = decoded.resolved(retiredActors);
+        if (rangeContexts.isEmpty() || record.isEmpty() || bugs.has(PlantedBug.RANGE_CONTEXT_OMITTED)) {
+            return record;
+        }
+        return record.fill(rangeContext(key));
+    }
+
+    /** Decodes the stored bytes of a key's record. */
+    public Record open(byte[] key, byte[] stored) {
+        return open(key, stored, true);
+    }
+
+    private Record open(byte[] key, byte[] stored, boolean withValues) {
         try {
-            return StoredValueCodec.openRecord(stored, withValues).resolved(retiredActors);
+            return complete(key, StoredValueCodec.openRecord(stored, withValues));
         } catch (MalformedBytesException e) {
             return onUnreadable(e);
         }
@@ -263,15 +295,23 @@ public final class StoredRecords {
      * last key).
      */
     public StorageEngine.Cursor scan(byte[] after, byte[] upTo) {
-        byte[] prefix = ReplicaKeys.replica(replica);
-        byte[] from = after == null ? prefix : ReplicaKeys.after(ReplicaKeys.record(replica, after));
-        byte[] to = upTo == null ? ReplicaKeys.end(prefix) : ReplicaKeys.after(ReplicaKeys.record(replica, upTo));
-        return storage.scan(Space.RECORDS, from, to);
+        return storage.scan(Space.RECORDS, startAfter(after), endAfter(upTo));
     }
 
-    /** Returns the records with keys after {@code after}, up to about {@code maxBytes} bytes. */
+    private byte[] startAfter(byte[] key) {
+        return key == null ? ReplicaKeys.replica(replica) : ReplicaKeys.after(ReplicaKeys.record(replica, key));
+    }
+
+    private byte[] endAfter(byte[] key) {
+        return key == null ? ReplicaKeys.end(ReplicaKeys.replica(replica)) : startAfter(key);
+    }
+
+    /**
+     * Returns the records with keys after {@code after}, up to about {@code maxBytes} bytes. This is a step of a pass
+     * over the whole replica, so it evicts nothing from the caches.
+     */
     public RecordPage page(byte[] after, int maxBytes) {
-        try (StorageEngine.Cursor cursor = scan(after, null)) {
+        try (StorageEngine.Cursor cursor = storage.scanOnce(Space.RECORDS, startAfter(after), endAfter(null))) {
             return page(cursor, Integer.MAX_VALUE, maxBytes, RecordDetail.VALUES);
         }
     }
@@ -310,12 +350,12 @@ public final class StoredRecords {
             Record record = null;
             if (detail == RecordDetail.PRESENCE) {
                 ValuePrefix prefix = cursor.valuePrefix();
-                record = open(prefix);
+                record = open(key, prefix);
                 bytes += Math.max(prefix.bytes().length, prefix.isWhole() ? 0 : TRUNCATED_RECORD_BYTES);
             }
             if (record == null) {
                 byte[] stored = cursor.value();
-                record = open(stored, detail == RecordDetail.VALUES);
+                record = open(key, stored, detail == RecordDetail.VALUES);
                 bytes += stored.length;
             }
             entries.add(new StoredRecord(key, record));
@@ -334,7 +374,7 @@ public final class StoredRecords {
         for (byte[] key : keys) {
             byte[] stored = storage.get(Space.RECORDS, storageKey(key));
             if (stored != null) {
-                entries.add(new StoredRecord(key, open(stored)));
+                entries.add(new StoredRecord(key, open(key, stored)));
                 bytes += key.length + stored.length;
             }
             if (bytes >= maxBytes && key != keys.get(keys.size() - 1)) {

@@ -1,6 +1,5 @@
 package io.whorl.core.store.seen;
 
-import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
@@ -8,7 +7,6 @@ import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.store.layout.ReplicaKeys;
 import io.whorl.core.store.layout.StoredValueCodec;
 import io.whorl.core.version.Actor;
-import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.ChecksumEnvelope;
 import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotRange;
@@ -17,11 +15,8 @@ import io.whorl.core.version.DotSet.DotSetBuilder;
 import io.whorl.core.version.MalformedBytesException;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.Sibling;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -253,22 +248,22 @@ public final class DotLog {
         if (missing.retiredThrough() != 0 || !dots().containsAll(missing)) {
             return new MissingRecords(List.of(), true, false);
         }
-        Map<ByteKey, List<Dot>> byKey = new LinkedHashMap<>();
-        boolean more = collect(missing, byKey);
-        List<ReplicaMessage.KeyedRecord> entries = new ArrayList<>(byKey.size());
-        long bytes = 0;
-        for (Map.Entry<ByteKey, List<Dot>> entry : byKey.entrySet()) {
-            if (bytes >= maxBytes) {
-                return new MissingRecords(entries, false, true);
+        MissingCollector collector = new MissingCollector(maxBytes, records);
+        long capacity = MAX_DOTS_PER_RESPONSE;
+        for (DotRange range : missing.ranges()) {
+            long count = Math.min(capacity, range.to() - range.from() + 1);
+            if (count <= MAX_DOTS_LOOKED_UP) {
+                lookUp(range.actor(), range.from(), count, collector);
+            } else {
+                scan(range.actor(), range.from(), count, collector);
             }
-            byte[] key = entry.getKey().bytes();
-            List<Dot> keyDots = entry.getValue();
-            Record record = records.apply(key);
-            entries.add(new ReplicaMessage.KeyedRecord(
-                    key, record, keyDots.size() == 1 ? DotSet.of(keyDots.get(0)) : DotSet.of(keyDots)));
-            bytes += key.length + bytes(record);
+            capacity -= count;
+            if (capacity == 0 || collector.isDone()) {
+                break;
+            }
         }
-        return new MissingRecords(entries, false, more);
+        boolean more = collector.hasOmitted() || missing.size() > MAX_DOTS_PER_RESPONSE;
+        return new MissingRecords(collector.entries(), false, more);
     }
 
     /**
@@ -295,47 +290,24 @@ public final class DotLog {
         return last;
     }
 
-    /** Adds the dots to their keys. Returns true if there are more dots than a response may have. */
-    private boolean collect(DotSet missing, Map<ByteKey, List<Dot>> byKey) {
-        long capacity = MAX_DOTS_PER_RESPONSE;
-        for (DotRange range : missing.ranges()) {
-            long count = Math.min(capacity, range.to() - range.from() + 1);
-            if (count <= MAX_DOTS_LOOKED_UP) {
-                lookUp(range.actor(), range.from(), count, byKey);
-            } else {
-                scan(range.actor(), range.from(), count, byKey);
-            }
-            capacity -= count;
-            if (capacity == 0) {
-                return missing.size() > MAX_DOTS_PER_RESPONSE;
-            }
-        }
-        return false;
-    }
-
-    private void lookUp(Actor actor, long first, long count, Map<ByteKey, List<Dot>> byKey) {
+    private void lookUp(Actor actor, long first, long count, MissingCollector collector) {
         for (long i = 0; i < count; i++) {
             Dot dot = new Dot(actor, first + i);
             byte[] entry = storage.get(Space.DOTS, ReplicaKeys.dot(replica, dot));
             if (entry != null) {
-                addEntry(dot, entry, byKey);
+                collector.add(dot, StoredValueCodec.openKey(entry));
             }
         }
     }
 
-    private void scan(Actor actor, long first, long count, Map<ByteKey, List<Dot>> byKey) {
+    private void scan(Actor actor, long first, long count, MissingCollector collector) {
         byte[] from = ReplicaKeys.dot(replica, actor, first);
         byte[] to = ReplicaKeys.after(ReplicaKeys.dot(replica, actor, first + count - 1));
         try (StorageEngine.Cursor cursor = storage.scan(Space.DOTS, from, to)) {
-            while (cursor.next()) {
-                addEntry(ReplicaKeys.dotOf(cursor.key()), cursor.value(), byKey);
+            while (!collector.isDone() && cursor.next()) {
+                collector.add(ReplicaKeys.dotOf(cursor.key()), StoredValueCodec.openKey(cursor.value()));
             }
         }
-    }
-
-    private static void addEntry(Dot dot, byte[] entry, Map<ByteKey, List<Dot>> byKey) {
-        byKey.computeIfAbsent(new ByteKey(StoredValueCodec.openKey(entry)), key -> new ArrayList<>(1))
-                .add(dot);
     }
 
     /** Returns the approximate size of a record in bytes. */

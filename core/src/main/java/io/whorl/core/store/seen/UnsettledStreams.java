@@ -7,6 +7,7 @@ import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.store.layout.ReplicaKeys;
 import io.whorl.core.store.layout.StoredValueCodec;
+import io.whorl.core.store.records.RangeContexts;
 import io.whorl.core.store.records.StoredRecords;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.DotSet.DotSetBuilder;
@@ -18,45 +19,32 @@ import java.util.TreeSet;
  * and adds their dots only when it ends. If a stream is abandoned, because the connection is lost or either side
  * crashes, the replica is <em>settled</em>: it is scanned once to add the missing dots.
  *
- * <p>On disk this is one mark, which is written with a stream's first records and removed when no stream is open or
- * unsettled.
+ * <p>On disk this is one mark. {@link RangeContexts} writes it with a stream's first records. It is removed when no stream
+ * is open or unsettled, and no range is left.
  */
 public final class UnsettledStreams {
     private final ReplicaId replica;
     private final StorageEngine storage;
+    private final RangeContexts ranges;
     private final TreeSet<NodeId> streams = new TreeSet<>();
-    private boolean marked;
     private boolean due;
     private byte[] scannedUpTo;
 
-    public UnsettledStreams(ReplicaId replica, StorageEngine storage) {
+    public UnsettledStreams(ReplicaId replica, StorageEngine storage, RangeContexts ranges) {
+        this.ranges = ranges;
         this.replica = replica;
         this.storage = storage;
     }
 
     /** Loads the mark. A mark that exists at startup belongs to an abandoned stream. */
     public void recover() {
-        byte[] mark = storage.get(Space.META, ReplicaKeys.streamed(replica));
-        if (mark != null) {
-            StoredValueCodec.openKey(mark);
-            marked = true;
-            due = true;
-        }
+        streams.clear();
+        scannedUpTo = null;
+        due = storage.get(Space.META, ReplicaKeys.streamed(replica)) != null;
     }
 
     public void begin(NodeId peer) {
         streams.add(peer);
-    }
-
-    /** Adds the mark to a batch of streamed records. Call {@link #onMarked} once the batch is stored. */
-    public void mark(WriteBatch batch) {
-        if (!marked) {
-            batch.put(Space.META, ReplicaKeys.streamed(replica), StoredValueCodec.sealKey(new byte[0]));
-        }
-    }
-
-    public void onMarked() {
-        marked = true;
     }
 
     public void abandon(NodeId peer) {
@@ -75,21 +63,25 @@ public final class UnsettledStreams {
 
     public void onFinished(NodeId peer) {
         streams.remove(peer);
-        marked &= !isSettled();
     }
 
     /** Returns true if a stream from any other peer is in progress. */
-    private boolean hasOtherStreams(NodeId peer) {
+    public boolean hasOtherStreams(NodeId peer) {
         return streams.size() > (streams.contains(peer) ? 1 : 0);
+    }
+
+    /** Returns true if a stream is in progress. */
+    public boolean hasStreams() {
+        return !streams.isEmpty();
     }
 
     public boolean isDue() {
         return due;
     }
 
-    /** Returns true if no stream is in progress and no scan is due. */
+    /** Returns true if no stream is in progress, no scan is due, and no range is left. */
     public boolean isSettled() {
-        return !due && streams.isEmpty();
+        return !due && streams.isEmpty() && ranges.isEmpty();
     }
 
     /**
@@ -128,11 +120,17 @@ public final class UnsettledStreams {
     public void onScanned(SettleStep step) {
         scannedUpTo = step.upTo;
         due &= step.upTo != null;
-        marked &= !isSettled();
+    }
+
+    /** Adds the removal of the mark to the batch that removes the last range, unless the mark is still needed. */
+    public void unmarkIfSettled(WriteBatch batch) {
+        if (isSettled()) {
+            unmark(batch);
+        }
     }
 
     private void unmark(WriteBatch batch) {
-        if (marked) {
+        if (ranges.isEmpty()) {
             batch.delete(Space.META, ReplicaKeys.streamed(replica));
         }
     }

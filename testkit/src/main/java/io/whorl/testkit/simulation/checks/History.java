@@ -236,6 +236,8 @@ public final class History implements HostObserver {
                 LevelCheck.requireSupported(state, this);
             });
             StoredLayout.erasedReplica(change).ifPresent(replica -> departures.onReplicaErased(host, replica(replica)));
+            StoredRanges.changedReplica(change)
+                    .ifPresent(id -> replicaCheck(checks, host, id).addRangeChange(change));
             ReplicaCheck.visitRecordChange(change, (stored, record) -> {
                 ReplicaHistory replica = replica(StoredLayout.replica(stored));
                 checkStoredValues(host, replica, StoredLayout.keyOfRecord(stored), record);
@@ -308,9 +310,9 @@ public final class History implements HostObserver {
                 && !replica.isFromEarlierGeneration(host.index(), dot);
         if (isOwnDot) {
             byte[] before = host.disk().originalRecord(StoredLayout.recordKey(replica.id, key));
-            DotSet held = replica.exact(StoredLayout.record(before))
-                    .fill(replica.seenBy(host.index()))
-                    .history();
+            Record completed = new StoredRanges(host.disk(), replica).complete(key, StoredLayout.record(before));
+            DotSet held =
+                    replica.exact(completed).fill(replica.seenBy(host.index())).history();
             onWriteCreated(host, replica, dot, key, held, batch);
         } else if (keyed == null) {
             violations.add(

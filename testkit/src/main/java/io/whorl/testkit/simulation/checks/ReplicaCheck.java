@@ -32,11 +32,17 @@ final class ReplicaCheck {
     private final Set<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
     private final Map<byte[], Record> newRecords = new TreeMap<>(Arrays::compareUnsigned);
 
+    private final StoredRanges rangesBefore;
+
+    /** The ranges after the batch, or null if it does not change them. */
+    private StoredRanges newRanges;
+
     ReplicaCheck(ViolationLog violations, SimulatedHost host, ReplicaHistory replica, ExpirationCheck expirationCheck) {
         this.violations = violations;
         this.host = host;
         this.replica = replica;
         this.expirationCheck = expirationCheck;
+        this.rangesBefore = new StoredRanges(host.disk(), replica);
     }
 
     /** Marks a key as affected by the batch. */
@@ -55,17 +61,30 @@ final class ReplicaCheck {
         newRecords.put(key, record);
     }
 
+    /** Notes that the batch stores or deletes the context of a range, which may affect any key. */
+    void addRangeChange(BatchOperation change) {
+        if (newRanges == null) {
+            newRanges = new StoredRanges(host.disk(), replica);
+            addAllKeys();
+        }
+        newRanges.apply(change);
+    }
+
     /** Checks the replica as it will be after the batch is applied. */
     void check() {
         DotSet seen = replica.seenBy(host.index());
         for (byte[] key : keys) {
             KeyHistory history = replica.keys.get(key);
             if (history != null) {
-                check(history, record(key), seen);
-                if (newRecords.containsKey(key)) {
-                    Record before = stored(key);
-                    requireRemembered(history, before, newRecords.get(key), seen);
-                    expirationCheck.onRecordStored(host, history, before, newRecords.get(key));
+                Record record = record(key);
+                check(history, record, seen);
+                if (newRecords.containsKey(key) || newRanges != null) {
+                    Record before = rangesBefore.complete(key, stored(key));
+                    Record next = (newRanges == null ? rangesBefore : newRanges).complete(key, record);
+                    requireRemembered(history, before, next, seen);
+                    if (newRecords.containsKey(key)) {
+                        expirationCheck.onRecordStored(host, history, before, next);
+                    }
                 }
             }
         }

@@ -1,0 +1,217 @@
+package io.whorl.core.replica;
+
+import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.message.ReplicaMessage.KeyedRecord;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.spi.WriteBatch;
+import io.whorl.core.store.ReplicaStore;
+import io.whorl.core.store.records.RangeContexts;
+import io.whorl.core.store.records.RecordPage;
+import io.whorl.core.store.records.RecordPage.StoredRecord;
+import io.whorl.core.store.records.RecordRange;
+import io.whorl.core.store.records.RecordRange.RecordDetail;
+import io.whorl.core.store.seen.UnsettledStreams;
+import io.whorl.core.version.ByteKey;
+import io.whorl.core.version.Dot;
+import io.whorl.core.version.DotSet;
+import io.whorl.core.version.Record;
+import io.whorl.core.version.Sibling;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Merges the streams of peers' whole replicas into the local replica, and cleans up after them.
+ *
+ * <p>A streamed record is joined like any other. The source's bases, with which it is filled, are stored once for the
+ * whole range ({@link RangeContexts}). A record is therefore written once, and not at all if the stream does not change
+ * its values.
+ *
+ * <p>See docs/internals/replication.md, "Streams".
+ */
+final class StreamMerger {
+    /** The approximate bytes of records that one step of {@link #dissolveRanges} reads. */
+    private static final int MAX_DISSOLVED_BYTES = 256 << 10;
+
+    private final ReplicaStore store;
+    private final DotGenerator dots;
+    private final RecentMerges recentMerges;
+    private final UnsettledStreams unsettled;
+    private final RangeContexts ranges;
+    private final PlantedBugs bugs;
+
+    StreamMerger(
+            ReplicaStore store,
+            DotGenerator dots,
+            RecentMerges recentMerges,
+            UnsettledStreams unsettled,
+            PlantedBugs bugs) {
+        this.store = store;
+        this.dots = dots;
+        this.recentMerges = recentMerges;
+        this.unsettled = unsettled;
+        this.ranges = store.records().rangeContexts();
+        this.bugs = bugs;
+    }
+
+    /** Loads the state from disk. Interrupted streams are not resumed. */
+    void recover() {
+        unsettled.recover();
+    }
+
+    /** Merges a range in one batch. See {@link ReplicaRepair#receiveStreamed}. */
+    void receive(NodeId peer, DotSet initialSeen, StreamedRange range) {
+        unsettled.begin(peer);
+        dots.requirePossible(range.seen().bases());
+        RangeMerge merge = new RangeMerge(range, initialSeen);
+        List<byte[]> localKeys = range.localKeys();
+        int next = 0;
+        for (KeyedRecord entry : range.entries()) {
+            while (next < localKeys.size() && Arrays.compareUnsigned(localKeys.get(next), entry.key()) < 0) {
+                merge.joinAbsent(localKeys.get(next++));
+            }
+            boolean isLocal = next < localKeys.size() && Arrays.equals(localKeys.get(next), entry.key());
+            next += isLocal ? 1 : 0;
+            merge.join(entry.key(), entry.record(), isLocal);
+        }
+        localKeys.subList(next, localKeys.size()).forEach(merge::joinAbsent);
+        merge.commit();
+    }
+
+    private record JoinedRecord(byte[] key, Record stored, Record filled, Record merged) {}
+
+    /** The joins of one range. Nothing is stored before all records are read, because storing changes their contexts. */
+    private final class RangeMerge {
+        private final StreamedRange range;
+        private final DotSet initialSeen;
+        private final DotSet sourceBases;
+        private final WriteBatch batch = new WriteBatch();
+        private final List<JoinedRecord> changed = new ArrayList<>();
+        private DotSet after = store.seen();
+
+        RangeMerge(StreamedRange range, DotSet initialSeen) {
+            this.range = range;
+            this.initialSeen = initialSeen;
+            this.sourceBases = range.seen().bases();
+        }
+
+        /** Joins a key that only this replica has with the empty record, which deletes what the source has seen. */
+        void joinAbsent(byte[] key) {
+            if (bugs.has(PlantedBug.RESURRECT_ON_STREAM)) {
+                return;
+            }
+            if (bugs.has(PlantedBug.SKIPPED_ABSENCE)
+                    && store.healthTracker().health().isQuarantined()) {
+                return;
+            }
+            join(key, Record.empty(), true);
+        }
+
+        void join(byte[] key, Record stripped, boolean isLocal) {
+            dots.requirePossible(new IncomingRecord(key, stripped, DotSet.empty()));
+            Record stored = isLocal ? store.records().get(key) : Record.empty();
+            Record filled = stored.fill(store.knownDots(key));
+            Record merged = filled.join(stripped.fill(sourceBases));
+            for (Sibling sibling : stripped.siblings()) {
+                logIfNew(sibling.dot(), key);
+            }
+            boolean onlyRangeContextIsNew = isLocal
+                    && merged.siblingDots().equals(stored.siblingDots())
+                    && filled.context().containsAll(stripped.context());
+            if (!onlyRangeContextIsNew) {
+                changed.add(new JoinedRecord(key, stored, filled, merged));
+            }
+        }
+
+        private void logIfNew(Dot dot, byte[] key) {
+            if (!initialSeen.contains(dot) && !after.contains(dot)) {
+                store.log().add(dot, key, batch);
+                after = after.add(dot);
+            }
+        }
+
+        void commit() {
+            store.records().addRangeContext(RangeContexts.Range.between(range.after(), range.upTo(), sourceBases), batch);
+            DotSet withRange = after.bases().join(sourceBases);
+            List<ByteKey> keys = new ArrayList<>(changed.size());
+            for (JoinedRecord joined : changed) {
+                DotSet implied = mayOmitRangeContext(joined.merged) ? withRange : after;
+                store.store(joined.key, joined.stored, joined.merged, implied, batch);
+                recentMerges.remember(joined.key, joined.filled, joined.merged);
+                keys.add(new ByteKey(joined.key));
+            }
+            store.commit(batch, after, keys);
+        }
+
+        /**
+         * Returns true if the record may leave its context to the range. A record without values may not, because it
+         * would disappear, and reads do not fill absent keys with a range's context. Neither may a record with a write
+         * that some replica lacks. After a rollback to a release without ranges, that replica could get the write from
+         * here, without learning which values it replaces.
+         */
+        private boolean mayOmitRangeContext(Record record) {
+            return !record.siblings().isEmpty() && range.replicated().containsAll(record.siblingDots());
+        }
+    }
+
+    void abandon(NodeId peer) {
+        unsettled.abandon(peer);
+    }
+
+    void finish(NodeId peer, DotSet initialSeen) {
+        dots.requirePossible(initialSeen);
+        WriteBatch batch = new WriteBatch();
+        if (!unsettled.hasOtherStreams(peer)) {
+            ranges.removeCovered(store.seen().join(initialSeen).bases(), batch);
+        }
+        unsettled.finish(peer, batch);
+        store.joinSeen(initialSeen, batch);
+        unsettled.onFinished(peer);
+    }
+
+    /** Returns true if abandoned streams have left values whose dots may be missing from the seen-set. */
+    boolean isUnsettled() {
+        return unsettled.isDue();
+    }
+
+    /** Returns true if a stream is in progress, or has left anything to clean up. */
+    boolean hasUnfinishedStream() {
+        return !unsettled.isSettled();
+    }
+
+    /** See {@link ReplicaRepair#settle}. */
+    boolean settle(int maxKeys) {
+        WriteBatch batch = new WriteBatch();
+        UnsettledStreams.SettleStep step = unsettled.scan(maxKeys, store.seen(), store.records(), store.log(), batch);
+        store.commit(batch, store.seen().join(step.newDots()), List.of());
+        unsettled.onScanned(step);
+        return unsettled.isDue();
+    }
+
+    /** Returns true if there are ranges, and no stream needs them for its absent keys. */
+    boolean canDissolveRanges() {
+        return !ranges.isEmpty() && !unsettled.hasStreams();
+    }
+
+    /** See {@link ReplicaRepair#dissolveRanges}. */
+    boolean dissolveRanges(int maxKeys) {
+        WriteBatch batch = new WriteBatch();
+        List<ByteKey> keys = new ArrayList<>();
+        ranges.removeCovered(store.seen().bases(), batch);
+        if (!ranges.isEmpty()) {
+            RangeContexts.Range first = ranges.first();
+            RecordPage page = store.records()
+                    .range(new RecordRange(
+                            first.from(), first.to(), false, maxKeys, MAX_DISSOLVED_BYTES, RecordDetail.VALUES));
+            for (StoredRecord entry : page.entries()) {
+                store.store(entry.key(), entry.record(), entry.record(), store.seen(), batch);
+                keys.add(new ByteKey(entry.key()));
+            }
+            ranges.shortenFirst(page.upTo(), batch);
+        }
+        unsettled.unmarkIfSettled(batch);
+        store.commit(batch, store.seen(), keys);
+        return !ranges.isEmpty();
+    }
+}
