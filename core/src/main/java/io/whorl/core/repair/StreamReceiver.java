@@ -19,7 +19,7 @@ import java.util.List;
  * <p>The position is kept in memory only. A stream resumes after a lost connection, but not after a restart of either
  * node.
  *
- * <p>See docs/internals/replication.md, "Anti-entropy".
+ * <p>See docs/internals/replication.md, "Streams".
  */
 final class StreamReceiver {
     private static final int MAX_KEYS_PER_STEP = 256;

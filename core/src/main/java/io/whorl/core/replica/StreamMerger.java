@@ -132,7 +132,8 @@ final class StreamMerger {
         }
 
         void commit() {
-            store.records().addRangeContext(RangeContexts.Range.between(range.after(), range.upTo(), sourceBases), batch);
+            store.records()
+                    .addRangeContext(RangeContexts.Range.between(range.after(), range.upTo(), sourceBases), batch);
             DotSet withRange = after.bases().join(sourceBases);
             List<ByteKey> keys = new ArrayList<>(changed.size());
             for (JoinedRecord joined : changed) {

@@ -252,9 +252,13 @@ class ReplicaModelTest {
                     Record peerRecord = other.replica.excerpt(bytes(key)).record();
                     if (peerRecord.isEmpty()
                             && node.replica.excerpt(bytes(key)).record().isEmpty()) {
-                        TreeSet<Dot> reported = new TreeSet<>(other.naive.entry(key).known());
+                        TreeSet<Dot> reported =
+                                new TreeSet<>(other.naive.entry(key).known());
                         stream.absentKeyDots.put(key, reported);
-                        node.naive.absentKeyDots.computeIfAbsent(key, absent -> new TreeSet<>()).addAll(reported);
+                        node.naive
+                                .absentKeyDots
+                                .computeIfAbsent(key, absent -> new TreeSet<>())
+                                .addAll(reported);
                     } else {
                         node.naive.learnAbsentKeyDots(key);
                         node.naive.entry(key).join(other.naive.entry(key));

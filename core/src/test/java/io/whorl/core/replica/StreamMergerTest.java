@@ -1,0 +1,173 @@
+package io.whorl.core.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.whorl.api.BucketOptions;
+import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.message.Mutation;
+import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.spi.QuarantinedException;
+import io.whorl.core.spi.Space;
+import io.whorl.core.spi.WriteBatch;
+import io.whorl.core.store.StoredReplicas;
+import io.whorl.core.store.layout.ReplicaKeys;
+import io.whorl.core.store.layout.StoredValueCodec;
+import io.whorl.core.testing.TestStorage;
+import io.whorl.core.version.Actor;
+import io.whorl.core.version.ActorRole;
+import io.whorl.core.version.ByteKey;
+import io.whorl.core.version.Dot;
+import io.whorl.core.version.DotSet;
+import io.whorl.core.version.Record;
+import io.whorl.core.version.RetiredIncarnations;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Tests that a stream stores its context once for each range of keys, and that records behave as if they stored it. */
+class StreamMergerTest {
+    private static final ReplicaId ID = new ReplicaId(1, 0);
+    private static final BucketDefinition BUCKET = new BucketDefinition(1, "b", BucketOptions.defaults());
+    private static final NodeId PEER = new NodeId(7);
+    private static final int ONE_KEY = 1;
+
+    private final TestStorage storage = new TestStorage();
+    private final Replica source = open(new TestStorage(), 1);
+    private Replica receiver = open(storage, 2);
+
+    @Test
+    void a_stream_writes_each_record_once() {
+        put(source, "a");
+        put(source, "b");
+        byte[] upTo = receivePage(null);
+        byte[] first = storedBytes("a");
+        receivePage(receivePage(upTo));
+        receiver.repair().finishStream(PEER, source.seen());
+
+        assertThat(storedBytes("a")).isSameAs(first);
+        assertThat(stored("a").context()).isEqualTo(DotSet.empty());
+        assertThat(receiver.maintenance().canRestrip()).isFalse();
+        assertThat(receiver.repair().hasUnfinishedStream()).isFalse();
+        assertThat(storage.entries(Space.META).keySet()).noneMatch(key -> key.bytes()[0] == 't');
+    }
+
+    @Test
+    void a_stream_does_not_write_the_records_that_are_current() {
+        Dot dot = put(source, "a");
+        receiver.receive(List.of(incoming("a", dot)));
+        byte[] before = storedBytes("a");
+        put(source, "b");
+
+        receivePage(null);
+
+        assertThat(storedBytes("a")).isSameAs(before);
+        assertThat(receiver.excerpt(bytes("a")).filled().history()).isEqualTo(source.seen());
+    }
+
+    @Test
+    void a_replaced_value_does_not_return_after_a_crash_during_the_stream() {
+        IncomingRecord replaced = streamReplacementAndRestart();
+
+        receiver.receive(List.of(replaced));
+
+        assertThat(receiver.excerpt(bytes("a")).record().siblings()).hasSize(1);
+    }
+
+    @Test
+    void the_records_of_an_abandoned_stream_take_over_the_context_of_their_range() {
+        IncomingRecord replaced = streamReplacementAndRestart();
+
+        assertThat(receiver.repair().dissolveRanges(10)).isFalse();
+
+        assertThat(stored("a").context()).isEqualTo(replaced.announced());
+    }
+
+    @Test
+    void a_salvage_keeps_the_context_of_a_range() {
+        IncomingRecord replaced = streamReplacementAndRestart();
+        put(receiver, "damaged");
+        storedBytes("damaged")[1] ^= 1;
+        assertThatThrownBy(() -> receiver.excerpt(bytes("damaged")))
+                .isInstanceOf(QuarantinedException.class)
+                .hasMessageContaining("cannot be read");
+
+        while (receiver.maintenance().salvage(1)) {
+            receiver = open(storage, 4);
+        }
+
+        assertThat(stored("a").context().containsAll(replaced.announced())).isTrue();
+        assertThat(receiver.repair().canDissolveRanges()).isFalse();
+    }
+
+    @Test
+    void ranges_are_ignored_once_a_release_without_them_has_rewritten_the_mark() {
+        streamReplacementAndRestart();
+        storage.apply(
+                new WriteBatch().put(Space.META, ReplicaKeys.streamed(ID), StoredValueCodec.sealKey(new byte[0])));
+
+        assertThat(open(storage, 4).excerpt(bytes("a")).record().context()).isEqualTo(DotSet.empty());
+    }
+
+    @Test
+    void a_write_that_another_replica_lacks_stores_its_own_context() {
+        Dot replaced = put(source, "a");
+        put(source, "a");
+
+        StreamedRange range = StreamPages.next(source, receiver, null, ONE_KEY, DotSet.of(replaced));
+        receiver.repair().receiveStreamed(PEER, source.seen(), range);
+
+        assertThat(stored("a").context()).isEqualTo(DotSet.of(replaced));
+    }
+
+    @Test
+    void a_replica_that_has_only_streamed_records_is_found_on_disk() {
+        streamReplacementAndRestart();
+
+        assertThat(StoredReplicas.all(storage)).containsExactly(ID);
+        assertThat(StoredReplicas.isStored(storage, ID)).isTrue();
+    }
+
+    /** Streams a value that has replaced another, and restarts the receiver. Returns the replaced value. */
+    private IncomingRecord streamReplacementAndRestart() {
+        IncomingRecord replaced = incoming("a", put(source, "a"));
+        put(source, "a");
+        receivePage(null);
+        assertThat(stored("a").context()).isEqualTo(DotSet.empty());
+        receiver = open(storage, 3);
+        return replaced;
+    }
+
+    private byte[] receivePage(byte[] after) {
+        StreamedRange range = StreamPages.next(source, receiver, after, ONE_KEY);
+        receiver.repair().receiveStreamed(PEER, source.seen(), range);
+        return range.upTo();
+    }
+
+    private IncomingRecord incoming(String key, Dot dot) {
+        return new IncomingRecord(bytes(key), source.excerpt(bytes(key)).filled(), DotSet.of(dot));
+    }
+
+    private Record stored(String key) {
+        return StoredValueCodec.openRecord(storedBytes(key));
+    }
+
+    private byte[] storedBytes(String key) {
+        return storage.entries(Space.RECORDS).get(new ByteKey(ReplicaKeys.record(ID, bytes(key))));
+    }
+
+    private static Replica open(TestStorage storage, long incarnation) {
+        Actor actor = new Actor(incarnation, 0, ActorRole.REPLICA);
+        return Replica.open(ID, BUCKET, storage, actor, RetiredIncarnations.none(), PlantedBugs.NONE);
+    }
+
+    private static Dot put(Replica replica, String key) {
+        return replica.write(bytes(key), Mutation.put(bytes("value"), 0), 1).dot();
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+}
