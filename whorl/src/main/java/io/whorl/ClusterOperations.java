@@ -9,6 +9,7 @@ import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.RequestTimedOutException;
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -93,6 +94,20 @@ public interface ClusterOperations extends ClusterPlans {
      * @throws IllegalArgumentException if the weight is out of range
      */
     void reweigh(int weight);
+
+    /**
+     * Limits the bandwidth of moves and repair on every node of the cluster, including the moves in progress. Each node
+     * may receive this many bytes per second, and send as many. The limit is part of the cluster state, so it survives
+     * restarts and applies to nodes that join later. It overrides each node's {@link WhorlBuilder#moveBandwidth}, and
+     * {@link NodeStatus#moveBandwidth} reports it. The first limit raises the cluster to level 8.
+     *
+     * @param bytesPerSecond at least 1 MiB; empty to return every node to its own option
+     * @throws ChangeRefusedException if the level must be raised, but a member is down or does not support it
+     * @throws IllegalArgumentException if the limit is too low
+     */
+    default void limitMoveBandwidth(OptionalLong bytesPerSecond) {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot limit the bandwidth of moves");
+    }
 
     /**
      * Changes a bucket's N, R or W, or switches it between sloppy and strict quorums. Until every partition has its new

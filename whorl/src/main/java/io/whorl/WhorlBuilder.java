@@ -250,6 +250,14 @@ public final class WhorlBuilder {
     }
 
     /**
+     * Sets how many bytes per second this node may receive for moves and repair, and separately send. A limit that is
+     * set with {@link Whorl#limitMoveBandwidth} overrides this option. At least 1 MiB; default 256 MiB.
+     */
+    public WhorlBuilder moveBandwidth(long bytesPerSecond) {
+        return set(NodeOptions.REPAIR_BYTES_PER_SECOND, bytesPerSecond);
+    }
+
+    /**
      * Sets how long a move waits for its source node after that node is marked dead. After this time, this node
      * rebuilds the slot from the other replicas instead. From a second to a day; default 30 s.
      *

@@ -50,6 +50,7 @@ class WhorlBuilderTest {
                 invalid("zone", "two words", builder -> builder.zone("two words")),
                 invalid("weight", "1 to 1000", builder -> builder.weight(0)),
                 invalid("movesAtOnce", "1 to 1000", builder -> builder.movesAtOnce(1_001)),
+                invalid("moveBandwidth", "at least 1048576 bytes per second", builder -> builder.moveBandwidth(50)),
                 invalid("excludeAfter", "1 s", builder -> builder.excludeAfter(Duration.ofMillis(10))));
     }
 

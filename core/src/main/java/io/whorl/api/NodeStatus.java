@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 
 /**
  * A snapshot of a node's state and of its view of the other members. Immutable. The manual describes which conditions
@@ -27,6 +29,12 @@ import java.util.Optional;
  * @param silentLanes the lanes that did not respond in time because a disk or CPU is stalled. Their replicas are
  *     missing from this snapshot
  * @param lost the data of which no copy remains. It is listed until an operator accepts the loss
+ * @param incoming the progress of the moves to this node; empty if the current cluster change has none. See also
+ *     {@link MoveProgress#ofCluster}
+ * @param moveBandwidth the bytes per second to which this node's moves and repair are limited
+ * @param clusterLevel the level of the cluster; empty until the node belongs to one
+ * @param supportedLevel the highest cluster level that this node supports. A node that supports only level 7 or lower
+ *     leaves this and the three preceding components empty
  */
 public record NodeStatus(
         String nodeId,
@@ -44,7 +52,11 @@ public record NodeStatus(
         List<ReplicaDoubt> inDoubt,
         boolean storageFull,
         List<Integer> silentLanes,
-        List<DataLoss> lost) {
+        List<DataLoss> lost,
+        Optional<MoveProgress> incoming,
+        OptionalLong moveBandwidth,
+        OptionalInt clusterLevel,
+        OptionalInt supportedLevel) {
 
     /** Creates a status without data loss. */
     public NodeStatus(
@@ -82,12 +94,57 @@ public record NodeStatus(
                 List.of());
     }
 
+    /** Creates a status without the progress of moves, the bandwidth and the levels. */
+    public NodeStatus(
+            String nodeId,
+            String address,
+            long epoch,
+            LastEnd lastEnd,
+            Optional<String> stopped,
+            List<MemberStatus> members,
+            List<String> voters,
+            List<MoveStatus> moves,
+            int slotsLeft,
+            int retiring,
+            int replicas,
+            int catchingUp,
+            List<ReplicaDoubt> inDoubt,
+            boolean storageFull,
+            List<Integer> silentLanes,
+            List<DataLoss> lost) {
+        this(
+                nodeId,
+                address,
+                epoch,
+                lastEnd,
+                stopped,
+                members,
+                voters,
+                moves,
+                slotsLeft,
+                retiring,
+                replicas,
+                catchingUp,
+                inDoubt,
+                storageFull,
+                silentLanes,
+                lost,
+                Optional.empty(),
+                OptionalLong.empty(),
+                OptionalInt.empty(),
+                OptionalInt.empty());
+    }
+
     /** Rejects null components and copies the lists. */
     public NodeStatus {
         Objects.requireNonNull(nodeId, "nodeId");
         Objects.requireNonNull(address, "address");
         Objects.requireNonNull(lastEnd, "lastEnd");
         Objects.requireNonNull(stopped, "stopped");
+        Objects.requireNonNull(incoming, "incoming");
+        Objects.requireNonNull(moveBandwidth, "moveBandwidth");
+        Objects.requireNonNull(clusterLevel, "clusterLevel");
+        Objects.requireNonNull(supportedLevel, "supportedLevel");
         members = List.copyOf(members);
         voters = List.copyOf(voters);
         moves = List.copyOf(moves);
@@ -150,8 +207,8 @@ public record NodeStatus(
     }
 
     /**
-     * Formats the status for a log: one line for the node, then one per member, per move that this node executes, per
-     * quarantined replica, and per bucket with lost data.
+     * Formats the status for a log: one line for the node, then one per member, one for the progress of the moves to
+     * this node, and one per move that it executes, per quarantined replica, and per bucket with lost data.
      */
     public List<String> lines() {
         List<String> lines = new ArrayList<>();
@@ -172,6 +229,7 @@ public record NodeStatus(
                                 + lost.stream().map(DataLoss::bucket).toList())
                 + (silentLanes.isEmpty() ? "" : ", unresponsive lanes: " + silentLanes));
         members.forEach(member -> lines.add("member " + member));
+        incoming.ifPresent(progress -> lines.add("moves to this node: " + progress));
         moves.stream().filter(MoveStatus::local).forEach(move -> lines.add("move of " + move));
         inDoubt.forEach(quarantined -> lines.add(
                 "quarantined: " + quarantined.bucket() + "/" + quarantined.partition() + ": " + quarantined.reason()));

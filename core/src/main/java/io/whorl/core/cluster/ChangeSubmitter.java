@@ -83,8 +83,15 @@ public final class ChangeSubmitter {
 
     /** Asks the voters for a change. The callback receives the state that contains the change, on the cluster lane. */
     public void change(ClusterChange change, long timeoutNanos, Callback<ClusterState> callback) {
-        int level = change instanceof ChangeBucket bucket ? ClusterLevel.of(bucket.options()) : ClusterLevel.FIRST;
-        ensureLevel(level, timeoutNanos, callback, remainingNanos -> submit(change, remainingNanos, callback));
+        ensureLevel(
+                levelOf(change), timeoutNanos, callback, remainingNanos -> submit(change, remainingNanos, callback));
+    }
+
+    private static int levelOf(ClusterChange change) {
+        if (change instanceof ChangeBucket bucket) {
+            return ClusterLevel.of(bucket.options());
+        }
+        return change instanceof ClusterChange.LimitMoveBandwidth ? ClusterLevel.TRANSACTIONS : ClusterLevel.FIRST;
     }
 
     private void submit(ClusterChange change, long timeoutNanos, Callback<ClusterState> callback) {

@@ -136,6 +136,11 @@ public final class DataReportExchange {
         return sizes;
     }
 
+    /** Estimates the number of keys in one replica of a bucket, from the counts that the members have reported. */
+    public long keysPerReplica(long bucket) {
+        return losses.keyCounts().typicalPerReplica(bucket);
+    }
+
     /** Returns true if {@link #count} has anything to do. An idle node can thereby skip the count. */
     public boolean isDue() {
         ClusterState state = context.newestState();

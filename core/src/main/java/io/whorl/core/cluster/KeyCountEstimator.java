@@ -79,6 +79,20 @@ final class KeyCountEstimator {
         return rounded(maxPerReplica * partitions);
     }
 
+    /**
+     * Returns the median of the members' numbers of keys per replica, or 0 if none is known. The number of a member that
+     * is receiving replicas is too high, because it includes the keys of replicas that it does not own yet.
+     */
+    long typicalPerReplica(long bucket) {
+        double[] perReplica = members.values().stream()
+                .map(member -> member.get(bucket))
+                .filter(count -> count != null && count.replicas() > 0)
+                .mapToDouble(KeyCount::perReplica)
+                .sorted()
+                .toArray();
+        return perReplica.length == 0 ? 0 : rounded(perReplica[(perReplica.length - 1) / 2]);
+    }
+
     private static long rounded(double keys) {
         return keys > 0 ? Math.max(1, Math.round(keys)) : 0;
     }

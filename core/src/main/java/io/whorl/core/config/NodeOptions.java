@@ -19,6 +19,10 @@ import java.util.List;
 /** The options of the protocol, each with its default and its constraints. A {@link Config} holds their values. */
 public final class NodeOptions {
     private static final int MAX_PARTITIONS = 1 << 16;
+
+    /** At a lower rate, each of 16 lanes would transfer a batch less often than every four seconds. */
+    private static final long MIN_MOVE_BYTES_PER_SECOND = 1 << 20;
+
     private static final String NAME_PATTERN = "[A-Za-z0-9_][A-Za-z0-9._-]{0,127}";
     private static final String NAME_RULE =
             "1 to 128 ASCII letters, digits and - . _, beginning with a letter, a digit or _";
@@ -153,10 +157,13 @@ public final class NodeOptions {
     public static final ConfigOption<Integer> REPAIR_BATCH_BYTES = positive("repairBatchBytes", 256 << 10);
 
     /**
-     * How many bytes of records anti-entropy receives and sends per second while no caller waits. Under load the rate
-     * is lower, but never below a sixteenth of this value.
+     * How many bytes of records moves and anti-entropy may receive per second, and separately send, unless the cluster
+     * state has a limit.
      */
-    public static final ConfigOption<Long> REPAIR_BYTES_PER_SECOND = positive("repairBytesPerSecond", 32L << 20);
+    public static final ConfigOption<Long> REPAIR_BYTES_PER_SECOND = positive("moveBandwidth", 256L << 20)
+            .restrict(
+                    bytes -> bytes >= MIN_MOVE_BYTES_PER_SECOND,
+                    "at least " + MIN_MOVE_BYTES_PER_SECOND + " bytes per second");
 
     /** How many hints the node keeps for other nodes, and how it hands them off. */
     public static final ConfigOption<HintOptions> HINTS = of("hints", HintOptions.DEFAULT);

@@ -4,6 +4,7 @@ import io.whorl.api.DataLoss;
 import io.whorl.core.admission.AdmissionSnapshot;
 import io.whorl.core.admission.QueueSnapshot;
 import io.whorl.core.cluster.ClusterHost;
+import io.whorl.core.config.NodeOptions;
 import io.whorl.core.handoff.HintBudget;
 import io.whorl.core.meter.Meters;
 import io.whorl.core.ring.BucketDefinition;
@@ -114,6 +115,21 @@ public final class NodeMonitor {
     /** Returns the hints that the node keeps for other nodes, in bytes and by target. */
     public HintBudget hintBudget() {
         return hintBudget;
+    }
+
+    /** See {@link NodeContext#moveBandwidth}. */
+    public long moveBandwidth() {
+        return context.moveBandwidth();
+    }
+
+    /** Returns the highest cluster level that this node supports. */
+    public int supportedLevel() {
+        return context.options().get(NodeOptions.LEVEL);
+    }
+
+    /** Estimates the number of keys in one replica of a bucket, from the counts that the members have reported. */
+    public long keysPerReplica(long bucket) {
+        return cluster.dataReports().keysPerReplica(bucket);
     }
 
     /** Returns true if writes are rejected because the disk has too little space. */

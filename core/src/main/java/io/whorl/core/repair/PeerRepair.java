@@ -293,7 +293,7 @@ final class PeerRepair {
             if (!exchange.isDue()) {
                 continue;
             }
-            if (!limiter.hasCapacity(now, shard.requestsInFlight()) || throttle.pauseNanos() > 0) {
+            if (!limiter.hasCapacity(now) || throttle.pauseNanos() > 0) {
                 due.addFirst(exchange);
                 scheduleRetry();
                 return;
@@ -323,7 +323,7 @@ final class PeerRepair {
     private void scheduleRetry() {
         if (!retryScheduled) {
             retryScheduled = true;
-            shard.schedule(Math.max(throttle.pauseNanos(), limiter.delayNanos(shard.requestsInFlight())), () -> {
+            shard.schedule(Math.max(throttle.pauseNanos(), limiter.delayNanos()), () -> {
                 retryScheduled = false;
                 sendDueRequests();
             });

@@ -106,7 +106,7 @@ final class RepairResponder {
     }
 
     private boolean rejectIfOverLimit(Delivery delivery, PeerRequest request) {
-        if (limiter.hasCapacity(shard.now(), shard.requestsInFlight())) {
+        if (limiter.hasCapacity(shard.now())) {
             return false;
         }
         shard.meters().add(Counter.REPAIR_REFUSED);

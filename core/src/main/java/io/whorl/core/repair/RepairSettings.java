@@ -1,17 +1,18 @@
 package io.whorl.core.repair;
 
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * The frequency and limits of anti-entropy.
  *
  * @param interval the nanoseconds between two rounds; a request times out after four intervals
  * @param batchBytes the approximate maximum bytes of records in one message
- * @param bytesPerSecond the bytes of records per second that this lane may receive from peers, and separately send to
- *     them, while no caller is waiting
+ * @param bytesPerSecond supplies the bytes of records per second that this lane may currently receive from peers, and
+ *     separately send to them
  * @param dotLogLimit the maximum number of entries in a dot log
  */
-public record RepairSettings(long interval, int batchBytes, long bytesPerSecond, long dotLogLimit) {
+public record RepairSettings(long interval, int batchBytes, LongSupplier bytesPerSecond, long dotLogLimit) {
     private static final int TIMEOUT_IN_INTERVALS = 4;
     private static final int STREAM_TIMEOUT_IN_INTERVALS = 30;
 

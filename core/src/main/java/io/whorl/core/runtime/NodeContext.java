@@ -130,6 +130,14 @@ public final class NodeContext {
         return current == null ? 0 : current.epoch();
     }
 
+    /** Returns the limit of moves and repair in bytes per second: the cluster's if it has one, or else this node's. */
+    public long moveBandwidth() {
+        ClusterState current = state;
+        return current != null && current.moveBandwidth() > 0
+                ? current.moveBandwidth()
+                : options.get(NodeOptions.REPAIR_BYTES_PER_SECOND);
+    }
+
     /** Describes a member for operators: its identity, and its address if that is known. */
     public String describe(NodeId member) {
         ClusterState current = state;

@@ -186,7 +186,7 @@ public final class Shard {
         RepairSettings repair = new RepairSettings(
                 options.nanos(NodeOptions.REPAIR_INTERVAL),
                 options.get(NodeOptions.REPAIR_BATCH_BYTES),
-                options.get(NodeOptions.REPAIR_BYTES_PER_SECOND) / lanes,
+                () -> nodeContext.moveBandwidth() / lanes,
                 options.get(NodeOptions.DOT_LOG_LIMIT));
         antiEntropy = new AntiEntropy(context, requestIds, repair, nodeContext.diskSpace()::isMemoryNearlyFull);
         recovery = new ReplicaRecovery(context, antiEntropy);

@@ -43,7 +43,8 @@ public final class ClonedClusterState {
                 original.layout(),
                 original.voters(),
                 original.retirement(),
-                original.level());
+                original.level(),
+                original.moveBandwidth());
     }
 
     /**
@@ -67,7 +68,8 @@ public final class ClonedClusterState {
                 Layout.stable(ring, original.epoch()),
                 List.of(node),
                 original.retirement(),
-                original.level());
+                original.level(),
+                original.moveBandwidth());
     }
 
     private static ClusterId id(ClusterId original, String name) {

@@ -167,4 +167,7 @@ public sealed interface ClusterChange {
      * member is connected and supports the level.
      */
     record RaiseLevel(int level) implements ClusterChange {}
+
+    /** Sets {@link ClusterState#moveBandwidth}. */
+    record LimitMoveBandwidth(long bytesPerSecond) implements ClusterChange {}
 }

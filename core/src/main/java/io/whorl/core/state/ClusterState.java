@@ -44,6 +44,8 @@ import java.util.stream.Stream;
  * @param voters the members that agree on the next epoch, ordered by id; at least one
  * @param retirement the retired and the frozen incarnations
  * @param level the cluster level, which every member supports; see {@code ClusterLevel}
+ * @param moveBandwidth the bytes per second to which an operator has limited moves and repair on every node; 0 if each
+ *     node uses its own option
  */
 public record ClusterState(
         ClusterId id,
@@ -56,7 +58,8 @@ public record ClusterState(
         Layout layout,
         List<NodeId> voters,
         RetirementState retirement,
-        int level) {
+        int level,
+        long moveBandwidth) {
     /** The maximum number of members. */
     public static final int MAX_MEMBERS = 1_000;
 
@@ -107,6 +110,9 @@ public record ClusterState(
         }
         require(!voters.isEmpty(), "a cluster must have at least one voter");
         require(level >= ClusterLevel.FIRST && level <= ClusterLevel.LATEST, "unknown cluster level " + level);
+        require(
+                moveBandwidth == 0 || (moveBandwidth > 0 && level >= ClusterLevel.TRANSACTIONS),
+                "a bandwidth of " + moveBandwidth + " is not possible at cluster level " + level);
         Set<NodeId> ids = new LinkedHashSet<>(members.stream().map(Member::id).toList());
         requireMembers(voters, ids, "voter");
         requireMembers(layout.ring().nodes(), ids, "owner in the ring");
@@ -150,7 +156,8 @@ public record ClusterState(
                 layout,
                 voters,
                 RetirementState.NONE,
-                ClusterLevel.FIRST);
+                ClusterLevel.FIRST,
+                0);
     }
 
     /**
@@ -183,7 +190,18 @@ public record ClusterState(
     /** Returns a copy of this state at the given level, which every member must support. */
     public ClusterState withLevel(int newLevel) {
         return new ClusterState(
-                id, lineage, name, epoch, members, removed, buckets, layout, voters, retirement, newLevel);
+                id,
+                lineage,
+                name,
+                epoch,
+                members,
+                removed,
+                buckets,
+                layout,
+                voters,
+                retirement,
+                newLevel,
+                moveBandwidth);
     }
 
     /** Returns the ring of this epoch. */

@@ -44,6 +44,7 @@ public final class ClusterStateDraft {
     Optional<Ring> target;
     RetirementState retirement;
     int level;
+    private long moveBandwidth;
     private boolean modified;
     private boolean membershipChanged;
 
@@ -66,6 +67,7 @@ public final class ClusterStateDraft {
         this.target = layout.target();
         this.retirement = before.retirement();
         this.level = before.level();
+        this.moveBandwidth = before.moveBandwidth();
     }
 
     /**
@@ -99,6 +101,8 @@ public final class ClusterStateDraft {
             verdict = retirementChanges.lift(lift);
         } else if (change instanceof ClusterChange.RaiseLevel raise) {
             verdict = raiseLevel(raise.level());
+        } else if (change instanceof ClusterChange.LimitMoveBandwidth limit) {
+            verdict = limitMoveBandwidth(limit.bytesPerSecond());
         } else {
             verdict = memberChanges.apply(change);
             membershipChanged |= verdict == ClusterChange.APPLIED;
@@ -129,7 +133,8 @@ public final class ClusterStateDraft {
                 new Layout(Ring.of(preferenceLists), target, moves, formerReplicas, resizes, slotChangeEpochs),
                 voters,
                 retirement,
-                level);
+                level,
+                moveBandwidth);
     }
 
     /**
@@ -147,6 +152,20 @@ public final class ClusterStateDraft {
             return ClusterChange.ALREADY_APPLIED;
         }
         level = newLevel;
+        return ClusterChange.APPLIED;
+    }
+
+    private ChangeVerdict limitMoveBandwidth(long bytesPerSecond) {
+        if (bytesPerSecond == moveBandwidth) {
+            return ClusterChange.ALREADY_APPLIED;
+        }
+        if (level < ClusterLevel.TRANSACTIONS) {
+            return rejected(
+                    ClusterChange.RejectionCategory.NOT_POSSIBLE,
+                    "a bandwidth for the whole cluster needs cluster level " + ClusterLevel.TRANSACTIONS
+                            + ", but the level is " + level);
+        }
+        moveBandwidth = bytesPerSecond;
         return ClusterChange.APPLIED;
     }
 

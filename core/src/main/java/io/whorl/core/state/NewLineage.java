@@ -71,6 +71,7 @@ public final class NewLineage {
                         slotChangeEpochs),
                 VoterSelection.choose(draft.activeMembers(), List.of()),
                 state.retirement(),
-                state.level()));
+                state.level(),
+                state.moveBandwidth()));
     }
 }

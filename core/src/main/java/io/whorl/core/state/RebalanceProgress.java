@@ -4,6 +4,7 @@ import io.whorl.core.ring.Layout;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.Move.MovePhase;
 import io.whorl.core.ring.NodeId;
+import java.util.List;
 
 /** Computes how much rebalancing remains until a cluster is stable. */
 public final class RebalanceProgress {
@@ -14,13 +15,16 @@ public final class RebalanceProgress {
      * result is 0 for a stable cluster.
      */
     public static int slotsLeft(ClusterState state) {
+        return remainingMoves(state).size();
+    }
+
+    /** Returns the moves that are pending or in progress. */
+    public static List<UpcomingMove> remainingMoves(ClusterState state) {
         Layout layout = state.layout();
         boolean nothingPending = layout.target().isEmpty()
                 && layout.moves().isEmpty()
                 && layout.resizes().isEmpty();
-        return nothingPending
-                ? 0
-                : ChangePlan.remainingMoves(new ClusterStateDraft(state)).size();
+        return nothingPending ? List.of() : ChangePlan.remainingMoves(new ClusterStateDraft(state));
     }
 
     /**

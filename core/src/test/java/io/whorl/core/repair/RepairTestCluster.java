@@ -128,6 +128,7 @@ final class RepairTestCluster {
         final List<NodeEvent> published = new ArrayList<>();
         final List<RepairTestNode> linked = new ArrayList<>();
         int inFlight;
+        int rateDivisor = 1;
         Optional<PlantedBug> bug = Optional.empty();
         long incarnation;
 
@@ -146,7 +147,7 @@ final class RepairTestCluster {
             repair = new AntiEntropy(
                     this,
                     () -> ++numbers,
-                    new RepairSettings(INTERVAL, batchBytes, bytesPerSecond, dotLogLimit),
+                    new RepairSettings(INTERVAL, batchBytes, () -> bytesPerSecond / rateDivisor, dotLogLimit),
                     () -> false);
             replicas.clear();
             openReplicas(bucket, false);

@@ -207,7 +207,7 @@ class StreamReceiverTest {
     }
 
     @Test
-    void a_stream_respects_the_rate_limit_and_slows_down_while_callers_wait() {
+    void a_stream_respects_the_rate_limit_and_follows_its_changes() {
         cluster.batchBytes = 500;
         cluster.bytesPerSecond = 4_000;
         fallBehind();
@@ -215,14 +215,14 @@ class StreamReceiverTest {
         cluster.run(2);
         long bytes = receiver.count(Counter.REPAIR_BYTES);
         assertThat(bytes).isBetween(4_000L, 2 * 4_000 + 4_000 / 4 + 2 * 700L);
-        receiver.inFlight = 1_000;
-        source.inFlight = 1_000;
+        receiver.rateDivisor = 16;
+        source.rateDivisor = 16;
         cluster.run(8);
         assertThat(receiver.count(Counter.REPAIR_BYTES) - bytes)
-                .as("a sixteenth, not nothing")
+                .as("a sixteenth of the rate")
                 .isBetween(700L, 8 * 4_000 / 16 + 2 * 700L);
-        receiver.inFlight = 0;
-        source.inFlight = 0;
+        receiver.rateDivisor = 1;
+        source.rateDivisor = 1;
         cluster.run(20);
         assertConverged();
     }
@@ -233,13 +233,13 @@ class StreamReceiverTest {
         cluster.bytesPerSecond = 4_000;
         fallBehind();
         source.connect(receiver);
-        source.inFlight = 10_000;
+        source.rateDivisor = 16;
         cluster.run(10);
         assertThat(source.count(Counter.REPAIR_REFUSED))
                 .as("one per round, since the receiver backs off for an interval")
                 .isBetween(1L, 12L);
         assertThat(receiver.repair.status().get(0).streaming()).isTrue();
-        source.inFlight = 0;
+        source.rateDivisor = 1;
         cluster.run(20);
         assertConverged();
     }
@@ -247,7 +247,7 @@ class StreamReceiverTest {
     @Test
     void a_stream_waits_for_its_own_rate_limit_for_longer_than_the_timeout() {
         fallBehindWithLargeFirstRecord();
-        receiver.inFlight = 1_000;
+        receiver.rateDivisor = 16;
         source.connect(receiver);
         cluster.run(200);
 
@@ -259,7 +259,7 @@ class StreamReceiverTest {
     @Test
     void a_stream_waits_for_the_rate_limit_of_its_source_for_longer_than_the_timeout() {
         fallBehindWithLargeFirstRecord();
-        source.inFlight = 1_000;
+        source.rateDivisor = 16;
         source.connect(receiver);
         cluster.run(400);
 
@@ -271,7 +271,7 @@ class StreamReceiverTest {
     @Test
     void a_throttled_stream_is_abandoned_if_its_source_stays_away() {
         fallBehindWithLargeFirstRecord();
-        receiver.inFlight = 1_000;
+        receiver.rateDivisor = 16;
         source.connect(receiver);
         cluster.run(10);
         assertThat(receiver.repair.status().get(0).streaming()).isTrue();
@@ -333,7 +333,7 @@ class StreamReceiverTest {
         };
     }
 
-    /** The first page of the stream uses up the rate limit of a busy lane for 64 intervals, about twice the timeout. */
+    /** The first page of the stream uses up a sixteenth of the rate limit for 64 intervals, about twice the timeout. */
     private void fallBehindWithLargeFirstRecord() {
         cluster.batchBytes = 500;
         cluster.bytesPerSecond = 16_000;

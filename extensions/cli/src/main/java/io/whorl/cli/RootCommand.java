@@ -9,6 +9,7 @@ import io.whorl.cli.backup.RestoreCommand;
 import io.whorl.cli.backup.VerifyCommand;
 import io.whorl.cli.cert.CertCommand;
 import io.whorl.cli.cluster.AcceptLossCommand;
+import io.whorl.cli.cluster.BandwidthCommand;
 import io.whorl.cli.cluster.LeaveCommand;
 import io.whorl.cli.cluster.MetricsCommand;
 import io.whorl.cli.cluster.PlanCommand;
@@ -29,6 +30,7 @@ import io.whorl.cli.data.PutCommand;
 import io.whorl.cli.data.ScanCommand;
 import io.whorl.cli.data.WatchCommand;
 import io.whorl.cli.data.WhereCommand;
+import io.whorl.core.ring.ClusterLevel;
 import java.util.List;
 import java.util.Set;
 import picocli.CommandLine;
@@ -70,6 +72,7 @@ final class RootCommand implements CommandContext {
             RemoveCommand.class,
             ReplaceCommand.class,
             ReweighCommand.class,
+            BandwidthCommand.class,
             RecoverCommand.class,
             AcceptLossCommand.class,
             BackupCommand.class,
@@ -118,12 +121,15 @@ final class RootCommand implements CommandContext {
         return environment;
     }
 
-    /** Provides the version from the jar's manifest. */
+    /** Provides the version from the jar's manifest, and the cluster levels. */
     static final class JarVersionProvider implements CommandLine.IVersionProvider {
         @Override
         public String[] getVersion() {
             String version = Main.class.getPackage().getImplementationVersion();
-            return new String[] {"whorl " + (version == null ? "(unknown version: not run from its jar)" : version)};
+            return new String[] {
+                "whorl " + (version == null ? "(unknown version: not run from its jar)" : version),
+                "supports cluster levels " + ClusterLevel.FIRST + " to " + ClusterLevel.LATEST
+            };
         }
     }
 }

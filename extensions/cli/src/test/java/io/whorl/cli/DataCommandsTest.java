@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -89,6 +90,30 @@ class DataCommandsTest {
         whorl.out("delete", "tags", "alice", "--yes");
         assertFails(whorl.run("get", "tags", "alice"), 3, "no such key");
         assertThat(whorl.out("keys", "tags")).isEqualTo("alicia\tpink\n");
+    }
+
+    @Test
+    void a_put_sets_the_expiry_of_a_value_or_a_counter_but_not_of_a_register() {
+        whorl.out("bucket", "create", "tokens", "--expire-after", "30d");
+        whorl.out("bucket", "create", "attempts", "--counters", "--expire-hours", "720");
+        whorl.out("bucket", "create", "leaders", "--registers");
+        Instant start = cluster.node(0).clusterTime();
+
+        whorl.out("put", "tokens", "alice", "secret", "--expire-after", "2d");
+        whorl.out("put", "attempts", "alice", "--add", "1", "--expire-after", "1h");
+
+        assertThat(cluster.node(0).buckets().get("tokens").expireAfter()).hasValue(Duration.ofDays(30));
+        assertThat(cluster.node(0).buckets().get("attempts").expireAfter()).hasValue(Duration.ofDays(30));
+        assertThat(cluster.node(0)
+                        .bucket("tokens", Codec.utf8(), Codec.utf8())
+                        .fetch("alice")
+                        .expiry()
+                        .orElseThrow())
+                .isBetween(start.plus(Duration.ofDays(1)), start.plus(Duration.ofDays(3)));
+        assertThat(whorl.out("get", "attempts", "alice")).isEqualTo("1\n");
+        assertFails(whorl.run("put", "tokens", "bob", "x", "--expire-after", "60"), 2, "expected a time with its unit");
+        assertFails(whorl.run("put", "tokens", "bob", "x", "--expire-after", "0s"), 2, "the expiry must be");
+        assertFails(whorl.run("put", "leaders", "a", "x", "--expire-after", "1h"), 2, "registers do not expire");
     }
 
     @Test

@@ -13,6 +13,11 @@ class HelpCommandTest {
     private final CommandRunner whorl = CommandRunner.with();
 
     @Test
+    void the_version_names_the_supported_cluster_levels() {
+        assertThat(whorl.out("--version")).startsWith("whorl ").endsWith("\nsupports cluster levels 2 to 8\n");
+    }
+
+    @Test
     void describes_a_nested_command() {
         assertThat(whorl.out("help", "bucket", "create"))
                 .startsWith("Usage: whorl bucket create")

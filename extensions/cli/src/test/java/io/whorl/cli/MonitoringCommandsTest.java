@@ -2,6 +2,7 @@ package io.whorl.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
 import io.whorl.cli.CommandRunner.Printed;
 import io.whorl.support.Waits;
@@ -10,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -83,6 +85,34 @@ class MonitoringCommandsTest {
         assertThat(runUntilReported(problem, "status", cluster.node(0).address())
                         .code())
                 .isEqualTo(7);
+    }
+
+    @Test
+    @Tag("slow")
+    void a_limited_move_shows_its_progress_in_status_and_wait_and_ends_when_the_limit_is_removed() {
+        cluster.node(0)
+                .createBucket("photos", BucketOptions.builder().replicas(1).build());
+        var photos = cluster.node(0).bucket("photos", Codec.utf8(), Codec.bytes());
+        IntStream.range(0, 1_000).forEach(key -> photos.put("photo-" + key, new byte[64 << 10]));
+        assertThat(whorl.out("status")).contains("cluster level 7; highest supported level: 8\n", "repair: 256 MB/s\n");
+        assertThat(whorl.run("bandwidth", "fast").err()).contains("'fast' is not a bandwidth; expected a size per");
+
+        assertThat(whorl.out("bandwidth", "1m")).isEqualTo("moves and repair are limited to 1 MB/s per node\n");
+        cluster.node(0).reweigh(1_000);
+
+        assertThat(whorl.runUntil(printed -> printed.out().contains(" left"), "status")
+                        .out())
+                .contains("cluster level 8; ", "bandwidth of moves and repair: 1 MB/s\n")
+                .containsPattern("iB of about .*iB moved \\(\\d+%\\), .*iB/s, .* left\n");
+        assertThat(whorl.out("status", "--json").lines())
+                .hasSize(3)
+                .allMatch(line -> line.contains(
+                        "\"moveBandwidth\":1048576,\"clusterLevel\":8,\"supportedLevel\":8,\"progress\":{"));
+        Printed waiting = runUntilReported("{\"progress\":{\"slotsLeft\":", "wait", "--timeout", "500ms", "--json");
+        assertThat(waiting.out()).isEmpty();
+
+        assertThat(whorl.out("bandwidth", "default", "--json")).isEqualTo("{\"limited\":false}\n");
+        assertThat(whorl.out("wait", "--timeout", "2h")).isEqualTo("any one node may be stopped\n");
     }
 
     /** A short timeout also limits the connection, so on a busy machine the command can report that instead. */

@@ -4,12 +4,15 @@ import io.whorl.MemoryBudget;
 import io.whorl.Tls;
 import io.whorl.Whorl;
 import io.whorl.WhorlBuilder;
+import io.whorl.core.config.Config;
 import io.whorl.core.ring.Address;
+import io.whorl.internal.HostOptions;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -33,6 +36,7 @@ record NodeConfiguration(ServerSettings settings) {
         apply(ServerOption.PARTITIONS, value -> builder.partitions(value.asInt()));
         apply(ServerOption.MEMORY, value -> builder.memory(MemoryBudget.of(value.asBytes())));
         apply(ServerOption.LANES, value -> builder.lanes(value.asInt()));
+        defaultMemory().ifPresent(bytes -> builder.memory(MemoryBudget.of(bytes)));
         apply(
                 ServerOption.MAX_VALUE_SIZE,
                 value -> builder.maxValueSize((int) Math.min(value.asBytes(), Integer.MAX_VALUE)));
@@ -41,6 +45,7 @@ record NodeConfiguration(ServerSettings settings) {
         apply(ServerOption.HINT_BYTES, value -> builder.hintBytes(value.asBytes()));
         apply(ServerOption.HINT_BYTES_PER_TARGET, value -> builder.hintBytesPerTarget(value.asBytes()));
         apply(ServerOption.MOVES_AT_ONCE, value -> builder.movesAtOnce(value.asInt()));
+        apply(ServerOption.MOVE_BANDWIDTH, value -> builder.moveBandwidth(value.asBytesPerSecond()));
         apply(ServerOption.EXCLUDE_AFTER, value -> builder.excludeAfter(value.asDuration()));
         apply(ServerOption.REMOVE_AFTER, value -> {
             if (!value.text().equalsIgnoreCase("never")) {
@@ -50,6 +55,16 @@ record NodeConfiguration(ServerSettings settings) {
         apply(ServerOption.REPLACES, value -> builder.replaces(value.text()));
         apply(ServerOption.COPY_OF, value -> builder.copyOf(value.text()));
         return builder;
+    }
+
+    /** A node without a data directory keeps the builder's default, because its data needs the heap. */
+    private OptionalLong defaultMemory() {
+        if (settings.has(ServerOption.MEMORY) || !settings.has(ServerOption.DATA)) {
+            return OptionalLong.empty();
+        }
+        return DefaultMemory.ofThisProcess(settings.find(ServerOption.LANES)
+                .map(OptionValue::asInt)
+                .orElse(Config.DEFAULTS.get(HostOptions.LANES)));
     }
 
     /** Returns what is allowed, but probably not what the operator wants. */

@@ -48,7 +48,10 @@ enum ServerOption {
             "How many nodes bootstrap a cluster together. Default: the number of contact points.",
             "founding-nodes"),
     PARTITIONS("N", "The number of partitions of a cluster that is bootstrapped. Default: 256.", "partitions"),
-    MEMORY("SIZE", "Memory for caches and buffers, such as 1GB. Default: 64MB to 256MB.", "memory"),
+    MEMORY(
+            "SIZE",
+            "Memory for caches and buffers, such as 1GB. Default: up to a quarter of the machine's or container's memory.",
+            "memory"),
     LANES("N", "The number of single-threaded executors. Default: by the number of processors.", "lanes"),
     MAX_VALUE_SIZE("SIZE", "The limit for values written through this node. Default: 1MB.", "max-value-size"),
     REQUEST_TIMEOUT("TIME", "The timeout of this node's own requests. Default: 5s.", "request-timeout"),
@@ -56,6 +59,10 @@ enum ServerOption {
     HINT_BYTES("SIZE", "The limit for all hints on this node. Default: 1GB.", "hint-bytes"),
     HINT_BYTES_PER_TARGET("SIZE", "The limit for the hints of one member. Default: 256MB.", "hint-bytes-per-target"),
     MOVES_AT_ONCE("N", "How many slots move to or from this node at a time. Default: 16.", "moves-at-once"),
+    MOVE_BANDWIDTH(
+            "SIZE",
+            "The data per second for moves and repair, unless 'whorl bandwidth' sets a limit. Default: 256MB.",
+            "move-bandwidth"),
     EXCLUDE_AFTER("TIME", "How long a move waits for a dead source node. Default: 30s.", "exclude-after"),
     REMOVE_AFTER("TIME", "Remove members that have been dead for this long. Default: never.", "remove-after"),
     REPLACES("NODE", "The id of a permanently lost member that this node replaces.", "replaces"),

@@ -79,7 +79,11 @@ class OperatorsWalkTest {
                 "at=" + String.join(",", addresses.values()) + "\ncluster=shop\ntls="
                         + settings.resolveSibling("certs/ops.shop.pem"));
         shell.run("wait", "--nodes", "3");
-        assertThat(shell.succeedHere("status").lines().skip(1)).hasSize(3).allMatch(row -> row.contains("364 days"));
+        assertThat(shell.succeedHere("status")
+                        .lines()
+                        .filter(row -> row.contains("healthy") || row.contains("running")))
+                .hasSize(3)
+                .allMatch(row -> row.contains("364 days"));
     }
 
     private void startServer(int number) throws Exception {

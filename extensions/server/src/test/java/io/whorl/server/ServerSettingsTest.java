@@ -65,6 +65,8 @@ class ServerSettingsTest {
                     WHORL_MEMORY         | 99999999TB | WHORL_MEMORY was '99999999TB'; expected a size
                     WHORL_MAX_VALUE_SIZE | 4GB        | WHORL_MAX_VALUE_SIZE was '4GB'; expected
                     WHORL_START_TIMEOUT  | 30         | WHORL_START_TIMEOUT was '30'; expected a time with its unit
+                    WHORL_MOVE_BANDWIDTH | 100Mbit    | WHORL_MOVE_BANDWIDTH was '100Mbit'; expected a size per second
+                    WHORL_MOVE_BANDWIDTH | 50         | WHORL_MOVE_BANDWIDTH was '50'; expected at least 1048576 bytes
                     WHORL_TLS            | " "        | WHORL_TLS is empty
                     WHORL_DATA           | $HOME/x    | WHORL_DATA was '$HOME/x': variables in a file's name
                     WHORL_ACCESS         | access     | WHORL_ACCESS requires --members

@@ -136,6 +136,7 @@ final class ConfiguredNode {
         applyIfSet(properties.zone(), builder::zone);
         applyIfSet(properties.weight(), builder::weight);
         applyIfSet(properties.movesAtOnce(), builder::movesAtOnce);
+        applyIfSet(properties.moveBandwidth(), size -> builder.moveBandwidth(size.toBytes()));
         applyIfSet(properties.excludeAfter(), builder::excludeAfter);
         if (!DurationBinding.NEVER.equals(properties.removeAfter())) {
             applyIfSet(properties.removeAfter(), builder::removeAfter);

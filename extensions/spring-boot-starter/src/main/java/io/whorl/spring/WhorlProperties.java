@@ -56,6 +56,8 @@ import org.springframework.util.unit.DataSize;
  * @param serialization Restrictions on the objects in sessions and caches.
  * @param maxInMemoryBytes Maximum heap that the data of a node without a data directory may occupy. Default: half of
  *     the heap.
+ * @param moveBandwidth Data per second that this node may receive for moves and repair, and separately send, unless a
+ *     limit is set for the whole cluster. Default: 256MB.
  */
 @ConfigurationProperties("whorl")
 public record WhorlProperties(
@@ -87,7 +89,8 @@ public record WhorlProperties(
         @DefaultValue Session session,
         @DefaultValue Cache cache,
         @DefaultValue Serialization serialization,
-        @Nullable DataSize maxInMemoryBytes) {
+        @Nullable DataSize maxInMemoryBytes,
+        @Nullable DataSize moveBandwidth) {
     /** The value of a size property that means no bound. */
     static final DataSize UNBOUNDED = DataSize.ofBytes(-1);
 
@@ -95,7 +98,71 @@ public record WhorlProperties(
     @ConstructorBinding
     public WhorlProperties {}
 
-    /** Creates the properties without {@code maxInMemoryBytes}. */
+    /** Creates the properties without {@code moveBandwidth}. */
+    public WhorlProperties(
+            @Nullable String clusterName,
+            @Nullable String listen,
+            @Nullable String advertise,
+            List<String> contactPoints,
+            @Nullable Integer foundingNodes,
+            @Nullable Integer partitions,
+            @Nullable Path dataDirectory,
+            @Nullable Duration requestTimeout,
+            @Nullable Duration startTimeout,
+            @Nullable DataSize maxValueSize,
+            @Nullable Integer lanes,
+            @Nullable DataSize memory,
+            @Nullable DataSize hintBytesPerTarget,
+            @Nullable DataSize hintBytes,
+            @Nullable String zone,
+            @Nullable Integer weight,
+            @Nullable Integer movesAtOnce,
+            @Nullable Duration excludeAfter,
+            @Nullable String copyOf,
+            @Nullable String replaces,
+            @Nullable Duration removeAfter,
+            @Nullable Duration restartPatience,
+            @Nullable Path access,
+            Tls tls,
+            Map<String, Bucket> buckets,
+            Session session,
+            Cache cache,
+            Serialization serialization,
+            @Nullable DataSize maxInMemoryBytes) {
+        this(
+                clusterName,
+                listen,
+                advertise,
+                contactPoints,
+                foundingNodes,
+                partitions,
+                dataDirectory,
+                requestTimeout,
+                startTimeout,
+                maxValueSize,
+                lanes,
+                memory,
+                hintBytesPerTarget,
+                hintBytes,
+                zone,
+                weight,
+                movesAtOnce,
+                excludeAfter,
+                copyOf,
+                replaces,
+                removeAfter,
+                restartPatience,
+                access,
+                tls,
+                buckets,
+                session,
+                cache,
+                serialization,
+                maxInMemoryBytes,
+                null);
+    }
+
+    /** Creates the properties without {@code maxInMemoryBytes} and {@code moveBandwidth}. */
     public WhorlProperties(
             @Nullable String clusterName,
             @Nullable String listen,

@@ -541,6 +541,7 @@ public final class MessageGenerator {
             new ClusterChange.Admit(member(), flag() ? Optional.empty() : Optional.of(node())),
             new ClusterChange.Relocate(node(), member().address()),
             new ClusterChange.Reweigh(node(), 1 + upTo(9)),
+            new ClusterChange.LimitMoveBandwidth(positive()),
             new ClusterChange.Leave(node()),
             new ClusterChange.CompleteLeave(node()),
             new ClusterChange.Remove(node()),

@@ -2,9 +2,11 @@ package io.whorl.internal.admin;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.api.ChangeRefusedException;
+import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.LivenessMessage.PeerStatus;
 import io.whorl.core.node.NodeMonitor;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.runtime.MemberSnapshot;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /** Validates the cluster changes that an operator requests, and then proposes them to the voters. */
@@ -47,6 +50,26 @@ public final class ClusterAdmin {
             throw new IllegalArgumentException("weight was " + weight + "; expected 1 to " + Member.MAX_WEIGHT);
         }
         changes.submit("changing this node's weight", new ClusterChange.Reweigh(node.id(), weight));
+    }
+
+    public void limitMoveBandwidth(OptionalLong bytesPerSecond) {
+        Objects.requireNonNull(bytesPerSecond, "bytesPerSecond");
+        bytesPerSecond.ifPresent(ClusterAdmin::requireValidBandwidth);
+        ClusterState state = changes.newestState();
+        // Below this level there is no limit to remove, and the change would raise the level for nothing.
+        if (bytesPerSecond.isPresent() || state.level() >= ClusterLevel.TRANSACTIONS) {
+            changes.submit(
+                    "changing the bandwidth of moves", new ClusterChange.LimitMoveBandwidth(bytesPerSecond.orElse(0)));
+        }
+    }
+
+    private static void requireValidBandwidth(long bytesPerSecond) {
+        NodeOptions.REPAIR_BYTES_PER_SECOND
+                .violatedByApplication(bytesPerSecond)
+                .ifPresent(expected -> {
+                    throw new IllegalArgumentException(
+                            "the bandwidth was " + bytesPerSecond + "; expected " + expected);
+                });
     }
 
     public void changeBucket(String name, BucketOptions options) {

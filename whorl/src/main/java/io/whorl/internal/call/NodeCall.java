@@ -9,6 +9,7 @@ import io.whorl.api.NodeStatus;
 import java.time.Duration;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -185,6 +186,16 @@ public sealed interface NodeCall<R> extends ClientCall<R> {
         @Override
         public Void run(Whorl node) {
             node.reweigh(weight);
+            return null;
+        }
+    }
+
+    /** See {@link Whorl#limitMoveBandwidth}. */
+    @WireName("LimitMoveBandwidth")
+    record LimitMoveBandwidthCall(OptionalLong bytesPerSecond) implements AdminCall<Void> {
+        @Override
+        public Void run(Whorl node) {
+            node.limitMoveBandwidth(bytesPerSecond);
             return null;
         }
     }

@@ -38,7 +38,8 @@ public final class OlderClients {
                 state.layout(),
                 state.voters(),
                 state.retirement(),
-                Math.max(clientLevel, ClusterLevel.JOURNAL));
+                Math.max(clientLevel, ClusterLevel.JOURNAL),
+                0);
     }
 
     private static BucketDefinition withoutLimits(BucketDefinition bucket) {

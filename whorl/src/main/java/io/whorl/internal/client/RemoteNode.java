@@ -22,6 +22,7 @@ import io.whorl.internal.call.NodeCall.BucketSizesCall;
 import io.whorl.internal.call.NodeCall.ChangeBucketCall;
 import io.whorl.internal.call.NodeCall.DropBucketCall;
 import io.whorl.internal.call.NodeCall.LeaveCall;
+import io.whorl.internal.call.NodeCall.LimitMoveBandwidthCall;
 import io.whorl.internal.call.NodeCall.MetricsCall;
 import io.whorl.internal.call.NodeCall.PlanBucketCall;
 import io.whorl.internal.call.NodeCall.PlanJoinCall;
@@ -42,6 +43,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -227,6 +229,11 @@ final class RemoteNode implements NodeOperations {
     @Override
     public void reweigh(int weight) {
         call(new ReweighCall(weight));
+    }
+
+    @Override
+    public void limitMoveBandwidth(OptionalLong bytesPerSecond) {
+        call(new LimitMoveBandwidthCall(required(bytesPerSecond, "bytesPerSecond")));
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.whorl.internal.admin.ClusterAdmin;
 import io.whorl.internal.call.NodeCall;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -56,6 +57,11 @@ abstract class ClusterOperationsDelegate implements Whorl, NodeCall.Decommission
     @Override
     public void reweigh(int weight) {
         admin().reweigh(weight);
+    }
+
+    @Override
+    public void limitMoveBandwidth(OptionalLong bytesPerSecond) {
+        admin().limitMoveBandwidth(bytesPerSecond);
     }
 
     @Override

@@ -54,6 +54,7 @@ import io.whorl.internal.request.CallbackExecutor;
 import io.whorl.internal.request.InFlightCounter;
 import io.whorl.internal.request.RequestDispatcher;
 import io.whorl.internal.status.MetricsCollector;
+import io.whorl.internal.status.MoveProgressMeter;
 import io.whorl.internal.status.RingStatuses;
 import io.whorl.internal.status.StatusCollector;
 import io.whorl.transport.tls.TlsSettings;
@@ -84,6 +85,7 @@ public final class EmbeddedNode extends ClusterOperationsDelegate implements OnP
     private final BucketCatalog buckets;
     private final NodeShutdown shutdown;
     private final MetricsCollector metrics;
+    private final MoveProgressMeter moveMeter;
     private final StatusCollector status;
     private final ChangePlanner planner;
     private final ClusterAdmin admin;
@@ -146,8 +148,10 @@ public final class EmbeddedNode extends ClusterOperationsDelegate implements OnP
                 new NodeSupervisor(this, config, threads, resources, callbacks, shutdown, rollingRestart, admitted);
         this.clients = new ClientCallServer(
                 this, node, node::observeTimestamp, requests, lane, threads.named("client"), gate());
+        this.moveMeter = new MoveProgressMeter(node.monitor(), lane);
         this.status = new StatusCollector(
                 node.monitor(),
+                moveMeter,
                 node,
                 address,
                 resources.lanes().data().size(),
@@ -438,6 +442,7 @@ public final class EmbeddedNode extends ClusterOperationsDelegate implements OnP
     private final class ProtocolListener implements NodeListener {
         @Override
         public void onReady(ClusterState state) {
+            moveMeter.onReady(state);
             supervisor.onReady(state);
         }
 
@@ -449,6 +454,7 @@ public final class EmbeddedNode extends ClusterOperationsDelegate implements OnP
         @Override
         public void onEvent(NodeEvent event) {
             FlightEvents.nodeEvent(node.id(), event);
+            moveMeter.onEvent(event);
             subscribers.publish(event);
         }
 

@@ -21,12 +21,15 @@ import io.whorl.core.runtime.MemberSnapshot;
 import io.whorl.core.shard.LaneStatus;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.state.RebalanceProgress;
+import io.whorl.core.state.UpcomingMove;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -34,11 +37,13 @@ import java.util.TreeSet;
  * Assembles a node's status from the reports of its lanes.
  *
  * @param node the node
+ * @param moveMeter measures the moves to the node
  * @param address the address at which other nodes reach it
  * @param lanes the number of data lanes
  * @param stopped why the node has stopped, if it has
  */
-record StatusAssembler(NodeMonitor node, Address address, int lanes, Optional<String> stopped) {
+record StatusAssembler(
+        NodeMonitor node, MoveProgressMeter moveMeter, Address address, int lanes, Optional<String> stopped) {
 
     NodeStatus of(Collection<LaneStatus> reports) {
         Optional<ClusterState> state = node.state();
@@ -56,6 +61,8 @@ record StatusAssembler(NodeMonitor node, Address address, int lanes, Optional<St
                     .forEach((replica, reason) -> quarantined.add(
                             new ReplicaDoubt(bucket(state, replica.bucket()), replica.partition(), reason)));
         }
+        List<UpcomingMove> remaining =
+                state.map(RebalanceProgress::remainingMoves).orElse(List.of());
         return new NodeStatus(
                 node.id().toString(),
                 address.toString(),
@@ -67,14 +74,22 @@ record StatusAssembler(NodeMonitor node, Address address, int lanes, Optional<St
                         .map(NodeId::toString)
                         .toList(),
                 state.map(known -> moves(known, reports)).orElse(List.of()),
-                state.map(RebalanceProgress::slotsLeft).orElse(0),
+                remaining.size(),
                 state.map(known -> known.layout().formerReplicas().size()).orElse(0),
                 reports.stream().mapToInt(LaneStatus::replicas).sum(),
                 reports.stream().mapToInt(LaneStatus::catchingUp).sum(),
                 quarantined,
                 node.isStorageFull(),
                 stopped.isPresent() ? List.of() : List.copyOf(unresponsive),
-                node.dataLosses());
+                node.dataLosses(),
+                moveMeter.progress(
+                        remaining,
+                        reports.stream()
+                                .flatMap(report -> report.repair().stream())
+                                .toList()),
+                OptionalLong.of(node.moveBandwidth()),
+                state.stream().mapToInt(ClusterState::level).findFirst(),
+                OptionalInt.of(node.supportedLevel()));
     }
 
     private MemberStatus member(Member member, ClusterState state, Collection<LaneStatus> reports) {

@@ -30,6 +30,7 @@ public final class StatusCollector {
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final NodeMonitor node;
+    private final MoveProgressMeter moveMeter;
     private final Gateway gateway;
     private final Address address;
     private final int lanes;
@@ -42,12 +43,14 @@ public final class StatusCollector {
      */
     public StatusCollector(
             NodeMonitor node,
+            MoveProgressMeter moveMeter,
             Gateway gateway,
             Address address,
             int lanes,
             RequestDispatcher requests,
             Supplier<Optional<String>> stopped) {
         this.node = node;
+        this.moveMeter = moveMeter;
         this.gateway = gateway;
         this.address = address;
         this.lanes = lanes;
@@ -126,6 +129,6 @@ public final class StatusCollector {
     }
 
     private NodeStatus of(Queue<LaneStatus> reports) {
-        return new StatusAssembler(node, address, lanes, stopped.get()).of(reports);
+        return new StatusAssembler(node, moveMeter, address, lanes, stopped.get()).of(reports);
     }
 }

@@ -26,6 +26,7 @@ import io.whorl.internal.call.NodeCall.AwaitNextMayStopCall;
 import io.whorl.internal.call.NodeCall.ChangeBucketCall;
 import io.whorl.internal.call.NodeCall.DropBucketCall;
 import io.whorl.internal.call.NodeCall.LeaveCall;
+import io.whorl.internal.call.NodeCall.LimitMoveBandwidthCall;
 import io.whorl.internal.call.NodeCall.MetricsCall;
 import io.whorl.internal.call.NodeCall.PlanBucketCall;
 import io.whorl.internal.call.NodeCall.PlanJoinCall;
@@ -43,6 +44,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -95,6 +97,7 @@ class AccessGateTest {
                 new RemoveCall("1"),
                 new ReplaceCall("1"),
                 new ReweighCall(1),
+                new LimitMoveBandwidthCall(OptionalLong.empty()),
                 new ChangeBucketCall("carts", OPTIONS),
                 new DropBucketCall("carts"),
                 new RecoverFromCall(Set.of("1")),

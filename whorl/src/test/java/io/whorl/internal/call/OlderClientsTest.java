@@ -41,7 +41,8 @@ class OlderClientsTest {
                 first.layout(),
                 first.voters(),
                 first.retirement(),
-                level);
+                level,
+                0);
     }
 
     @Test

@@ -19,7 +19,7 @@ import java.util.Optional;
  * Encodes and decodes cluster changes for messages.
  *
  * <pre>
- * change  = u8 format (1) | u8 kind, 1 to 20 as in the cases below | the change's components in order
+ * change  = u8 format (1) | u8 kind, 1 to 21 as in the cases below | the change's components in order
  * node    = i64
  * member  = as in {@link ClusterStateCodec}
  * options = as in {@code BucketCodec}
@@ -64,6 +64,8 @@ public final class ChangeCodec {
             out.u8(9).i64(remove.node().value());
         } else if (change instanceof ClusterChange.Replace replace) {
             out.u8(10).i64(replace.lost().value()).i64(replace.replacement().value());
+        } else if (change instanceof ClusterChange.LimitMoveBandwidth limit) {
+            out.u8(21).varint(limit.bytesPerSecond());
         } else {
             encodeMoves(out, change);
         }
@@ -163,9 +165,10 @@ public final class ChangeCodec {
             case 18 -> new ClusterChange.LiftFreeze(in.varint(Long.MAX_VALUE, "an epoch"));
             case 19 -> new ClusterChange.ReplicasDropped(node(in), partitionsWithEpochs(in));
             case 20 -> new ClusterChange.RaiseLevel((int) in.varint(Byte.MAX_VALUE, "a level"));
+            case 21 -> new ClusterChange.LimitMoveBandwidth(in.varint(Long.MAX_VALUE, "a bandwidth"));
             default ->
                 throw new MalformedBytesException(
-                        MalformationType.UNKNOWN_FORMAT, "a change of kind " + kind, offset, "kinds 1 to 20");
+                        MalformationType.UNKNOWN_FORMAT, "a change of kind " + kind, offset, "kinds 1 to 21");
         };
     }
 

@@ -31,6 +31,7 @@ import java.util.Map;
  *         | layout   ({@link LayoutCodec})
  *         | varint voters | index … ascending
  *         | retired, omitted at level 2 if no incarnation is retired or frozen
+ *         | varint bandwidth of moves, from level 8 on
  * retired = retired incarnations   (as in {@link io.whorl.core.version.RetiredIncarnations#write})
  *         | u8 0, or u8 1 | freeze
  * freeze  = varint epoch | varint incarnations | i64 incarnation … | varint members | i64 node …
@@ -72,6 +73,9 @@ public final class ClusterStateCodec {
         LayoutCodec.write(out, state.voters(), indexes);
         if (state.level() > ClusterLevel.FIRST || !state.retirement().equals(RetirementState.NONE)) {
             state.retirement().write(out);
+        }
+        if (state.level() >= ClusterLevel.TRANSACTIONS) {
+            out.varint(state.moveBandwidth());
         }
         return out.toByteArray();
     }
@@ -137,7 +141,9 @@ public final class ClusterStateCodec {
         List<NodeId> voters = LayoutCodec.readNodes(in, members, "voters");
         RetirementState retirement =
                 level == ClusterLevel.FIRST && in.remaining() == 0 ? RetirementState.NONE : RetirementState.read(in);
-        return new ClusterState(id, lineage, name, epoch, members, removed, buckets, layout, voters, retirement, level);
+        long moveBandwidth = level >= ClusterLevel.TRANSACTIONS ? in.varint(Long.MAX_VALUE, "a bandwidth") : 0;
+        return new ClusterState(
+                id, lineage, name, epoch, members, removed, buckets, layout, voters, retirement, level, moveBandwidth);
     }
 
     static void write(ByteWriter out, Member member) {

@@ -88,6 +88,24 @@ class ClusterStateCodecTest {
     }
 
     @Test
+    void the_bandwidth_of_moves_needs_level_8_and_outlasts_other_changes() {
+        ClusterState first = ClusterState.bootstrap(
+                new ClusterId(1), "shop", List.of(Member.of(new NodeId(1), new Address("a", 1))), 2, List.of());
+        ClusterChange limit = new ClusterChange.LimitMoveBandwidth(5L << 30);
+        assertThat(first.after(limit).verdict().toString()).contains("needs cluster level 8");
+
+        ClusterState limited = first.withLevel(ClusterLevel.TRANSACTIONS)
+                .after(ChangeCodec.decode(ChangeCodec.encode(limit)))
+                .state()
+                .after(new ClusterChange.Reweigh(new NodeId(1), 5))
+                .state();
+
+        assertThat(ClusterStateCodec.decode(ClusterStateCodec.encode(limited)).moveBandwidth())
+                .isEqualTo(5L << 30);
+        assertThat(limited.after(limit).verdict()).isEqualTo(ClusterChange.ALREADY_APPLIED);
+    }
+
+    @Test
     void rejects_every_truncation_and_an_appended_byte() {
         byte[] bytes = ClusterStateCodec.encode(RingFixtures.anyState(new SplittableRandom(14)));
         for (int length = 0; length < bytes.length; length++) {

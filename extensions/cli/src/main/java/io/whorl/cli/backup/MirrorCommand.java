@@ -1,6 +1,7 @@
 package io.whorl.cli.backup;
 
 import io.whorl.WhorlClient;
+import io.whorl.api.DurationText;
 import io.whorl.api.StartFailedException;
 import io.whorl.api.WhorlException;
 import io.whorl.backup.BackupException;
@@ -15,6 +16,7 @@ import io.whorl.cli.command.ExitCodeHandler.CommandRejectedException;
 import io.whorl.cli.command.ShellWording;
 import io.whorl.cli.command.SpareOptions;
 import io.whorl.cli.command.StopSignal;
+import io.whorl.cli.command.TimeConverter;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
@@ -58,8 +60,12 @@ public final class MirrorCommand extends ClusterCommand {
     @Option(names = "--once", description = "Exit as soon as the spare has everything that was written before.")
     private boolean once;
 
-    @Option(names = "--interval", paramLabel = "SECONDS", description = "How often to print the status. Default: 10.")
-    private int interval = 10;
+    @Option(
+            names = "--interval",
+            paramLabel = "TIME",
+            converter = TimeConverter.Seconds.class,
+            description = "How often to print the status. Default: 10s.")
+    private Duration interval = Duration.ofSeconds(10);
 
     private boolean hasStarted;
 
@@ -70,8 +76,9 @@ public final class MirrorCommand extends ClusterCommand {
     @Override
     public Integer call() throws Exception {
         spare.requireGiven();
-        if (interval < 1) {
-            throw new IllegalArgumentException("--interval must be at least 1 second, but was " + interval);
+        if (interval.toSeconds() < 1) {
+            throw new IllegalArgumentException(
+                    "--interval must be at least 1 second, but was " + DurationText.of(interval));
         }
         return super.call();
     }
@@ -129,7 +136,7 @@ public final class MirrorCommand extends ClusterCommand {
         Map<String, MirrorState> printed = new HashMap<>();
         long printedAt = System.nanoTime();
         while (!signal.isReceived() && !current.isDone()) {
-            if (Duration.ofNanos(System.nanoTime() - printedAt).toSeconds() >= interval) {
+            if (Duration.ofNanos(System.nanoTime() - printedAt).compareTo(interval) >= 0) {
                 printedAt = System.nanoTime();
                 printed.clear();
             }

@@ -4,6 +4,7 @@ import io.whorl.ClusterMember;
 import io.whorl.WhorlClient;
 import io.whorl.cli.command.DestructiveCommand;
 import io.whorl.cli.command.ExitCodeHandler;
+import io.whorl.cli.command.TimeConverter;
 import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -21,10 +22,12 @@ public final class LeaveCommand extends DestructiveCommand {
 
     @Option(
             names = "--wait",
-            paramLabel = "MINUTES",
-            defaultValue = "60",
-            description = "How long to wait; the node continues to leave after that. Default: 60.")
-    private long minutes;
+            paramLabel = "TIME",
+            defaultValue = "1h",
+            converter = TimeConverter.Minutes.class,
+            description =
+                    "How long to wait; the node continues to leave after that. A number alone counts minutes. Default: 1h.")
+    private Duration wait;
 
     @Override
     protected int run(WhorlClient client) {
@@ -32,7 +35,7 @@ public final class LeaveCommand extends DestructiveCommand {
         if (!confirm("Node " + member.nodeId() + " at " + member.address() + " will hand off its data and stop.")) {
             return ExitCodeHandler.REJECTED;
         }
-        client.node(member.nodeId()).leave(Duration.ofMinutes(minutes));
+        client.node(member.nodeId()).leave(wait);
         print("node " + member.nodeId() + " has left", member);
         return 0;
     }

@@ -7,6 +7,7 @@ import io.whorl.api.NodeStatus;
 import io.whorl.api.WhorlException;
 import io.whorl.cli.command.ClusterCommand;
 import io.whorl.cli.command.ExitCodeHandler;
+import io.whorl.cli.command.JsonOutput;
 import io.whorl.cli.command.TextTable;
 import io.whorl.internal.CountedNoun;
 import io.whorl.internal.status.QuorumLoss;
@@ -46,23 +47,28 @@ public final class StatusCommand extends ClusterCommand {
             MemberHealth health =
                     MemberHealth.of(client.node(findMember(client, node).nodeId()));
             print(health.status(), health.status());
+            if (!isJson()) {
+                new ClusterSummary(List.of(health.status())).settingLines().forEach(line -> print(line, null));
+            }
             List<String> problems = problems(client, List.of(health));
             problems.forEach(this::remark);
             return problems.isEmpty() ? 0 : ExitCodeHandler.NEEDS_ATTENTION;
         }
         List<MemberReport<MemberHealth>> reports = MemberReport.ofAll(client, MemberHealth::of);
-        List<String> problems = problems(
-                client,
-                reports.stream().flatMap(report -> report.response().stream()).toList());
+        List<MemberHealth> responses =
+                reports.stream().flatMap(report -> report.response().stream()).toList();
+        List<String> problems = problems(client, responses);
+        ClusterSummary summary =
+                new ClusterSummary(responses.stream().map(MemberHealth::status).toList());
         if (isJson()) {
             reports.forEach(report -> print(
                     null,
                     report.isMissing()
                             ? report.unresponsive()
-                            : report.response().get().status()));
+                            : JsonOutput.extend(report.response().get().status(), "progress", summary.progress())));
             problems.forEach(this::remark);
         } else {
-            printTable(reports);
+            printTable(reports, summary);
             problems.forEach(problem -> print(problem, null));
         }
         if (reports.stream().anyMatch(MemberReport::isMissing)) {
@@ -94,7 +100,7 @@ public final class StatusCommand extends ClusterCommand {
         }
     }
 
-    private void printTable(List<MemberReport<MemberHealth>> reports) {
+    private void printTable(List<MemberReport<MemberHealth>> reports, ClusterSummary summary) {
         Optional<NodeStatus> newest = reports.stream()
                 .flatMap(report -> report.response().stream())
                 .map(MemberHealth::status)
@@ -103,12 +109,7 @@ public final class StatusCommand extends ClusterCommand {
                 List.of("ADDRESS", "NODE", "ZONE", "WEIGHT", "REPLICAS", "HINTS", "CERTIFICATE", "HEALTH"));
         reports.forEach(report -> table.add(row(report, newest)));
         print(table, null);
-        newest.filter(status -> !status.isAtRest())
-                .ifPresent(status -> print(
-                        CountedNoun.of(status.moves().size(), "move") + " in progress, "
-                                + CountedNoun.of(status.slotsLeft(), "slot") + " to move, "
-                                + CountedNoun.of(status.retiring(), "former replica") + " to drop",
-                        null));
+        summary.lines().forEach(line -> print(line, null));
         reports.stream().filter(MemberReport::isMissing).forEach(report -> print(report.describeFailure(), null));
     }
 

@@ -1,11 +1,14 @@
 package io.whorl.cli.cluster;
 
 import io.whorl.ClusterMember;
+import io.whorl.NodeOperations;
 import io.whorl.WhorlClient;
 import io.whorl.api.AccessDeniedException;
 import io.whorl.api.BucketMismatchException;
 import io.whorl.api.ChangeRefusedException;
 import io.whorl.api.DurationText;
+import io.whorl.api.MoveProgress;
+import io.whorl.api.NodeStatus;
 import io.whorl.api.StartFailedException;
 import io.whorl.api.WhorlException;
 import io.whorl.cli.command.ClusterCommand;
@@ -22,11 +25,13 @@ import picocli.CommandLine.Option;
 /** Waits until any one node may be stopped. Members may stop and start meanwhile, including the contact points. */
 @Command(
         name = "wait",
-        description = "Waits until any one node may be stopped: every member responds, no data is moving, and every"
-                + " replica is up to date. Here --timeout limits the whole wait, and its default is 600.",
-        footer = {"", "Examples:", "  whorl wait", "  whorl wait --nodes 4 --timeout 3600"})
+        description =
+                "Waits until any one node may be stopped: every member responds, no data is moving, and every"
+                        + " replica is up to date. Meanwhile it reports the progress of moves. Here --timeout limits the whole wait, and its default is 10m.",
+        footer = {"", "Examples:", "  whorl wait", "  whorl wait --nodes 4 --timeout 8h"})
 public final class WaitCommand extends ClusterCommand {
     private static final Duration DEFAULT_WAIT = Duration.ofMinutes(10);
+    private static final Duration MAX_WAIT = Duration.ofDays(30);
     /** After each attempt, the command reports what it is waiting for. */
     private static final Duration MAX_ATTEMPT = Duration.ofSeconds(5);
 
@@ -38,9 +43,13 @@ public final class WaitCommand extends ClusterCommand {
     private Duration limit;
     private long deadline;
     private String reported = "";
+    private long progressDueAt = System.nanoTime();
 
     /** The JSON output. Public because it is serialized by reflection. */
     public record WaitOutput(boolean nextMayStop) {}
+
+    /** A line of JSON on standard error. Public because it is serialized by reflection. */
+    public record ProgressOutput(MoveProgress progress) {}
 
     @Override
     protected boolean isMutating() {
@@ -49,7 +58,7 @@ public final class WaitCommand extends ClusterCommand {
 
     @Override
     public Integer call() {
-        limit = givenTimeout().orElse(DEFAULT_WAIT);
+        limit = givenTimeout(MAX_WAIT).orElse(DEFAULT_WAIT);
         deadline = System.nanoTime() + limit.toNanos();
         while (true) {
             try (WhorlClient client = connect(limit.compareTo(DEFAULT_TIMEOUT) < 0 ? limit : DEFAULT_TIMEOUT)) {
@@ -63,6 +72,7 @@ public final class WaitCommand extends ClusterCommand {
     @Override
     protected int run(WhorlClient client) {
         for (Optional<String> obstacle = obstacle(client); obstacle.isPresent(); obstacle = obstacle(client)) {
+            reportProgress(client);
             keepWaiting(obstacle.get());
         }
         print("any one node may be stopped", new WaitOutput(true));
@@ -105,6 +115,25 @@ public final class WaitCommand extends ClusterCommand {
             throw unsupported;
         }
         return obstacle;
+    }
+
+    private void reportProgress(WhorlClient client) {
+        if (System.nanoTime() - progressDueAt < 0) {
+            return;
+        }
+        progressDueAt = System.nanoTime() + MAX_ATTEMPT.toNanos();
+        List<NodeStatus> statuses;
+        try {
+            statuses = client.members().stream()
+                    .filter(ClusterMember::reachable)
+                    .flatMap(member -> MemberReport.of(client, member, NodeOperations::status).response().stream())
+                    .toList();
+        } catch (WhorlException e) {
+            // The next attempt reports why the members cannot be listed.
+            return;
+        }
+        MoveProgress.ofCluster(statuses)
+                .ifPresent(progress -> remark(progress.toString(), new ProgressOutput(progress)));
     }
 
     private void keepWaiting(String obstacle) {

@@ -14,6 +14,7 @@ import picocli.CommandLine.Mixin;
 /** The base class of the commands that connect to a cluster. */
 public abstract class ClusterCommand extends PrintingCommand {
     protected static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration MAX_TIMEOUT = Duration.ofHours(1);
 
     @Mixin
     private ConnectionOptions connection;
@@ -35,7 +36,12 @@ public abstract class ClusterCommand extends PrintingCommand {
 
     /** Returns the value of {@code --timeout}, if it was given. */
     protected Optional<Duration> givenTimeout() {
-        return connection.timeout();
+        return givenTimeout(MAX_TIMEOUT);
+    }
+
+    /** Like {@link #givenTimeout()}, for a command in which the option does not limit a single request. */
+    protected Optional<Duration> givenTimeout(Duration max) {
+        return connection.timeout(max);
     }
 
     /** Returns the options of a bucket. Commands call this first, so that a typo does not create a bucket. */

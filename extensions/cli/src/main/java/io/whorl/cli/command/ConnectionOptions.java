@@ -4,6 +4,7 @@ import io.whorl.Tls;
 import io.whorl.Whorl;
 import io.whorl.WhorlBuilder;
 import io.whorl.WhorlClient;
+import io.whorl.api.DurationText;
 import io.whorl.api.StartFailedException;
 import io.whorl.cli.command.ExitCodeHandler.CommandRejectedException;
 import io.whorl.transport.tls.TlsException;
@@ -24,8 +25,6 @@ final class ConnectionOptions {
     private static final String CONFIG_FILE = ".whorl.properties";
     /** The largest value size that any application can configure, so that every backup can be restored. */
     private static final int MAX_VALUE_BYTES = 8 << 20;
-
-    private static final int MAX_TIMEOUT_SECONDS = 3_600;
 
     /** The client reports why a member rejected it only as text, after the list of contact points. */
     private static final Pattern TLS_REJECTION =
@@ -53,8 +52,12 @@ final class ConnectionOptions {
             description = "With TLS: the names in the members' certificates, separated by commas.")
     private String members;
 
-    @Option(names = "--timeout", paramLabel = "SECONDS", description = "How long to wait for a response. Default: 10.")
-    private Integer timeout;
+    @Option(
+            names = "--timeout",
+            paramLabel = "TIME",
+            converter = TimeConverter.Seconds.class,
+            description = "How long to wait for a response. Default: 10s.")
+    private Duration timeout;
 
     @Option(
             names = "--config",
@@ -78,12 +81,12 @@ final class ConnectionOptions {
     }
 
     /** Returns the value of {@code --timeout}, if it was given. */
-    Optional<Duration> timeout() {
-        if (timeout != null && (timeout < 1 || timeout > MAX_TIMEOUT_SECONDS)) {
+    Optional<Duration> timeout(Duration max) {
+        if (timeout != null && (timeout.compareTo(Duration.ofMillis(1)) < 0 || timeout.compareTo(max) > 0)) {
             throw new IllegalArgumentException(
-                    "--timeout must be from 1 to " + MAX_TIMEOUT_SECONDS + " seconds, but was " + timeout);
+                    "--timeout must be from 1 ms to " + DurationText.of(max) + ", but was " + DurationText.of(timeout));
         }
-        return Optional.ofNullable(timeout).map(Duration::ofSeconds);
+        return Optional.ofNullable(timeout);
     }
 
     /** Connects to the cluster. The timeout applies to connecting, and to each request. */

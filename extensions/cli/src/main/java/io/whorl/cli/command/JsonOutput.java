@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
  * optional components are omitted. Records must be public, because their accessors are called by reflection, and their
  * component names are part of the {@code --json} output.
  */
-final class JsonOutput {
+public final class JsonOutput {
     private JsonOutput() {}
 
     static String of(Object value) {
@@ -35,6 +35,13 @@ final class JsonOutput {
             return of(components(record));
         }
         return quote(value.toString());
+    }
+
+    /** Returns an object with the fields of the record, and with one more if its value is present. */
+    public static Map<String, Object> extend(Record record, String name, Optional<?> value) {
+        Map<String, Object> fields = components(record);
+        value.ifPresent(present -> fields.put(name, present));
+        return fields;
     }
 
     private static Map<String, Object> components(Record record) {

@@ -90,6 +90,16 @@ public abstract class PrintingCommand implements Callable<Integer> {
         err().flush();
     }
 
+    /** Prints a remark to standard error, or {@code object} as JSON if {@code --json} is given. */
+    public void remark(String text, Object object) {
+        if (json) {
+            err().println(JsonOutput.of(object));
+            err().flush();
+        } else {
+            remark(text);
+        }
+    }
+
     public boolean isJson() {
         return json;
     }

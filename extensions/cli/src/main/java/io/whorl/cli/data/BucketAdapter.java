@@ -7,6 +7,7 @@ import io.whorl.api.Holder;
 import io.whorl.api.KeyEvent;
 import io.whorl.internal.raw.RawBucket;
 import io.whorl.internal.raw.RawKey;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +22,13 @@ sealed interface BucketAdapter permits ValuesAdapter, CountersAdapter, Registers
         return RawBucket.withKeyParts(client, name, options)
                 .open(ValuesAdapter::new, CountersAdapter::new, registers -> new RegistersAdapter(client, registers));
     }
+
+    /**
+     * Returns an adapter whose writes have this time to live.
+     *
+     * @throws IllegalArgumentException if the time is out of range, or the bucket holds registers
+     */
+    BucketAdapter expireAfter(Duration time);
 
     Optional<RawValue> get(RawKey key);
 

@@ -11,6 +11,8 @@ import io.whorl.cli.command.ClusterCommand;
 import io.whorl.cli.command.DestructiveCommand;
 import io.whorl.cli.command.ExitCodeHandler;
 import io.whorl.cli.command.ExitCodeHandler.CommandRejectedException;
+import io.whorl.cli.command.Quantities;
+import io.whorl.cli.command.TimeConverter;
 import io.whorl.core.ring.QuorumOverlap;
 import io.whorl.internal.CountedNoun;
 import java.time.Duration;
@@ -49,7 +51,7 @@ public final class BucketCommand {
                             .orElse("")
                     + (options.maxBytes().isPresent()
                             ? ", at most "
-                                    + RetentionFlags.sizeText(options.maxBytes().getAsLong()) + " per node"
+                                    + Quantities.sizeText(options.maxBytes().getAsLong()) + " per node"
                             : "")
                     + options.keepChanges()
                             .map(time -> ", keeps changes for " + DurationText.of(time))
@@ -168,8 +170,19 @@ public final class BucketCommand {
                 description = "Keys have two parts. A bucket of sets has such keys: the set and its element.")
         private boolean compositeKeys;
 
-        @Option(names = "--expire-hours", paramLabel = "HOURS", description = "The time to live of values, in hours.")
-        private Long expireHours;
+        @Option(
+                names = "--expire-after",
+                paramLabel = "TIME",
+                converter = TimeConverter.class,
+                description = "The time to live of values, such as 30m or 7d.")
+        private Duration expireAfter;
+
+        @Option(
+                names = "--expire-hours",
+                paramLabel = "HOURS",
+                converter = TimeConverter.Hours.class,
+                description = "The same, in hours.")
+        private Duration expireHours;
 
         @Override
         protected int run(WhorlClient client) {
@@ -190,8 +203,10 @@ public final class BucketCommand {
             if (compositeKeys) {
                 options.partitionKeys();
             }
-            if (expireHours != null) {
-                options.expireAfter(Duration.ofHours(expireHours));
+            if (expireAfter != null && expireHours != null) {
+                throw new IllegalArgumentException("give only one of --expire-after and --expire-hours");
+            } else if (expireAfter != null || expireHours != null) {
+                options.expireAfter(expireAfter != null ? expireAfter : expireHours);
             }
             try {
                 client.createBucket(name, options.build());

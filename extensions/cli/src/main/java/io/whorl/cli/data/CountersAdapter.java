@@ -7,6 +7,7 @@ import io.whorl.api.Scan;
 import io.whorl.cli.data.RawValue.CounterTotal;
 import io.whorl.internal.raw.RawKey;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +20,11 @@ record CountersAdapter(Counters<RawKey> counters) implements BucketAdapter {
     @Override
     public Optional<RawValue> get(RawKey key) {
         return Optional.of(new CounterTotal(counters.get(key)));
+    }
+
+    @Override
+    public BucketAdapter expireAfter(Duration time) {
+        return new CountersAdapter(counters.expireAfter(time));
     }
 
     /** A counter can only be added to, so this adds the difference. Concurrent additions count on top of the value. */

@@ -5,6 +5,7 @@ import io.whorl.api.BucketOptions;
 import io.whorl.api.Counters;
 import io.whorl.cli.command.ClusterCommand;
 import io.whorl.cli.command.ExitCodeHandler.CommandRejectedException;
+import io.whorl.cli.command.TimeConverter;
 import io.whorl.cli.data.RawValue.CounterTotal;
 import io.whorl.internal.raw.RawKey;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
@@ -33,6 +35,7 @@ import picocli.CommandLine.Parameters;
             "  whorl put carts alice book",
             "  whorl put carts alice < cart.json",
             "  whorl put photos alice --file alice.jpg",
+            "  whorl put sessions alice token --expire-after 30m",
             "  whorl put tags alice blue",
             "  whorl put visits home --add 1",
             "  whorl put seats 12A alice --if-absent"
@@ -65,6 +68,13 @@ public final class PutCommand extends ClusterCommand {
             description = "Store exactly the bytes of this file; - for standard input.")
     private Path file;
 
+    @Option(
+            names = "--expire-after",
+            paramLabel = "TIME",
+            converter = TimeConverter.class,
+            description = "The time to live, such as 30m or 7d. Default: that of the bucket.")
+    private Duration expireAfter;
+
     @Option(names = "--add", paramLabel = "N", description = "Add to a counter. N may be negative.")
     private Long addend;
 
@@ -84,6 +94,9 @@ public final class PutCommand extends ClusterCommand {
         String value = options.partitionKeys() ? fourth : third;
         validate(options, value);
         BucketAdapter bucket = BucketAdapter.open(client, arguments.bucket(), options);
+        if (expireAfter != null) {
+            bucket = bucket.expireAfter(expireAfter);
+        }
         if (addend != null) {
             add(((CountersAdapter) bucket).counters(), key);
             return 0;

@@ -11,6 +11,7 @@ import io.whorl.cli.command.ExitCodeHandler.CommandRejectedException;
 import io.whorl.cli.data.RawValue.RegisterContent;
 import io.whorl.internal.raw.RawKey;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,6 +58,11 @@ record RegistersAdapter(WhorlClient client, Registers<RawKey, byte[]> registers)
                 version.isEmpty()
                         ? registers.putIfAbsent(key, value)
                         : registers.replace(key, version.getAsLong(), value));
+    }
+
+    @Override
+    public BucketAdapter expireAfter(Duration time) {
+        throw new IllegalArgumentException("registers do not expire; leave out --expire-after");
     }
 
     @Override

@@ -1,12 +1,9 @@
 package io.whorl.cli.data;
 
 import io.whorl.api.BucketOptions;
+import io.whorl.cli.command.Quantities;
 import java.time.Duration;
-import java.util.Locale;
-import java.util.Map;
-import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
@@ -15,8 +12,6 @@ import picocli.CommandLine.TypeConversionException;
 final class RetentionFlags {
     /** The parsed value of {@code none}. No number is parsed to it. */
     private static final long NONE = 0;
-
-    private static final Pattern QUANTITY = Pattern.compile("([0-9]{1,18}) ?([a-z]*)");
 
     @Option(
             names = "--max-bytes",
@@ -45,36 +40,16 @@ final class RetentionFlags {
         }
     }
 
-    /** Formats a size in the largest unit that divides it evenly, as {@code --max-bytes} accepts it. */
-    static String sizeText(long bytes) {
-        String[] units = {"B", "KB", "MB", "GB", "TB"};
-        int unit = Math.min(Long.numberOfTrailingZeros(bytes) / 10, units.length - 1);
-        return (bytes >> 10 * unit) + " " + units[unit];
-    }
-
-    /** Returns a positive number times the factor of its unit, or empty if the text is anything else. */
-    private static Optional<Long> parse(String text, Map<String, Long> units) {
-        String lowerCase = text.toLowerCase(Locale.ROOT);
-        if (lowerCase.equals("none")) {
-            return Optional.of(NONE);
-        }
-        Matcher quantity = QUANTITY.matcher(lowerCase);
-        if (!quantity.matches() || !units.containsKey(quantity.group(2))) {
-            return Optional.empty();
-        }
-        long number = Long.parseLong(quantity.group(1));
-        long factor = units.get(quantity.group(2));
-        return number == 0 || number > Long.MAX_VALUE / factor ? Optional.empty() : Optional.of(number * factor);
-    }
-
-    /** Parses a size into bytes. The units are powers of 1,024. */
+    /** Parses a size into bytes. */
     static final class SizeConverter implements ITypeConverter<Long> {
-        private static final Map<String, Long> UNITS =
-                Map.of("", 1L, "b", 1L, "kb", 1L << 10, "mb", 1L << 20, "gb", 1L << 30, "tb", 1L << 40);
-
         @Override
         public Long convert(String text) {
-            return parse(text, UNITS)
+            if (text.equalsIgnoreCase("none")) {
+                return NONE;
+            }
+            return Quantities.size(text).stream()
+                    .filter(bytes -> bytes > 0)
+                    .findFirst()
                     .orElseThrow(
                             () -> new TypeConversionException(
                                     "'" + text
@@ -84,12 +59,14 @@ final class RetentionFlags {
 
     /** Parses a time into milliseconds. */
     static final class MillisConverter implements ITypeConverter<Long> {
-        private static final Map<String, Long> UNITS =
-                Map.of("ms", 1L, "s", 1_000L, "m", 60_000L, "min", 60_000L, "h", 3_600_000L, "d", 86_400_000L);
-
         @Override
         public Long convert(String text) {
-            return parse(text, UNITS)
+            if (text.equalsIgnoreCase("none")) {
+                return NONE;
+            }
+            return Quantities.time(text)
+                    .map(TimeUnit.MILLISECONDS::convert)
+                    .filter(millis -> millis > 0)
                     .orElseThrow(() -> new TypeConversionException("'" + text
                             + "' is not a time; expected a positive number of ms, s, m, h or d, such as 1h, or none"));
         }

@@ -6,6 +6,7 @@ import io.whorl.api.Scan;
 import io.whorl.api.Versioned;
 import io.whorl.cli.data.RawValue.SiblingValues;
 import io.whorl.internal.raw.RawKey;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +19,11 @@ record ValuesAdapter(Bucket<RawKey, byte[]> bucket) implements BucketAdapter {
     public Optional<RawValue> get(RawKey key) {
         Versioned<byte[]> versioned = bucket.fetch(key);
         return versioned.isAbsent() ? Optional.empty() : Optional.of(new SiblingValues(versioned.values()));
+    }
+
+    @Override
+    public BucketAdapter expireAfter(Duration time) {
+        return new ValuesAdapter(bucket.expireAfter(time));
     }
 
     @Override

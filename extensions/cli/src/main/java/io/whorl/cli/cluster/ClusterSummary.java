@@ -1,0 +1,86 @@
+package io.whorl.cli.cluster;
+
+import io.whorl.api.MoveProgress;
+import io.whorl.api.NodeStatus;
+import io.whorl.cli.command.Quantities;
+import io.whorl.core.ring.ClusterLevel;
+import io.whorl.internal.CountedNoun;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * What {@code whorl status} says about the cluster as a whole: its levels, its bandwidth and its moves.
+ *
+ * @param members the statuses of the members that have responded
+ */
+record ClusterSummary(List<NodeStatus> members) {
+    /** All that is known about the levels of a member that does not report them. */
+    private static final String UNREPORTED_LEVEL = ClusterLevel.CHANGES + " or lower";
+
+    /** Returns the lines about the levels and the bandwidth. */
+    List<String> settingLines() {
+        List<String> lines = new ArrayList<>();
+        lines.add("cluster level " + clusterLevel() + "; highest supported level: "
+                + perMember(ClusterSummary::supportedLevel));
+        if (members.stream().anyMatch(member -> member.moveBandwidth().isPresent())) {
+            lines.add("bandwidth of moves and repair: " + perMember(ClusterSummary::bandwidth));
+        }
+        return lines;
+    }
+
+    List<String> lines() {
+        if (members.isEmpty()) {
+            return List.of();
+        }
+        List<String> lines = new ArrayList<>(settingLines());
+        NodeStatus newest = Collections.max(members, Comparator.comparingLong(NodeStatus::epoch));
+        if (!newest.isAtRest()) {
+            lines.add(CountedNoun.of(newest.moves().size(), "move") + " in progress, "
+                    + CountedNoun.of(newest.slotsLeft(), "slot") + " to move, "
+                    + CountedNoun.of(newest.retiring(), "former replica") + " to drop");
+        }
+        progress().ifPresent(progress -> lines.add(progress.toString()));
+        return lines;
+    }
+
+    Optional<MoveProgress> progress() {
+        return MoveProgress.ofCluster(members);
+    }
+
+    private String clusterLevel() {
+        int level = members.stream()
+                .mapToInt(member -> member.clusterLevel().orElse(0))
+                .max()
+                .orElse(0);
+        return level == 0 ? UNREPORTED_LEVEL : String.valueOf(level);
+    }
+
+    private static String supportedLevel(NodeStatus member) {
+        return member.supportedLevel().isPresent()
+                ? String.valueOf(member.supportedLevel().getAsInt())
+                : UNREPORTED_LEVEL;
+    }
+
+    private static String bandwidth(NodeStatus member) {
+        return member.moveBandwidth().isPresent()
+                ? Quantities.sizeText(member.moveBandwidth().getAsLong()) + "/s"
+                : "unknown";
+    }
+
+    /** Returns the value that all members share, or else each value with the addresses of its members. */
+    private String perMember(Function<NodeStatus, String> value) {
+        Map<String, String> addresses = members.stream()
+                .collect(Collectors.groupingBy(
+                        value, LinkedHashMap::new, Collectors.mapping(NodeStatus::address, Collectors.joining(", "))));
+        return addresses.entrySet().stream()
+                .map(group -> group.getKey() + (addresses.size() == 1 ? "" : " (" + group.getValue() + ")"))
+                .collect(Collectors.joining(", "));
+    }
+}
