@@ -255,8 +255,12 @@ final class WritePlan {
     }
 
     private QuorumVerdict verdictWithFallbacks(SlotTally tally) {
-        if (zones.required() == 1 && tally.isSatisfied()) {
-            return QuorumVerdict.SATISFIED;
+        if (zones.required() == 1) {
+            // Fallback nodes can only help, and finding the available ones takes longer the larger the cluster is.
+            QuorumVerdict withoutFallbacks = tally.verdict(0);
+            if (withoutFallbacks != QuorumVerdict.IMPOSSIBLE) {
+                return withoutFallbacks;
+            }
         }
         List<NodeId> available = availableFallbacks();
         QuorumVerdict bySlots = tally.verdict(available.size());
