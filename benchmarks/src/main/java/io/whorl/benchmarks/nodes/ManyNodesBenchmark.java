@@ -21,11 +21,13 @@ public final class ManyNodesBenchmark {
             return;
         }
         System.out.println(ReportTable.machine());
+        boolean passed = true;
         if (options.parts().contains("cost")) {
-            new PutCost(options).run();
+            passed &= new PutCost(options).run();
         }
-        if (options.parts().contains("churn") && !MembershipChurn.run(options)) {
-            System.exit(1);
+        if (options.parts().contains("churn")) {
+            passed &= MembershipChurn.run(options);
         }
+        System.exit(passed ? 0 : 1);
     }
 }

@@ -3,6 +3,7 @@ package io.whorl.benchmarks.nodes;
 import io.whorl.Whorl;
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
+import io.whorl.api.WhorlException;
 import io.whorl.benchmarks.process.ResourceUsage;
 import io.whorl.benchmarks.sidebyside.TurnOrder;
 import io.whorl.benchmarks.sidebyside.report.Statistics;
@@ -19,6 +20,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Measures the CPU time of this JVM per put, without that of the JIT compiler. Each put starts on a random node. Only one
@@ -29,12 +31,14 @@ final class PutCost {
             List.of("forwards", "storage_batches", "storage_syncs", "repair_summaries");
 
     private final ManyNodesOptions options;
+    private final LongAdder failed = new LongAdder();
 
     PutCost(ManyNodesOptions options) {
         this.options = options;
     }
 
-    void run() throws IOException, InterruptedException {
+    /** Prints the costs, and returns true if no put has failed. */
+    boolean run() throws IOException, InterruptedException {
         List<Integer> sizes = List.of(options.small(), options.medium(), options.large());
         Map<Integer, List<Double>> micros = new HashMap<>();
         for (int round = 0; round < options.rounds(); round++) {
@@ -53,6 +57,8 @@ final class PutCost {
                     median / smallMicros,
                     options.small());
         }
+        System.out.println("failed puts, including the warm-up: " + failed);
+        return failed.sum() == 0;
     }
 
     /** Returns the microseconds of CPU time per put in a new cluster. */
@@ -89,7 +95,7 @@ final class PutCost {
         return sums;
     }
 
-    /** Lets the callers put for a time, and returns the number of puts. */
+    /** Lets the callers put for a time, and returns the number of successful puts. */
     private long put(List<Bucket<Long, byte[]>> handles, int seconds) throws InterruptedException {
         long deadlineNanos = System.nanoTime() + seconds * 1_000_000_000L;
         Callable<Long> caller = () -> {
@@ -98,8 +104,12 @@ final class PutCost {
             random.nextBytes(value);
             long puts = 0;
             while (System.nanoTime() - deadlineNanos < 0) {
-                handles.get(random.nextInt(handles.size())).put(random.nextLong(options.keys()), value);
-                puts++;
+                try {
+                    handles.get(random.nextInt(handles.size())).put(random.nextLong(options.keys()), value);
+                    puts++;
+                } catch (WhorlException e) {
+                    failed.increment();
+                }
             }
             return puts;
         };
@@ -111,7 +121,7 @@ final class PutCost {
             }
             return puts;
         } catch (ExecutionException e) {
-            throw new IllegalStateException("a put failed", e.getCause());
+            throw new IllegalStateException("a caller failed", e.getCause());
         } finally {
             executor.shutdown();
         }
