@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.whorl.benchmarks.sidebyside.work.Cell;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SuiteOptionsTest {
     @Test
@@ -43,19 +43,20 @@ class SuiteOptionsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "--rounds",
-                "--cell x",
-                "cells put100x1",
-                "--suite slow",
-                "--cells put",
-                "--rounds 0",
-                "--rounds x",
-                "--seconds 0",
-                "--keys 15"
-            })
-    void rejects_invalid_arguments(String line) {
-        assertThatThrownBy(() -> SuiteOptions.parse(line.split(" "))).isInstanceOf(IllegalArgumentException.class);
+    @CsvSource(delimiter = '|', textBlock = """
+            --rounds       | every option must have a value
+            --cell x       | unknown option --cell;
+            cells put100x1 | unknown option cells;
+            --suite slow   | but was slow
+            --cells put    | invalid cell "put"
+            --rounds 0     | --rounds and --seconds must be positive
+            --rounds x     | --rounds must be an integer, but was x
+            --seconds 0    | --rounds and --seconds must be positive
+            --keys 15      | has fewer keys than callers
+            """)
+    void rejects_invalid_arguments(String line, String reason) {
+        assertThatThrownBy(() -> SuiteOptions.parse(line.split(" ")))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining(reason);
     }
 }

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EngineRegistryTest {
     private static final int KEYS = 200;
     private static final ConditionFactory WAIT =
-            await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(2));
+            await().pollInSameThread().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(2));
 
     @TempDir
     Path directory;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.whorl.benchmarks.sidebyside.engine.ClusterShape;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class CellTest {
@@ -33,20 +34,21 @@ class CellTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "",
-                "put",
-                "put100",
-                "puts100x16",
-                "put100x",
-                "put100x0",
-                "put0x1",
-                "put1x1-2nodes",
-                "put1x1-0cpus",
-                "put1x1-clients"
-            })
-    void rejects_malformed_names(String name) {
-        assertThatThrownBy(() -> Cell.parse(name)).isInstanceOf(IllegalArgumentException.class);
+    @CsvSource(delimiter = '|', textBlock = """
+            ''             | invalid cell
+            put            | invalid cell
+            put100         | invalid cell
+            puts100x16     | invalid cell
+            put100x        | invalid cell
+            put100x0       | must be at least 1, but were 100 and 0
+            put0x1         | must be at least 1, but were 0 and 1
+            put1x1-2nodes  | nodes must be at least 3, but was 2
+            put1x1-0cpus   | invalid cell
+            put1x1-clients | invalid cell
+            """)
+    void rejects_malformed_names(String name, String reason) {
+        assertThatThrownBy(() -> Cell.parse(name))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining(reason);
     }
 }
