@@ -158,17 +158,18 @@ public final class CachingStorageEngine implements StorageEngine {
             if (deletesRange) {
                 cache.clear();
             }
-            endChanges(batch, number, applied);
+            endChanges(batch, number, applied && !batch.isCold());
         }
     }
 
-    /** Caches the new values of a batch that was applied, and otherwise drops its keys. */
-    private void endChanges(WriteBatch batch, long number, boolean applied) {
+    /** Caches the new values of a batch, or drops its keys. */
+    private void endChanges(WriteBatch batch, long number, boolean cacheValues) {
         List<BatchOperation> changes = batch.changes();
         for (int i = 0; i < changes.size(); i++) {
             byte[] key = recordKey(changes.get(i));
             if (key != null) {
-                WriteBatch.PutEntry stored = applied && changes.get(i) instanceof WriteBatch.PutEntry put ? put : null;
+                WriteBatch.PutEntry stored =
+                        cacheValues && changes.get(i) instanceof WriteBatch.PutEntry put ? put : null;
                 cache.endChange(key, cache.hash(key), number, stored);
             }
         }

@@ -19,7 +19,7 @@ final class GrowNodeMain {
     /** Only a bug should end a wait: the size of the data and the speed of the machine are unknown. */
     private static final Duration TIMEOUT = Duration.ofHours(12);
 
-    private static final long POLL_MILLIS = 100;
+    private static final long POLL_MILLIS = 250;
     private static final int REPLICAS = BucketOptions.defaults().replicas();
 
     private final Whorl node;

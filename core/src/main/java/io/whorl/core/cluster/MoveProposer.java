@@ -39,6 +39,13 @@ final class MoveProposer implements MoveReports {
      */
     private static final int COOLDOWN_FACTOR = 4;
 
+    /**
+     * While slots are moving, dropped replicas are reported at this interval. Every epoch costs all nodes time, and
+     * only the same partition's next move waits for such a report. The lanes repeat them,
+     * so no timer is needed.
+     */
+    private static final long DROPPED_INTERVAL_NANOS = 2 * SECOND;
+
     private static final long LEAVING_POLL_NANOS = SECOND / 5;
     private static final long TIMEOUT_NANOS = 5 * SECOND;
     private static final int MIN_BACKOFF_MILLIS = 100;
@@ -51,6 +58,7 @@ final class MoveProposer implements MoveReports {
     private final TreeMap<Integer, Long> finished = new TreeMap<>();
     private final TreeMap<Integer, Long> dropped = new TreeMap<>();
     private final List<ClusterChange> proposed = new ArrayList<>();
+    private long droppedReportedAt;
     private boolean inFlight;
     private boolean scheduled;
     private int failures;
@@ -62,6 +70,7 @@ final class MoveProposer implements MoveReports {
         this.cluster = cluster;
         this.hintBudget = hintBudget;
         this.lane = lane;
+        this.droppedReportedAt = lane.nanoTime();
         this.random = context.ports().random().fork("moves");
     }
 
@@ -164,7 +173,9 @@ final class MoveProposer implements MoveReports {
             finished.forEach((partition, startEpoch) -> moves.add(new ClusterChange.MoveId(partition, startEpoch)));
             return Optional.of(new ClusterChange.FinishMoves(moves));
         }
-        if (!dropped.isEmpty()) {
+        if (!dropped.isEmpty()
+                && (layout.moves().isEmpty() || lane.nanoTime() - droppedReportedAt >= DROPPED_INTERVAL_NANOS)) {
+            droppedReportedAt = lane.nanoTime();
             List<ClusterChange.DroppedPartition> slots = new ArrayList<>();
             dropped.forEach((partition, changed) -> slots.add(new ClusterChange.DroppedPartition(partition, changed)));
             return Optional.of(new ClusterChange.ReplicasDropped(self, slots));

@@ -95,7 +95,7 @@ final class RepairExchange {
         this.settings = settings;
         this.throttle = throttle;
         this.bugs = bugs;
-        this.receiver = new StreamReceiver(replica, peer, bugs);
+        this.receiver = new StreamReceiver(replica, peer, settings, bugs);
     }
 
     LocalReplica local() {
@@ -359,7 +359,7 @@ final class RepairExchange {
                 ExchangePhase.STREAMING,
                 id,
                 new ReplicaMessage.Stream(
-                        id, replica.id(), replica.fingerprint(), receiver.upTo(), throttle.stepBytes()));
+                        id, replica.id(), replica.fingerprint(), receiver.upTo(), receiver.pageBytes()));
     }
 
     /** Pushes records whose own context has dots that the peer might never pull. */
@@ -402,6 +402,9 @@ final class RepairExchange {
     boolean tryComplete(long id, long now) {
         if (phase == ExchangePhase.IDLE || id != requestId) {
             return false;
+        }
+        if (phase == ExchangePhase.STREAMING) {
+            receiver.onRoundTrip(now - sentAt);
         }
         phase = ExchangePhase.IDLE;
         catchUp.onResponse(now);

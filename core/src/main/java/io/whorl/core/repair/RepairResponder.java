@@ -20,6 +20,9 @@ import java.util.List;
 final class RepairResponder {
     private static final int MAX_RESPONSE_BYTES = 4 << 20;
 
+    /** Keeps the step short if the records are small. */
+    private static final int MAX_RECORDS_PER_PAGE = 2_048;
+
     private final ReplicaContext shard;
     private final RepairRateLimiter limiter;
     private final RepairThrottle throttle;
@@ -73,7 +76,7 @@ final class RepairResponder {
 
     private void sendPage(Delivery delivery, Replica replica, ReplicaMessage.Stream stream) {
         long startedAt = shard.now();
-        RecordPage page = replica.repair().page(stream.after(), clamp(stream.maxBytes()));
+        RecordPage page = replica.repair().page(stream.after(), MAX_RECORDS_PER_PAGE, clamp(stream.maxBytes()));
         List<ReplicaMessage.KeyedRecord> entries =
                 new ArrayList<>(page.entries().size());
         for (StoredRecord entry : page.entries()) {

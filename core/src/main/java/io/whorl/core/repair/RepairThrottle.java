@@ -14,8 +14,11 @@ final class RepairThrottle {
     /** The target duration of a step. */
     private static final long STEP_NANOS = 2_000_000L;
 
-    private static final int MIN_STEP_BYTES = 4 << 10;
-    private static final int INITIAL_STEP_BYTES = 32 << 10;
+    /**
+     * Below this size, a step's fixed costs outweigh those of its records. Smaller steps would hardly be shorter, and a
+     * busy machine, on which every step seems slow, would spend its time on them.
+     */
+    private static final int MIN_STEP_BYTES = 64 << 10;
 
     /**
      * The pause that each request earns. It is about ten times what a small request takes, so that repair backs off long
@@ -47,7 +50,7 @@ final class RepairThrottle {
         this.requests = requests;
         this.inFlight = inFlight;
         this.maxStepBytes = maxStepBytes;
-        this.stepBytes = Math.min(maxStepBytes, INITIAL_STEP_BYTES);
+        this.stepBytes = Math.min(maxStepBytes, MIN_STEP_BYTES);
     }
 
     /** Returns the approximate bytes of records that the next step should transfer. */
@@ -91,7 +94,7 @@ final class RepairThrottle {
         long elapsed = now - startedAt;
         if (elapsed > 2 * STEP_NANOS) {
             stepBytes = Math.max(Math.min(maxStepBytes, MIN_STEP_BYTES), stepBytes / 2);
-        } else if (elapsed < STEP_NANOS / 2) {
+        } else if (elapsed < STEP_NANOS) {
             stepBytes = Math.min(maxStepBytes, stepBytes + stepBytes / 4 + 1);
         }
         long pause = Math.min(MAX_PAUSE_FACTOR * elapsed, PAUSE_PER_REQUEST_NANOS * takeRequests());

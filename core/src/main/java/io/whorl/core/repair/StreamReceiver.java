@@ -24,19 +24,25 @@ import java.util.List;
 final class StreamReceiver {
     private static final int MAX_KEYS_PER_STEP = 256;
 
+    /** A page may grow to this many times the size of a batch. */
+    private static final int MAX_BATCHES_PER_PAGE = 4;
+
     private final Replica replica;
+    private final RepairSettings settings;
     private final NodeId peer;
     private final PlantedBugs bugs;
     private boolean open;
     private DotSet initialSeen;
     private byte[] upTo;
     private ReplicaMessage.StreamResponse page;
+    private int pageBytes;
     private int mergedEntries;
     private long timeoutStart;
     private long keys;
     private long bytes;
 
-    StreamReceiver(Replica replica, NodeId peer, PlantedBugs bugs) {
+    StreamReceiver(Replica replica, NodeId peer, RepairSettings settings, PlantedBugs bugs) {
+        this.settings = settings;
         this.replica = replica;
         this.peer = peer;
         this.bugs = bugs;
@@ -59,6 +65,26 @@ final class StreamReceiver {
     /** Returns the key after which the next page begins, or null for the first page. */
     byte[] upTo() {
         return upTo;
+    }
+
+    /** Returns the approximate size of the next page. */
+    int pageBytes() {
+        return pageBytes;
+    }
+
+    /**
+     * Adapts the size of pages to the link. Each page costs the source a seek in all of its files, so large pages are
+     * cheaper. On a slow link, however, they would time out and hold up the callers' messages.
+     *
+     * @param nanos the time between the request and the response
+     */
+    void onRoundTrip(long nanos) {
+        boolean fast = nanos < settings.interval() / 4;
+        long maxBytes = (long) MAX_BATCHES_PER_PAGE * settings.batchBytes();
+        pageBytes = (int)
+                (fast
+                        ? Math.min(maxBytes, 2L * pageBytes)
+                        : Math.max(settings.batchBytes() / MAX_BATCHES_PER_PAGE, pageBytes / 2));
     }
 
     /** Returns true if the stream is open, and has neither advanced nor been throttled within the timeout. */
@@ -88,6 +114,7 @@ final class StreamReceiver {
     void begin(long now) {
         abandon();
         open = true;
+        pageBytes = settings.batchBytes();
         timeoutStart = now;
     }
 

@@ -63,7 +63,12 @@ public final class ReplicaRepair {
      * Returns the records with keys after {@code after} (null: from the first key), up to about {@code maxBytes} bytes.
      */
     public RecordPage page(byte[] after, int maxBytes) {
-        return steps.call(() -> store.records().page(after, maxBytes));
+        return page(after, Integer.MAX_VALUE, maxBytes);
+    }
+
+    /** As {@link #page(byte[], int)}, with at most {@code maxRecords} records. */
+    public RecordPage page(byte[] after, int maxRecords, int maxBytes) {
+        return steps.call(() -> store.records().page(after, maxRecords, maxBytes));
     }
 
     /**

@@ -86,7 +86,7 @@ final class StreamMerger {
         private final StreamedRange range;
         private final DotSet initialSeen;
         private final DotSet sourceBases;
-        private final WriteBatch batch = new WriteBatch();
+        private final WriteBatch batch = new WriteBatch().markCold();
         private final List<JoinedRecord> changed = new ArrayList<>();
         private DotSet after = store.seen();
 

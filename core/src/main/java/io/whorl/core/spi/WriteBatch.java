@@ -124,6 +124,7 @@ public final class WriteBatch {
     public record TracedBatch(WriteBatch changes, Lane.Trace trace) {}
 
     private final ArrayList<BatchOperation> changes;
+    private boolean cold;
     private List<TracedBatch> parts = List.of();
 
     /** Creates an empty batch. */
@@ -208,5 +209,15 @@ public final class WriteBatch {
     /** Returns true if the batch has no changes. */
     public boolean isEmpty() {
         return changes.isEmpty();
+    }
+
+    /** Marks the values of this batch as unlikely to be read soon, so that they do not evict others from a cache. */
+    public WriteBatch markCold() {
+        cold = true;
+        return this;
+    }
+
+    public boolean isCold() {
+        return cold;
     }
 }

@@ -63,6 +63,7 @@ class RepairThrottleTest {
 
     @Test
     void steps_shrink_when_they_are_slow_and_grow_when_they_are_fast() {
+        work(0);
         int first = throttle.stepBytes();
         work(50 * MILLI);
         assertThat(throttle.stepBytes()).isLessThan(first);

@@ -40,7 +40,8 @@ class StreamReceiverTest {
     private void runUntilPages(int pages) {
         source.connect(receiver);
         int before = cluster.sent.size();
-        while (pagesSince(before) < pages) {
+        for (int step = 0; pagesSince(before) < pages; step++) {
+            assertThat(step).as("steps until %d pages were sent", pages).isLessThan(20_000);
             cluster.run(0.0005);
         }
     }
@@ -53,7 +54,7 @@ class StreamReceiverTest {
 
     @Test
     void a_stream_resumes_after_a_reconnect() {
-        cluster.batchBytes = 500;
+        cluster.batchBytes = 125;
         fallBehind();
         runUntilPages(10);
         source.disconnect(receiver);
@@ -88,7 +89,7 @@ class StreamReceiverTest {
     }
 
     private byte[] firstKeyAskedForAfterTheSourceRestarted() {
-        cluster.batchBytes = 500;
+        cluster.batchBytes = 125;
         fallBehind();
         runUntilPages(10);
         source.kill();
@@ -106,7 +107,7 @@ class StreamReceiverTest {
 
     @Test
     void a_stream_is_abandoned_and_settled_if_its_source_stays_away() {
-        cluster.batchBytes = 500;
+        cluster.batchBytes = 125;
         fallBehind();
         runUntilPages(10);
         source.disconnect(receiver);
@@ -182,7 +183,7 @@ class StreamReceiverTest {
     void few_replicas_are_streamed_at_a_time() {
         cluster = new RepairTestCluster(3, 32);
         cluster.dotLogLimit = 2;
-        cluster.batchBytes = 100;
+        cluster.batchBytes = 25;
         cluster.start();
         source = cluster.sides.get(0);
         receiver = cluster.sides.get(1);
@@ -207,8 +208,33 @@ class StreamReceiverTest {
     }
 
     @Test
+    void a_replica_that_is_far_behind_pulls_each_record_from_one_peer_only() {
+        cluster = new RepairTestCluster(3, 8);
+        cluster.batchBytes = 1_000;
+        cluster.start();
+        source = cluster.sides.get(0);
+        receiver = cluster.sides.get(1);
+        cluster.run(2);
+        receiver.disconnect(source);
+        receiver.disconnect(cluster.sides.get(2));
+        for (int i = 0; i < 8 * 1_000; i++) {
+            source.put(i % 8, "k" + i, "value");
+        }
+        cluster.run(8);
+
+        receiver.connect(source);
+        receiver.connect(cluster.sides.get(2));
+        cluster.run(10);
+
+        assertConverged();
+        assertThat(receiver.count(Counter.REPAIR_ENTRIES))
+                .as("only the last few records of a replica come from both peers")
+                .isBetween(8 * 1_000L, 8 * 1_100L);
+    }
+
+    @Test
     void a_stream_respects_the_rate_limit_and_follows_its_changes() {
-        cluster.batchBytes = 500;
+        cluster.batchBytes = 125;
         cluster.bytesPerSecond = 4_000;
         fallBehind();
         source.connect(receiver);
@@ -283,7 +309,7 @@ class StreamReceiverTest {
 
     @Test
     void a_stream_is_abandoned_if_its_source_is_connected_but_sends_no_page() {
-        cluster.batchBytes = 500;
+        cluster.batchBytes = 125;
         fallBehind();
         runUntilPages(10);
         cluster.loses = item -> item.is(ReplicaMessage.StreamResponse.class);

@@ -264,7 +264,7 @@ public final class SizeLedger {
         if (!surveying) {
             beginSurvey();
         }
-        RecordPage page = records.page(surveyedUpTo, pageBytes);
+        RecordPage page = records.page(surveyedUpTo, Integer.MAX_VALUE, pageBytes);
         long before = bytes;
         for (StoredRecord entry : page.entries()) {
             long size = bytesOf(entry.key(), entry.record());

@@ -310,9 +310,9 @@ public final class StoredRecords {
      * Returns the records with keys after {@code after}, up to about {@code maxBytes} bytes. This is a step of a pass
      * over the whole replica, so it evicts nothing from the caches.
      */
-    public RecordPage page(byte[] after, int maxBytes) {
+    public RecordPage page(byte[] after, int maxRecords, int maxBytes) {
         try (StorageEngine.Cursor cursor = storage.scanOnce(Space.RECORDS, startAfter(after), endAfter(null))) {
-            return page(cursor, Integer.MAX_VALUE, maxBytes, RecordDetail.VALUES);
+            return page(cursor, maxRecords, maxBytes, RecordDetail.VALUES);
         }
     }
 
