@@ -59,7 +59,7 @@ public final class OverloadBenchmark {
         List<String> addresses = BenchmarkCluster.freeAddresses(NODES);
         try (BenchmarkCluster cluster = BenchmarkCluster.start(addresses, directory, builder -> builder)) {
             if (entry.equals(CLIENT)) {
-                System.out.printf("%nthrough a client%n");
+                System.out.printf(Locale.ROOT, "%nthrough a client%n");
                 try (WhorlClient client = Whorl.builder()
                         .clusterName(BenchmarkCluster.NAME)
                         .contactPoints(addresses.toArray(String[]::new))
@@ -67,7 +67,7 @@ public final class OverloadBenchmark {
                     run(cluster, List.of(client.bucket(BUCKET, Codec.bytes(), Codec.bytes())), seconds);
                 }
             } else {
-                System.out.printf("%nthrough %s of %d nodes%n", entry, NODES);
+                System.out.printf(Locale.ROOT, "%nthrough %s of %d nodes%n", entry, NODES);
                 run(cluster, cluster.bucketHandles(BUCKET).subList(0, Integer.parseInt(entry)), seconds);
             }
         } finally {
