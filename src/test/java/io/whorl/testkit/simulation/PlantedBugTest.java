@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,7 +15,10 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests the checkers: every planted bug must be caught by one of the checkers that are listed for it. */
+/**
+ * Tests the checkers: every planted bug must be caught by one of the checkers that are listed for it.
+ * {@link ReplayedSeedsTest} checks that the same seeds pass without the bugs.
+ */
 @Tag("slow")
 @Tag("background")
 class PlantedBugTest {
@@ -47,16 +49,6 @@ class PlantedBugTest {
         assertThat(seedsUntilCaught(bug, seed - 1, MAX_SEEDS_FROM_RECORDED))
                 .as("seeds needed to catch " + bug + ", starting at seed " + seed)
                 .isLessThanOrEqualTo(MAX_SEEDS_FROM_RECORDED);
-    }
-
-    @Test
-    void the_recorded_seeds_pass_without_planted_bugs() {
-        PlantedBugCatalog.entries().values().stream()
-                .filter(entry -> entry.seed().isPresent())
-                .map(entry -> entry.simulation(entry.seed().getAsLong()))
-                .collect(Collectors.toMap(Simulation::command, simulation -> simulation, (first, second) -> first))
-                .values()
-                .forEach(simulation -> simulation.run().check());
     }
 
     /** Searches for each bug again, with seeds that were not selected for it. Takes minutes. */

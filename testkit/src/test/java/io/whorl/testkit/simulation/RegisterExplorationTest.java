@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
+@Tag("background")
 class RegisterExplorationTest {
     private static final int HISTORIES = Integer.getInteger("whorl.test.histories", 300);
     private static final int MAX_SEEDS = 200;

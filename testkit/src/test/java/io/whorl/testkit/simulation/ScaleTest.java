@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
  * Checks the cost per node of larger clusters, without measuring real time. {@link ScaleMain} prints the tables.
  */
 @Tag("slow")
+@Tag("background")
 class ScaleTest {
     private static final long WINDOW_NANOS = 20 * Kernel.SECOND;
 
