@@ -2,6 +2,7 @@ package io.whorl.testkit;
 
 import io.whorl.core.message.LivenessMessage.PeerStatus;
 import io.whorl.core.ring.NodeId;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -9,7 +10,6 @@ import java.util.concurrent.locks.LockSupport;
 
 /** Tracks which links of a test cluster are cut, and waits until the nodes have noticed. */
 final class LinkTracker {
-    private static final long TIMEOUT_NANOS = 30_000_000_000L;
     private static final long POLL_INTERVAL_NANOS = 500_000L;
 
     private record NodePair(int lower, int higher) implements Comparable<NodePair> {
@@ -23,6 +23,7 @@ final class LinkTracker {
         }
     }
 
+    private final Duration timeout = DefaultTimeouts.forWait();
     private final Set<NodePair> cutLinks = new TreeSet<>();
 
     void cut(int first, int second) {
@@ -35,11 +36,12 @@ final class LinkTracker {
 
     /** Waits until the node considers a member that is down to be suspect or dead. */
     void awaitSuspected(TestClusterNode node, NodeId member) {
-        long deadline = System.nanoTime() + TIMEOUT_NANOS;
+        long deadline = System.nanoTime() + timeout.toNanos();
         while (node.protocol().monitor().liveness().stream()
                 .anyMatch(liveness -> liveness.member().equals(member) && liveness.status() == PeerStatus.ALIVE)) {
             if (deadline - System.nanoTime() < 0) {
-                throw new AssertionError("node " + node.index() + " still considers " + member + " alive after 30 s");
+                throw new AssertionError("node " + node.index() + " still considers " + member + " alive after "
+                        + timeout.toSeconds() + " s");
             }
             LockSupport.parkNanos(this, POLL_INTERVAL_NANOS);
         }
@@ -50,7 +52,7 @@ final class LinkTracker {
      * connections takes a moment, and a test must continue from a known state.
      */
     void awaitConnectivity(List<TestClusterNode> nodes) {
-        long deadline = System.nanoTime() + TIMEOUT_NANOS;
+        long deadline = System.nanoTime() + timeout.toNanos();
         for (TestClusterNode source : nodes) {
             for (TestClusterNode target : nodes) {
                 NodeId peer = target.protocol().id();
@@ -60,7 +62,7 @@ final class LinkTracker {
                     if (deadline - System.nanoTime() < 0) {
                         throw new AssertionError("node " + source.index()
                                 + (shouldReach(source, target) ? " did not reach" : " still reached") + " node "
-                                + target.index() + " after 30 s");
+                                + target.index() + " after " + timeout.toSeconds() + " s");
                     }
                     LockSupport.parkNanos(this, POLL_INTERVAL_NANOS);
                 }

@@ -38,13 +38,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
  *
  * <p>Without JUnit, {@link #start(int)} returns a running cluster, which the caller must close.
  *
+ * <p>Methods that wait, and have no parameter for the timeout, wait for at most 30 s. The system property
+ * {@code whorl.testkit.waitSeconds} changes this default timeout.
+ *
  * <p>Nodes are identified by their index, starting at 0. Methods that change the cluster, such as {@link #crash},
  * {@link #restart}, {@link #split} and {@link #reset}, must be called by one thread at a time. The nodes themselves are
  * thread-safe.
  */
 public class TestCluster implements AutoCloseable {
-    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
-
     private final TestClusterConfig config;
     private final List<TestClusterNode> nodes = new ArrayList<>();
     private final LinkTracker links = new LinkTracker();
@@ -177,14 +178,14 @@ public class TestCluster implements AutoCloseable {
      * Performs a rolling restart, as a deployment should: restarts each running node in turn, as soon as
      * {@link Whorl#awaitNextMayStop} allows it.
      *
-     * @throws io.whorl.api.RequestTimedOutException if it is not safe to stop the next node within 30 s; the message
+     * @throws io.whorl.api.RequestTimedOutException if it is not safe to stop the next node in time; the message
      *     gives the reason
      * @throws StartFailedException if a node cannot start
      */
     public void restartOneByOne() {
         for (TestClusterNode node : List.copyOf(nodes)) {
             if (node.isRunning()) {
-                node.whorl().awaitNextMayStop(DEFAULT_TIMEOUT);
+                node.whorl().awaitNextMayStop(DefaultTimeouts.forWait());
                 restart(node.index());
             }
         }
@@ -245,10 +246,10 @@ public class TestCluster implements AutoCloseable {
      * reused.
      *
      * @throws IllegalStateException if the node is not running
-     * @throws io.whorl.api.WhorlException if the node cannot leave, or does not finish within 30 s
+     * @throws io.whorl.api.WhorlException if the node cannot leave, or does not finish in time
      */
     public void leave(int index) {
-        runningNode(index).whorl().leave(DEFAULT_TIMEOUT);
+        runningNode(index).whorl().leave(DefaultTimeouts.forWait());
         links.awaitConnectivity(nodes);
     }
 
@@ -296,9 +297,9 @@ public class TestCluster implements AutoCloseable {
                         .findFirst());
     }
 
-    /** Calls {@link #awaitSettled} with a timeout of 30 s. */
+    /** Calls {@link #awaitSettled} with the default timeout. */
     public void awaitBalance() {
-        awaitSettled(DEFAULT_TIMEOUT);
+        awaitSettled(DefaultTimeouts.forWait());
     }
 
     /**
@@ -397,9 +398,9 @@ public class TestCluster implements AutoCloseable {
         environment.skips().add(skippedAt, nanos);
     }
 
-    /** Calls {@link #awaitConvergence(Duration)} with a timeout of 30 s. */
+    /** Calls {@link #awaitConvergence(Duration)} with the default timeout. */
     public void awaitConvergence() {
-        awaitConvergence(DEFAULT_TIMEOUT);
+        awaitConvergence(DefaultTimeouts.forWait());
     }
 
     /**

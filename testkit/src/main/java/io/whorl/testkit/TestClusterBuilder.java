@@ -13,14 +13,12 @@ public final class TestClusterBuilder {
 
     private static final int MAX_NODES = 100;
 
-    private static final String TIMEOUT_PROPERTY = "whorl.testkit.requestTimeoutSeconds";
-
     private final int size;
     private boolean rocksDb;
     private boolean tcp;
     private int partitions = 32;
     private int lanes = 1;
-    private Duration requestTimeout = defaultRequestTimeout();
+    private Duration requestTimeout = DefaultTimeouts.forRequest();
     private int maxValueSize = 1 << 20;
     private List<String> zones = List.of();
     private List<Integer> weights = List.of();
@@ -31,16 +29,6 @@ public final class TestClusterBuilder {
             throw new IllegalArgumentException("size must be 1 to " + MAX_NODES + " nodes, but was " + size);
         }
         this.size = size;
-    }
-
-    private static Duration defaultRequestTimeout() {
-        String text = System.getProperty(TIMEOUT_PROPERTY, "5");
-        int seconds = text.matches("[0-9]{1,4}") ? Integer.parseInt(text) : 0;
-        if (seconds < 1 || seconds > 3_600) {
-            throw new IllegalArgumentException(
-                    "the system property " + TIMEOUT_PROPERTY + " must be 1 to 3600, but was '" + text + "'");
-        }
-        return Duration.ofSeconds(seconds);
     }
 
     /**

@@ -31,7 +31,6 @@ record TestClusterConfig(
         Optional<Duration> removeAfter,
         NodeMemory memory) {
     private static final String CLUSTER_NAME = "test";
-    private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
     TestClusterEnvironment createEnvironment(TimeSkips skips, LoopbackPorts ports) {
         return tcp ? new TcpEnvironment(rocksDb, skips, ports) : new InProcessEnvironment(rocksDb, skips);
@@ -51,7 +50,7 @@ record TestClusterConfig(
                 .with(NodeOptions.CLUSTER_NAME, CLUSTER_NAME)
                 .with(NodeOptions.CONTACT_POINTS, contactPoints)
                 .with(HostOptions.REQUEST_TIMEOUT, requestTimeout)
-                .with(HostOptions.START_TIMEOUT, START_TIMEOUT)
+                .with(HostOptions.START_TIMEOUT, DefaultTimeouts.forWait())
                 .with(HostOptions.MAX_VALUE_SIZE, maxValueSize);
     }
 
@@ -69,7 +68,7 @@ record TestClusterConfig(
                 .with(NodeOptions.PARTITIONS, partitions)
                 .withIfPresent(HostOptions.DATA_DIRECTORY, directory)
                 .with(HostOptions.REQUEST_TIMEOUT, requestTimeout)
-                .with(HostOptions.START_TIMEOUT, START_TIMEOUT)
+                .with(HostOptions.START_TIMEOUT, DefaultTimeouts.forWait())
                 .with(HostOptions.MAX_VALUE_SIZE, maxValueSize)
                 .with(HostOptions.LANES, lanes)
                 .with(HostOptions.MEMORY, memory);

@@ -27,7 +27,6 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class TestClusterVariantsTest {
     @RegisterExtension
@@ -142,14 +141,19 @@ class TestClusterVariantsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0", "3601", "60s"})
-    void rejects_an_invalid_default_of_the_request_timeout(String seconds) {
+    @CsvSource({
+        "requestTimeoutSeconds, 0",
+        "requestTimeoutSeconds, 3601",
+        "requestTimeoutSeconds, 60s",
+        "waitSeconds, 0"
+    })
+    void rejects_an_invalid_default_timeout(String property, String seconds) {
         Properties before = (Properties) System.getProperties().clone();
-        System.setProperty("whorl.testkit.requestTimeoutSeconds", seconds);
+        System.setProperty("whorl.testkit." + property, seconds);
         try {
             assertThatIllegalArgumentException()
-                    .isThrownBy(() -> TestCluster.builder(1))
-                    .withMessageEndingWith("requestTimeoutSeconds must be 1 to 3600, but was '" + seconds + "'");
+                    .isThrownBy(() -> TestCluster.builder(1).start().close())
+                    .withMessageEndingWith(property + " must be 1 to 3600, but was '" + seconds + "'");
         } finally {
             System.setProperties(before);
         }
