@@ -22,6 +22,9 @@ import org.junit.jupiter.api.Test;
 
 /** Tests register updates under contention and in a partial network partition, and the metrics that count them. */
 class RegisterUpdatesTest {
+    private static final String THROWN = "thrown by the test";
+    private static final String EMPTY_KEY = "the key has no bytes";
+
     private static TestCluster cluster;
 
     @BeforeAll
@@ -92,29 +95,35 @@ class RegisterUpdatesTest {
         Registers<String, Long> broken =
                 cluster.node(2).registers("numbers", Codec.utf8(), Codec.of(value -> fail(), bytes -> fail()));
 
-        assertFailsAs("put.codec_failed", () -> broken.putIfAbsent("k", 1L));
+        assertFailsAs("put.codec_failed", THROWN, () -> broken.putIfAbsent("k", 1L));
         assertFailsAs(
-                "put.codec_failed", () -> broken.async().putIfAbsent("k", 1L).join());
-        assertFailsAs("get.codec_failed", () -> broken.get("unreadable"));
-        assertFailsAs("get.codec_failed", () -> broken.async().get("unreadable").join());
-        assertFailsAs("delete.caller_failed", () -> numbers.remove("", 1));
-        assertFailsAs("delete.caller_failed", () -> numbers.async().remove("", 1));
-        assertFailsAs("update.caller_failed", () -> numbers.update("k", old -> fail()));
+                "put.codec_failed",
+                THROWN,
+                () -> broken.async().putIfAbsent("k", 1L).join());
+        assertFailsAs("get.codec_failed", THROWN, () -> broken.get("unreadable"));
+        assertFailsAs(
+                "get.codec_failed",
+                THROWN,
+                () -> broken.async().get("unreadable").join());
+        assertFailsAs("delete.caller_failed", EMPTY_KEY, () -> numbers.remove("", 1));
+        assertFailsAs("delete.caller_failed", EMPTY_KEY, () -> numbers.async().remove("", 1));
+        assertFailsAs("update.caller_failed", THROWN, () -> numbers.update("k", old -> fail()));
         assertFailsAs(
                 "update.caller_failed",
+                THROWN,
                 () -> numbers.async().update("k", old -> fail()).join());
-        assertFailsAs("update.caller_failed", () -> numbers.async().update("", old -> 1L));
+        assertFailsAs("update.caller_failed", EMPTY_KEY, () -> numbers.async().update("", old -> 1L));
         assertCountedAs("update.ok", () -> numbers.update("k", old -> 1L));
         assertCountedAs(
                 "update.ok", () -> numbers.async().update("k", old -> 1L).join());
     }
 
     private static <T> T fail() {
-        throw new IllegalStateException("thrown by the test");
+        throw new IllegalStateException(THROWN);
     }
 
-    private static void assertFailsAs(String metric, Runnable call) {
-        assertCountedAs(metric, () -> assertThatThrownBy(call::run).isInstanceOf(RuntimeException.class));
+    private static void assertFailsAs(String metric, String reason, Runnable call) {
+        assertCountedAs(metric, () -> assertThatThrownBy(call::run).hasStackTraceContaining(reason));
     }
 
     private static void assertCountedAs(String metric, Runnable call) {
