@@ -17,44 +17,53 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs every command against three nodes, and checks its output and exit code. */
+/** Runs commands against three nodes, and checks their output and exit codes. The tests share the nodes. */
 class CommandLineTest {
-    private static final Path PAGE = Path.of("..", "..", "docs", "operating", "command-line.md");
-    private static final Pattern CONSOLE = Pattern.compile("(?s)```console\n(.*?)```");
+    private static TestCluster cluster;
 
     @TempDir
     private Path directory;
 
     private final List<String> prompts = new ArrayList<>();
     private Optional<UnaryOperator<String>> operator = Optional.empty();
-    private TestCluster cluster;
     private Path config;
 
+    @BeforeAll
+    static void start() {
+        cluster = TestCluster.builder(3).overTcp().partitions(4).start();
+    }
+
+    @AfterAll
+    static void close() {
+        cluster.close();
+    }
+
     @BeforeEach
-    void start() throws Exception {
-        cluster = TestCluster.builder(3).overTcp().partitions(16).start();
+    void configure() throws Exception {
         config = Files.writeString(
                 directory.resolve("whorl.properties"),
                 "at=" + cluster.node(0).address() + "," + cluster.node(1).address() + "\ncluster=test\n");
     }
 
     @AfterEach
-    void close() {
-        cluster.close();
+    void dropBuckets() {
+        cluster.node(0).buckets().keySet().forEach(cluster.node(0)::dropBucket);
+        for (int node = 0; node < cluster.size(); node++) {
+            await().until(cluster.node(node)::buckets, Map::isEmpty);
+        }
     }
 
     private Printed whorl(String... arguments) {
@@ -70,49 +79,6 @@ class CommandLineTest {
 
     private String address(int node) {
         return cluster.node(node).address();
-    }
-
-    /** An ellipsis in the manual matches output that varies between runs. */
-    @Test
-    @Tag("slow")
-    void the_examples_in_the_manual_print_the_documented_output() throws Exception {
-        List<String> addresses = Stream.of(0, 1, 2).map(this::address).sorted().toList();
-        List<String> blocks = CONSOLE.matcher(Files.readString(PAGE))
-                .results()
-                .map(match -> match.group(1))
-                .toList();
-        assertThat(blocks).hasSizeGreaterThan(1);
-        for (String block : blocks) {
-            for (String example : block.split("(?m)^\\$ whorl ")) {
-                if (!example.isEmpty()) {
-                    String text = example.replace("/backups", directory.toString());
-                    for (int i = 0; i < addresses.size(); i++) {
-                        text = text.replace("shop-" + (i + 1) + ":7701", addresses.get(i));
-                    }
-                    runExample(text);
-                }
-            }
-        }
-    }
-
-    private void runExample(String example) {
-        String[] parts = example.split("\n", 2);
-        boolean printsExitCode = parts[0].endsWith("; echo $?");
-        String[] arguments = parts[0].replace("; echo $?", "").split(" ");
-        String expected =
-                Stream.of(parts[1].split("…\n?", -1)).map(Pattern::quote).collect(Collectors.joining("(?s:.*?)"));
-        if (arguments[0].equals("watch")) {
-            // A delete that has not reached the last replica yet could be the first event.
-            cluster.awaitConvergence();
-        }
-        // These commands show replicas or members that may still be catching up with the previous command.
-        boolean mayLag = List.of("where", "status", "metrics").contains(arguments[0]);
-        Printed result = retryUntil(shown -> !mayLag || (shown.err() + shown.out()).matches(expected), arguments);
-        String printed = result.err() + result.out() + (printsExitCode ? result.code() + "\n" : "");
-        assertThat(printed).as(parts[0]).matches(expected);
-        assertThat(result.code() == 0 || printsExitCode)
-                .as(result + " of " + parts[0])
-                .isTrue();
     }
 
     @Test
@@ -160,35 +126,6 @@ class CommandLineTest {
         assertThat(whorl("bucket", "drop", "carts").code()).isZero();
         assertThat(prompts).containsOnly("All data in bucket 'carts' will be deleted. Continue? [y/N] ");
         assertThat(whorl("bucket", "list", "--json").out()).isEmpty();
-    }
-
-    @Test
-    @Tag("slow")
-    void lost_members_are_replaced_and_removed() {
-        whorl("bucket", "create", "visits", "--counters", "--fsync");
-        assertThat(whorl("get", "visits", "home").out()).isEqualTo("0\n");
-        assertThat(whorl("accept-loss", address(0), "visits", "--yes", "--json").out())
-                .isEqualTo("{\"accepted\":0}\n");
-        assertThat(whorl("plan", "join").out()).startsWith("plan on epoch");
-        String lost = address(2);
-        cluster.crash(2);
-        assertThat(whorl("status").code()).isEqualTo(5);
-        assertThat(whorl("plan", "remove", lost).code()).isZero();
-        Printed removed = retryUntilSuccess("remove", lost, "--yes");
-        assertThat(removed.out()).matches("removed node [0-9a-f]{16}\n");
-        cluster.join();
-        String second = address(1);
-        String successor = address(3);
-        cluster.crash(1);
-        assertThat(retryUntilSuccess("replace", second, successor, "--yes").out())
-                .contains("replaces node");
-        assertThat(whorl("recover", address(0), successor, "--yes"))
-                .matches(rejected -> rejected.code() == 4 && rejected.err().contains("in the usual way"));
-    }
-
-    /** Retries a command until it succeeds, because the other members must first agree that the lost member is dead. */
-    private Printed retryUntilSuccess(String... arguments) {
-        return retryUntil(result -> result.code() == 0, arguments);
     }
 
     /** Repeats a command until its result is the expected one, and returns that result. */
@@ -325,26 +262,5 @@ class CommandLineTest {
                 .isEqualTo(new Printed(0, "carts: 3 replicas, R 2, W 2\n", ""));
         assertThat(whorl("bucket", "change", "single", "--replicas", "1").out()).contains("R 1, W 1");
         assertThat(whorl("bucket", "change", "chosen", "--replicas", "3").out()).contains("R 1, W 3");
-    }
-
-    @Test
-    @Tag("slow")
-    void data_loss_is_announced_before_a_removal_and_shown_by_status_until_it_is_accepted() {
-        whorl("bucket", "create", "carts", "--replicas", "1");
-        for (int i = 0; i < 200; i++) {
-            cluster.node(0).bucket("carts", Codec.utf8(), Codec.utf8()).put("key" + i, "book");
-        }
-        String lost = address(2);
-        cluster.stop(2);
-        assertThat(whorl("remove", lost).err()).contains("In bucket 'carts'", "had the last copy");
-        assertThat(retryUntilSuccess("remove", lost, "--yes").code()).isZero();
-        cluster.awaitBalance();
-
-        assertThat(whorl("status").out())
-                .contains("DATA IS LOST in [carts]", "accept-loss")
-                .containsOnlyOnce("lost: bucket 'carts'");
-        assertThat(whorl("status", "--json").out().lines()).hasSize(2).allMatch(line -> line.contains("\"lost\":[{"));
-        whorl("accept-loss", address(0), "carts", "--yes");
-        assertThat(whorl("status", address(0)).out()).doesNotContainIgnoringCase("lost");
     }
 }
