@@ -50,7 +50,11 @@ class DocumentationTest {
         List<String> broken = new ArrayList<>();
         int count = 0;
         for (Path source : sources) {
-            Matcher reference = citation.matcher(Repository.read(source));
+            String text = Repository.read(source);
+            if (!text.contains(".md")) {
+                continue; // much faster than the pattern
+            }
+            Matcher reference = citation.matcher(text);
             while (reference.find()) {
                 if (reference.group(1) == null && reference.group(3) == null) {
                     continue;

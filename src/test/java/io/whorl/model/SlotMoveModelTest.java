@@ -145,6 +145,8 @@ class SlotMoveModelTest {
     }
 
     @Test
+    @Tag("slow")
+    @Tag("background")
     void a_slot_that_is_rebuilt_from_one_replica_can_miss_a_write() {
         assertThat(counterexample(THREE_REPLICAS, SlotMoveBug.REBUILT_FROM_ONE)).isEqualTo("""
                 A stores the write
@@ -162,6 +164,8 @@ class SlotMoveModelTest {
     }
 
     @Test
+    @Tag("slow")
+    @Tag("background")
     void an_added_slot_that_is_filled_from_one_replica_can_miss_a_write() {
         assertThat(counterexample(TWO_TO_THREE_REPLICAS, SlotMoveBug.ADDED_FROM_ONE))
                 .isEqualTo("""

@@ -25,6 +25,7 @@ import io.whorl.api.WhorlException;
 import io.whorl.testkit.TestCluster;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -172,6 +173,7 @@ abstract class BucketContract {
     }
 
     @Test
+    @Tag("slow")
     void rejects_values_and_sibling_sets_above_the_size_limits() {
         Bucket<byte[], byte[]> raw = entryPoint(0).bucket("raw", Codec.bytes(), Codec.bytes());
         byte[] key = {7};

@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
@@ -67,39 +66,44 @@ class HouseRulesTest {
 
     @Test
     void no_file_has_a_marker_of_unfinished_work_or_a_disabled_test() {
-        assertThat(offenders(text -> UNFINISHED_WORK.matcher(text).find()))
+        assertThat(filesWith(UNFINISHED_WORK, sources))
                 .as("files with a marker of unfinished work or a disabled test")
                 .isEmpty();
     }
 
     @Test
     void tests_wait_for_conditions_and_never_sleep() {
-        assertThat(offenders(text -> SLEEP.matcher(text).find()))
+        assertThat(filesWith(SLEEP, tests()))
                 .as("files that sleep: wait for a condition with a deadline")
-                .noneMatch(name -> name.contains("src/test/java/"));
+                .isEmpty();
     }
 
     /** The Spring Boot example has another parent POM, and therefore lacks {@code Waits}. */
     @Test
     void tests_set_no_time_limits_of_their_own() {
-        assertThat(offenders(text -> OWN_LIMIT.matcher(text).find()))
+        assertThat(filesWith(OWN_LIMIT, tests()))
                 .as("tests with a limit of their own: wait with Waits, and rely on the default limit of a test")
-                .filteredOn(name -> !name.startsWith("examples/spring-boot/"))
-                .noneMatch(name -> name.contains("src/test/java/"));
+                .allMatch(name -> name.startsWith("examples/spring-boot/"));
     }
 
     /** The snippets of the manual that name ports are compiled, but never run. */
     @Test
     void tests_dial_no_fixed_port() {
-        assertThat(offenders(text -> FIXED_CONTACT_POINT.matcher(text).find()))
+        assertThat(filesWith(FIXED_CONTACT_POINT, tests()))
                 .as("tests that dial a port which may be another program's: use port 0 or ReservedPorts")
-                .filteredOn(name -> !name.matches("src/test/java/io/whorl/docs/\\w+Examples\\.java"))
-                .noneMatch(name -> name.contains("src/test/java/"));
+                .allMatch(name -> name.matches("src/test/java/io/whorl/docs/\\w+Examples\\.java"));
     }
 
-    private List<String> offenders(Predicate<String> violates) {
+    private List<Path> tests() {
         return sources.stream()
-                .filter(source -> violates.test(read(repository().resolve(source))))
+                .filter(source -> toUnixPath(source).contains("src/test/java/"))
+                .toList();
+    }
+
+    private static List<String> filesWith(Pattern pattern, List<Path> files) {
+        return files.stream()
+                .filter(source ->
+                        pattern.matcher(read(repository().resolve(source))).find())
                 .map(HouseRulesTest::toUnixPath)
                 .toList();
     }

@@ -8,7 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,13 +50,14 @@ class MetersTest {
     }
 
     private static List<String> unused(List<String> sources, Enum<?>[] constants, String type) {
+        Pattern use = Pattern.compile("\\b" + type + "\\.(\\w+)");
+        Set<String> used = sources.stream()
+                .flatMap(source -> use.matcher(source).results())
+                .map(match -> match.group(1))
+                .collect(Collectors.toSet());
         return Arrays.stream(constants)
                 .map(Enum::name)
-                .filter(name -> {
-                    Pattern use = Pattern.compile("\\b" + type + "\\." + name + "\\b");
-                    return sources.stream()
-                            .noneMatch(source -> use.matcher(source).find());
-                })
+                .filter(name -> !used.contains(name))
                 .toList();
     }
 

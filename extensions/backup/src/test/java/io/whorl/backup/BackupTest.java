@@ -35,6 +35,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -113,6 +114,7 @@ class BackupTest {
     }
 
     @Test
+    @Tag("slow")
     void a_key_with_oversized_siblings_does_not_prevent_restoring_other_keys() {
         int length = 6 << 20;
         try (TestCluster cluster = TestCluster.builder(2)

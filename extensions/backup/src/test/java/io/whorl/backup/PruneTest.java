@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -312,6 +313,7 @@ class PruneTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 4})
+    @Tag("slow")
     void simultaneous_prunes_both_succeed_and_report_each_backup_once(int keptByOther) throws Exception {
         Path original = full("0");
         for (int round = 0; round < 10; round++) {

@@ -107,6 +107,7 @@ class ImportCommandTest {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx64m",
+                        "-XX:+UseSerialGC",
                         "-Duser.home=" + directory,
                         "-cp",
                         System.getProperty("java.class.path"),

@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -29,11 +30,15 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class OperatorsWalkTest {
     private static final int ROWS = 200;
+    private static final long THROTTLE_PAUSE_NANOS = 500_000_000;
 
     private final Map<Integer, WhorlProcess> servers = new TreeMap<>();
     private final Map<Integer, String> addresses = new TreeMap<>();
     private final ReservedPorts ports = new ReservedPorts(4);
     private OperatorShell shell;
+
+    /** Makes the test pause between orders, to leave CPU time for the JVMs that are starting. */
+    private volatile boolean throttled;
 
     @BeforeEach
     void open(@TempDir Path home) {
@@ -135,9 +140,11 @@ class OperatorsWalkTest {
         try {
             for (int number : List.copyOf(servers.keySet())) {
                 assertThat(servers.get(number).terminate()).isZero();
+                throttled = true;
                 startServer(number);
                 shell.run("wait");
                 awaitServer(number);
+                throttled = false;
             }
         } finally {
             restarting.set(false);
@@ -157,6 +164,9 @@ class OperatorsWalkTest {
         for (; condition.get(); placed++) {
             assertThat(shell.runHere("put", "orders", "o" + placed, "tea")).isEqualTo(new CommandOutcome(0, ""));
             assertThat(shell.runHere("get", "orders", "o" + placed)).isEqualTo(new CommandOutcome(0, "tea\n"));
+            if (throttled) {
+                LockSupport.parkNanos(THROTTLE_PAUSE_NANOS);
+            }
         }
         return placed;
     }

@@ -21,8 +21,13 @@ import java.util.regex.Pattern;
 
 /** One {@code whorl} command in a process of its own. Closing it kills the process if it still runs. */
 final class WhorlProcess implements AutoCloseable {
-    static final List<String> FROM_CLASS_PATH =
-            List.of("-cp", System.getProperty("java.class.path"), ServerMain.class.getName());
+    /** Starts faster without bytecode verification, which the tests in this JVM and {@link ServerJarTest} have. */
+    static final List<String> FROM_CLASS_PATH = List.of(
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:-BytecodeVerificationRemote",
+            "-cp",
+            System.getProperty("java.class.path"),
+            ServerMain.class.getName());
 
     private final Process process;
     private final Path errors;

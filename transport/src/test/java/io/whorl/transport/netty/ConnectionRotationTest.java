@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -141,6 +142,8 @@ class ConnectionRotationTest {
     }
 
     @Test
+    @Tag("slow")
+    @Tag("every-jdk")
     void a_client_gets_the_response_to_a_call_that_outlasts_the_rotation() {
         CompletableFuture<Transport.ClientSession> caller = new CompletableFuture<>();
         RecordingNode node = start(new RecordingNode(listening(1), "cluster", 1, 11) {

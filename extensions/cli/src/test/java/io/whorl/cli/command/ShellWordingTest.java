@@ -55,6 +55,7 @@ class ShellWordingTest {
                 .filteredOn(phrase -> !phrase.startsWith("java.") && !PARSER_PHRASES.contains(phrase))
                 .allSatisfy(phrase -> assertThat(messages)
                         .as("messages with \"%s\"; if one was reworded, update ShellWording", phrase)
+                        .filteredOn(message -> message.contains(phrase)) // much faster than the pattern
                         .filteredOn(
                                 Pattern.compile(ShellWording.wholeWords(phrase)).asPredicate())
                         .hasSizeGreaterThanOrEqualTo(MIN_MESSAGES.getOrDefault(phrase, 1)));

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests logouts on one side of a network partition while the other side changes the session's id. */
@@ -45,6 +46,7 @@ class PartitionedLogoutTest {
     }
 
     @Test
+    @Tag("slow")
     void the_logout_holds_under_the_new_id_after_the_partition_heals() {
         try (TestCluster cluster = TestCluster.start(5)) {
             WhorlSessionRepository large = TestSessions.withReplicaOn(SMALL_SIDE, cluster, 0);
