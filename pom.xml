@@ -783,6 +783,20 @@
       </properties>
     </profile>
 
+    <!-- Only this suite downloads Cassandra. -->
+    <profile>
+      <id>ycsb</id>
+      <activation>
+        <property>
+          <name>suite</name>
+          <value>ycsb</value>
+        </property>
+      </activation>
+      <modules>
+        <module>benchmarks/cassandra</module>
+      </modules>
+    </profile>
+
     <!-- mvn verify -Prelease: also builds the sources and Javadoc jars and the SBOMs. -Dtests=all, the complete build,
          implies it. mvn deploy -Prelease signs and publishes them. -->
     <profile>
