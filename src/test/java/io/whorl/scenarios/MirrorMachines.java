@@ -110,6 +110,14 @@ final class MirrorMachines {
                 .sum();
     }
 
+    /** Kills the mirrors' processes, and starts new ones. */
+    void restartAll() {
+        for (Machine machine : machines) {
+            machine.crash(true);
+            machine.startIfDown();
+        }
+    }
+
     /** Returns true if some bucket is blocked. */
     boolean isBlocked() {
         return mirrors.values().stream()

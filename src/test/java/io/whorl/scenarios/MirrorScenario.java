@@ -97,6 +97,10 @@ public final class MirrorScenario implements Scenario {
     @Override
     public void run(World newWorld) throws InterruptedException {
         start(newWorld);
+        if (disaster == Disaster.SOURCE_ROLLED_BACK
+                && world.random("shared-site").chance(0.5)) {
+            loseLastDeleteWithMirror();
+        }
         Callers writers = Callers.start(world, source, "shop", 4, Callers.Placement.NODES, this::write);
         if (cutsSparePower) {
             cutSparePower();
@@ -275,15 +279,33 @@ public final class MirrorScenario implements Scenario {
     }
 
     private void rollBackSource() throws InterruptedException {
-        List<SimulatedHost> hosts = source.hosts();
         if (random.chance(0.5)) {
             olderDisks = sourceDisks();
             sleepUpTo(world.duration().dividedBy(3));
         }
         lastCopies.onSourceLosingData();
+        restartSourceFrom(olderDisks);
+    }
+
+    /** The mirror dies with the source, right after it has applied a delete that the source then lacks. */
+    private void loseLastDeleteWithMirror() throws InterruptedException {
+        List<SimulatedDiskImage> before = sourceDisks();
+        String order = shop.acknowledgedOrders().get(0);
+        shop.cancel(source.anyNode(), order);
+        world.await(
+                "the spare lacks " + order,
+                () -> MirroredShop.orders(spareClient).get(order).isEmpty());
+        mirrors.restartAll();
+        restartSourceFrom(before);
+        source.settle();
+        requireEqualClusters();
+    }
+
+    private void restartSourceFrom(List<SimulatedDiskImage> disks) {
+        List<SimulatedHost> hosts = source.hosts();
         hosts.stream().filter(SimulatedHost::isRunning).forEach(host -> host.crash(true, random));
         for (int i = 0; i < hosts.size(); i++) {
-            hosts.get(i).disk().rollBack(olderDisks.get(i));
+            hosts.get(i).disk().rollBack(disks.get(i));
         }
         source.startAll();
     }

@@ -27,7 +27,7 @@ final class MirroredShop {
     static final String ORDERS = "orders";
     static final String VISITS = "visits";
 
-    /** These orders are never deleted. They are enough for the members to notice the loss of any partition. */
+    /** No random change deletes these orders. They are enough for the members to notice the loss of any partition. */
     private static final int PERMANENT_ORDERS = 40;
 
     private static final int CARTS = 3;
@@ -82,9 +82,7 @@ final class MirroredShop {
         if (choice < 8 || acknowledged.size() == PERMANENT_ORDERS) {
             placeOrder(node);
         } else if (choice < 13) {
-            String key = random.pick(acknowledged.subList(PERMANENT_ORDERS, acknowledged.size()));
-            cancelled.add(key);
-            orders(node).delete(key);
+            cancel(node, random.pick(acknowledged.subList(PERMANENT_ORDERS, acknowledged.size())));
         } else if (choice < 16) {
             changeCart(node, "cart-" + random.below(CARTS), random.chance(0.3));
         } else if (choice < 19) {
@@ -92,6 +90,11 @@ final class MirroredShop {
         } else {
             visits(node).delete("page-" + random.below(COUNTERS));
         }
+    }
+
+    void cancel(BucketOperations node, String order) {
+        cancelled.add(order);
+        orders(node).delete(order);
     }
 
     private void placeOrder(BucketOperations node) {

@@ -259,6 +259,8 @@ public enum PlantedBug {
     MIRROR_FOLLOWS_NAMESAKE,
     /** A mirror does not compare the keys whose changes its stream has missed. */
     MIRROR_SKIPS_COMPARISON,
+    /** A mirror writes states of which its checkpoint knows nothing, so its successor cannot find that they were lost. */
+    MIRROR_WRITES_BEYOND_FLOOR,
     /** A client may connect to a node that has no cluster yet, and stays connected when that node bootstraps another. */
     CLIENT_ADMITTED_BEFORE_BOOTSTRAP,
     /** A node finds a client's bucket by its number alone, which a cluster that was started from older copies reuses. */

@@ -112,6 +112,31 @@ class MirrorOutageTest {
         host.crash(true, world.random("crash"));
     }
 
+    private List<SimulatedDiskImage> sourceDisks() {
+        return source.hosts().stream().map(host -> host.disk().image()).toList();
+    }
+
+    private void rollBackSource(List<SimulatedDiskImage> older) throws InterruptedException {
+        source.hosts().forEach(this::crash);
+        source.hosts().forEach(host -> host.disk().rollBack(older.get(host.index())));
+        source.startAll();
+        source.settle();
+    }
+
+    /** Starts a mirror on a machine of its own, and waits until it is current. */
+    private Machine startCurrentElsewhere() throws InterruptedException {
+        Machine machine = world.newMachine();
+        world.await(
+                "the first mirror is current",
+                world.spawn(
+                        machine.platform(),
+                        "first",
+                        () -> Mirror.of(machine.connect(source))
+                                .to(machine.connect(spare))
+                                .awaitCurrent(LONG))::isDone);
+        return machine;
+    }
+
     private void loseOneSourceNode() throws InterruptedException {
         SimulatedHost lost = source.hosts().get(2);
         NodeId member = lost.id();
@@ -151,15 +176,7 @@ class MirrorOutageTest {
     @Test
     void a_mirror_that_is_killed_is_replaced_when_its_lease_has_ended() {
         withClusters(3, () -> {
-            Machine machine = world.newMachine();
-            world.await(
-                    "the first mirror is current",
-                    world.spawn(
-                            machine.platform(),
-                            "first",
-                            () -> Mirror.of(machine.connect(source))
-                                    .to(machine.connect(spare))
-                                    .awaitCurrent(LONG))::isDone);
+            Machine machine = startCurrentElsewhere();
             RunningMirror second = mirror().to(spareClient);
 
             machine.crash(true);
@@ -280,14 +297,10 @@ class MirrorOutageTest {
     @Test
     void keys_that_the_source_has_lost_unnoticed_after_a_single_run_stay_while_its_changes_still_arrive() {
         withClusters(3, () -> {
-            List<SimulatedDiskImage> older =
-                    source.hosts().stream().map(host -> host.disk().image()).toList();
+            List<SimulatedDiskImage> older = sourceDisks();
             orders(sourceClient).put("late", "paid");
             runOnce(mirror());
-            source.hosts().forEach(this::crash);
-            source.hosts().forEach(host -> host.disk().rollBack(older.get(host.index())));
-            source.startAll();
-            source.settle();
+            rollBackSource(older);
 
             try (RunningMirror mirror = mirror().to(spareClient)) {
                 assertBlocked(mirror, "has lost writes", "--overwrite");
@@ -301,6 +314,30 @@ class MirrorOutageTest {
 
             orders(sourceClient).put("late", orders(spareClient).get("late").orElseThrow());
             awaitState(successor, MirrorState.FOLLOWING);
+        });
+    }
+
+    @Test
+    void a_successor_finds_that_the_source_has_lost_the_last_writes_of_a_killed_mirror() {
+        withClusters(3, () -> {
+            Machine machine = startCurrentElsewhere();
+            List<SimulatedDiskImage> older = sourceDisks();
+            orders(sourceClient).delete("order-0");
+            orders(sourceClient).put("order-1", "refunded");
+            orders(sourceClient).put("late", "paid");
+            world.await("the spare has the writes", () -> {
+                Bucket<String, String> copy = orders(spareClient);
+                return copy.get("order-0").isEmpty()
+                        && copy.get("order-1").equals(Optional.of("refunded"))
+                        && copy.get("late").isPresent();
+            });
+
+            machine.crash(true);
+            rollBackSource(older);
+
+            assertBlocked(mirror().to(spareClient), "has lost writes");
+            assertThat(keys(spareClient)).containsAll(KEYS).contains("late");
+            assertThat(orders(spareClient).get("order-1")).contains("paid");
         });
     }
 

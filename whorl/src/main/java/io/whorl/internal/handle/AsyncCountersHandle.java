@@ -3,11 +3,12 @@ package io.whorl.internal.handle;
 import io.whorl.api.AsyncCounters;
 import io.whorl.api.Counters;
 import io.whorl.api.KeyReport;
+import io.whorl.core.coordinate.ReadResult;
 import io.whorl.internal.bucket.BucketView;
 import java.util.concurrent.CompletableFuture;
 
 /** The asynchronous handle of a bucket of counters. Each method starts an operation of {@link CounterOps}. */
-final class AsyncCountersHandle<K> implements AsyncCounters<K> {
+public final class AsyncCountersHandle<K> implements AsyncCounters<K> {
     private final BucketView<K, Long> view;
     private final CounterOps<K> ops;
 
@@ -29,6 +30,11 @@ final class AsyncCountersHandle<K> implements AsyncCounters<K> {
     @Override
     public CompletableFuture<Long> get(K key) {
         return ops.get(key).start();
+    }
+
+    /** Like {@link #get}, but returns the subtotals and their history. */
+    public CompletableFuture<ReadResult> read(K key) {
+        return ops.read(key, result -> result).start();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.whorl.internal.handle;
 
 import io.whorl.api.KeyReport;
 import io.whorl.api.RequestKind;
+import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.request.KeyRequest.ReadRequest;
@@ -10,6 +11,7 @@ import io.whorl.core.version.Subtotal;
 import io.whorl.internal.bucket.BucketView;
 import io.whorl.internal.request.Op;
 import io.whorl.internal.request.PreparedOp;
+import java.util.function.Function;
 
 /** The operations of a bucket of counters, for its blocking and its asynchronous handle. */
 final class CounterOps<K> {
@@ -32,11 +34,14 @@ final class CounterOps<K> {
     }
 
     Op<Long> get(K key) {
+        return read(key, result -> Subtotal.total(result.siblings()));
+    }
+
+    <R> Op<R> read(K key, Function<ReadResult, R> decode) {
         return Op.counted(
                 view.requests(),
                 RequestKind.GET,
-                () -> view.readOp(
-                        "get", new ReadRequest(view.encoding().key(key)), result -> Subtotal.total(result.siblings())));
+                () -> view.readOp("get", new ReadRequest(view.encoding().key(key)), decode));
     }
 
     Op<Void> delete(K key) {

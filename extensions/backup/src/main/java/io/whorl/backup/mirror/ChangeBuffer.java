@@ -27,6 +27,9 @@ final class ChangeBuffer {
     private long bytes;
     private boolean closed;
 
+    /** Whether the previous batch had changes. */
+    private boolean isBusy;
+
     /**
      * Everything that has arrived since the previous batch.
      *
@@ -44,14 +47,24 @@ final class ChangeBuffer {
     }
 
     synchronized void add(KeyCopy copy) {
-        while (!closed && (copies.size() >= MAX_KEYS || bytes >= MAX_BYTES)) {
+        while (!closed && isFull()) {
             await(Platform.FOREVER);
         }
         if (!closed) {
             KeyCopy replaced = copies.put(copy.key(), copy);
             bytes += copy.heapBytes() - (replaced == null ? 0 : replaced.heapBytes());
-            platform.notifyAllOn(this);
+            if (hasWork()) {
+                platform.notifyAllOn(this);
+            }
         }
+    }
+
+    private boolean isFull() {
+        return copies.size() >= MAX_KEYS || bytes >= MAX_BYTES;
+    }
+
+    private boolean hasWork() {
+        return !waiters.isEmpty() || (isBusy ? isFull() : !copies.isEmpty());
     }
 
     synchronized void addMissed(Predicate<ByteBuffer> concerns) {
@@ -81,9 +94,12 @@ final class ChangeBuffer {
         }
     }
 
-    /** Waits at most this long for a change or a waiter. */
+    /**
+     * Waits at most this long for a change or a waiter. While changes keep coming, it waits for a full buffer instead of
+     * a change, because each batch costs a write of the checkpoint.
+     */
     synchronized void awaitWork(long nanos) {
-        if (!closed && copies.isEmpty() && waiters.isEmpty()) {
+        if (!closed && !hasWork()) {
             await(nanos);
         }
     }
@@ -92,6 +108,7 @@ final class ChangeBuffer {
     synchronized ChangeBatch take() {
         ChangeBatch batch = new ChangeBatch(
                 List.copyOf(copies.values()), List.copyOf(missed), Optional.ofNullable(token), List.copyOf(waiters));
+        isBusy = !copies.isEmpty();
         copies.clear();
         missed.clear();
         waiters.clear();

@@ -1,6 +1,8 @@
 package io.whorl.backup.mirror;
 
 import io.whorl.api.Versioned;
+import io.whorl.core.version.BoundContext;
+import io.whorl.core.version.DotSet;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -12,8 +14,9 @@ import java.util.function.Function;
  * The state that a key should have in the spare.
  *
  * @param values the siblings, newest first, or the total of a counter; empty if the key is absent
+ * @param history the writes that the state has seen, in the cluster from which it comes
  */
-record KeyCopy(ByteBuffer key, List<ValueCopy> values) {
+record KeyCopy(ByteBuffer key, List<ValueCopy> values, DotSet history) {
     private static final int OVERHEAD_BYTES = 128;
 
     /** @param expiry in milliseconds of the source's cluster time, or {@link #NEVER} or {@link #UNCHANGED} */
@@ -32,7 +35,11 @@ record KeyCopy(ByteBuffer key, List<ValueCopy> values) {
                     ByteBuffer.wrap(encode.apply(state.values().get(i))),
                     expiries.get(i).map(Instant::toEpochMilli).orElse(ValueCopy.NEVER)));
         }
-        return new KeyCopy(key, values);
+        return new KeyCopy(key, values, historyOf(state));
+    }
+
+    static DotSet historyOf(Versioned<?> state) {
+        return BoundContext.decode(state.context().toBytes()).dots();
     }
 
     boolean isAbsent() {
@@ -54,7 +61,8 @@ record KeyCopy(ByteBuffer key, List<ValueCopy> values) {
                 key,
                 values.stream()
                         .filter(value -> value.expiry() <= 0 || value.expiry() > nowMillis)
-                        .toList());
+                        .toList(),
+                history);
     }
 
     long heapBytes() {

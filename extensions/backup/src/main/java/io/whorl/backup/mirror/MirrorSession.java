@@ -15,6 +15,7 @@ import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.internal.changes.FeedHealth;
 import io.whorl.internal.changes.KeyEventStream;
+import io.whorl.internal.changes.TokenFloor;
 import io.whorl.internal.platform.Platform;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -45,6 +46,10 @@ import org.slf4j.LoggerFactory;
  *       other mirror copy everything again.
  * </ol>
  *
+ * <p>The source may lose a write that the spare has, at the moment at which this process dies. So before each write the
+ * session saves its old position with a {@link TokenFloor floor} that includes the new states. A successor's stream then
+ * finds the loss.
+ *
  * <p>A comparison removes a key because the source lacks it, which is also what a lost key looks like. It therefore asks
  * the {@link LossGuard} first. A reported loss ends the session, because the source may serve outdated values and
  * restarted counters too. Other doubts only suspend the comparison.
@@ -72,6 +77,7 @@ public final class MirrorSession implements AutoCloseable {
     private final LossGuard losses;
     private final SpareComparison comparison;
     private final ChangeBuffer buffer;
+    private final TokenFloor floor;
     private final KeyEventStream<?, ?> stream;
     private final long subscribedAt;
 
@@ -83,6 +89,7 @@ public final class MirrorSession implements AutoCloseable {
     private boolean isSuspended;
     private long uncertainDueAt;
     private long checkedAt;
+    private long floorCheckedAt;
 
     /** Whether a write has begun that is not known to have ended under the lock. */
     private boolean isWriteOpen;
@@ -144,9 +151,11 @@ public final class MirrorSession implements AutoCloseable {
         if (checkpoint.needsComparison()) {
             requireNoReportedLoss();
         }
+        this.floor = new TokenFloor(source.changes());
         this.stream = fromSource(() -> subscribe(source));
         this.subscribedAt = platform.nanoTime();
         this.checkedAt = subscribedAt;
+        this.floorCheckedAt = subscribedAt;
         if (checkpoint.needsComparison()) {
             comparison.addMissed(key -> true);
             if (isTakingOver) {
@@ -245,8 +254,11 @@ public final class MirrorSession implements AutoCloseable {
             }
             DueComparison due =
                     comparison.hasMissed() || comparison.hasUncertain() ? losses.dueComparison() : DueComparison.NONE;
-            if (batch.token().isPresent() || due != checkpoint.comparison()) {
-                save(checkpoint.at(batch.token().orElse(checkpoint.token()), due));
+            if (batch.token().isPresent()) {
+                save(checkpoint.at(withUncoveredWrites(batch.token().get()), due));
+                requireFloorReached(now, lag);
+            } else if (due != checkpoint.comparison()) {
+                save(checkpoint.at(checkpoint.token(), due));
             }
             if (isAwaited) {
                 requireUnchangedBuckets();
@@ -343,6 +355,7 @@ public final class MirrorSession implements AutoCloseable {
         if (copies.isEmpty()) {
             return;
         }
+        saveFloorOf(copies);
         retry(() -> {
             isWriteOpen = true;
             try {
@@ -359,6 +372,42 @@ public final class MirrorSession implements AutoCloseable {
         if (progress.failure().filter(MirrorFailures::isTransient).isPresent()
                 && problem().isEmpty()) {
             progress.onSuccess();
+        }
+    }
+
+    private void saveFloorOf(List<KeyCopy> copies) {
+        PlantedBugs bugs = guard.bugs();
+        if (bugs.has(PlantedBug.MIRROR_WRITES_BEYOND_FLOOR)) {
+            return;
+        }
+        String token = checkpoint.token();
+        String raised = retry(() -> fromSource(() -> {
+            copies.forEach(copy -> floor.add(copy.key().array(), copy.history()));
+            return token.isEmpty() ? token : floor.raise(token);
+        }));
+        if (!raised.equals(token)) {
+            save(checkpoint.at(raised, checkpoint.comparison()));
+        }
+    }
+
+    /** The spare may have states that are newer than the stream's token: from the same batch, or from a comparison. */
+    private String withUncoveredWrites(String token) {
+        return retry(() -> fromSource(() -> {
+            floor.onToken(token);
+            return floor.raise(token);
+        }));
+    }
+
+    /**
+     * A comparison can read a write that the source loses before the stream has seen it. The running stream cannot find
+     * that loss, so the session ends, and the next one resumes from the saved floor.
+     */
+    private void requireFloorReached(long now, long lag) {
+        if (lag < CAUGHT_UP_NANOS && now - floorCheckedAt > CHECK_INTERVAL_NANOS) {
+            floorCheckedAt = platform.nanoTime();
+            if (floor.checkOverdue()) {
+                throw new SessionEndedException("the stream has not seen a write that the spare has");
+            }
         }
     }
 

@@ -10,6 +10,9 @@ import io.whorl.api.ReadOptions;
 import io.whorl.api.Scan;
 import io.whorl.api.Versioned;
 import io.whorl.backup.mirror.KeyCopy.ValueCopy;
+import io.whorl.core.version.DotSet;
+import io.whorl.core.version.Subtotal;
+import io.whorl.internal.handle.AsyncCountersHandle;
 import io.whorl.internal.platform.Platform;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -42,7 +45,7 @@ final class MirroredCounters extends MirroredBucket<Long> {
 
     @Override
     KeyCopy copyOf(ByteBuffer key, Versioned<Long> scanned) {
-        return copyOfTotal(key, scanned.values().get(0));
+        return copyOfTotal(key, scanned.values().get(0), KeyCopy.historyOf(scanned));
     }
 
     /** A plain add would leave the spare's counter with an expiry that the source's has lost. */
@@ -53,14 +56,18 @@ final class MirroredCounters extends MirroredBucket<Long> {
 
     @Override
     List<KeyCopy> read(List<ByteBuffer> keys, ReadOptions reading) {
-        AsyncCounters<ByteBuffer> reader = counters.with(reading).async();
-        return forAll(keys, key -> reader.get(key).thenApply(total -> copyOfTotal(key, total)));
+        AsyncCountersHandle<ByteBuffer> reader =
+                (AsyncCountersHandle<ByteBuffer>) counters.with(reading).async();
+        return forAll(
+                keys,
+                key -> reader.read(key)
+                        .thenApply(state -> copyOfTotal(key, Subtotal.total(state.siblings()), state.history())));
     }
 
     /** A read does not distinguish a total of 0 from an absent counter, so both are reported as absent. */
-    private static KeyCopy copyOfTotal(ByteBuffer key, long total) {
+    private static KeyCopy copyOfTotal(ByteBuffer key, long total, DotSet history) {
         ValueCopy value = new ValueCopy(ByteBuffer.wrap(Codec.int64().encode(total)), ValueCopy.UNCHANGED);
-        return new KeyCopy(key, total == 0 ? List.of() : List.of(value));
+        return new KeyCopy(key, total == 0 ? List.of() : List.of(value), history);
     }
 
     @Override

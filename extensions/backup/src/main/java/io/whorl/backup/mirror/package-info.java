@@ -9,6 +9,7 @@
  * <ul>
  *   <li>The spare's bucket is written only under its lock, and only if its checkpoint names the source's bucket by id.
  *   <li>A token is saved only after the changes before it are synced, and together with any comparison that is due.
+ *   <li>A state is written only after the floor of the saved position, if there is one, includes its history.
  *   <li>A key is removed because the source lacks it only with the consent of the {@code LossGuard}, or in an overwrite.
  *   <li>Every write sets a key to a state, so repeating it is harmless.
  * </ul>
