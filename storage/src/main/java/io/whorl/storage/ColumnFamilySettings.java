@@ -1,6 +1,7 @@
 package io.whorl.storage;
 
 import io.whorl.core.spi.Space;
+import io.whorl.storage.TieringPolicy.LevelZeroCapacity;
 import java.util.Properties;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -63,16 +64,22 @@ record ColumnFamilySettings(
     /** Returns the options of a space's column family. */
     ColumnFamilyOptions of(Space space) {
         return switch (space) {
-            case RECORDS ->
-                of(6, true, REPLICA_BYTES)
-                        .setOptimizeFiltersForHits(!filtersLastLevel)
-                        .setMemtableWholeKeyFiltering(true)
-                        .setMemtablePrefixBloomSizeRatio(MEMTABLE_BLOOM_RATIO);
+            case RECORDS -> records();
             // Dot logs need no Bloom filter: they are deleted soon, and only keys that exist are looked up.
             case DOTS -> of(3, false, REPLICA_BYTES + ACTOR_BYTES);
             case HINTS -> of(2, true, 0);
             case META -> of(1, true, 0);
         };
+    }
+
+    private ColumnFamilyOptions records() {
+        LevelZeroCapacity levelZero = TieringPolicy.of(writeBufferBytes).initialCapacity();
+        return of(6, true, REPLICA_BYTES)
+                .setOptimizeFiltersForHits(!filtersLastLevel)
+                .setMemtableWholeKeyFiltering(true)
+                .setMemtablePrefixBloomSizeRatio(MEMTABLE_BLOOM_RATIO)
+                .setMaxBytesForLevelBase(levelZero.bytes())
+                .setLevel0FileNumCompactionTrigger(levelZero.files());
     }
 
     private ColumnFamilyOptions of(int sixteenths, boolean useBloomFilter, int hintPrefixLength) {

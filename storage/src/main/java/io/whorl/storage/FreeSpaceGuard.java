@@ -80,15 +80,20 @@ final class FreeSpaceGuard {
 
     /** Returns true if {@code bytes} can be written without using the reserve. */
     boolean hasSpaceFor(long bytes) {
-        return freeBytes() >= Math.max(reserveBytes, AMPLE_BYTES) + bytes;
+        return spareBytes() >= bytes;
+    }
+
+    /** Returns the bytes that can be written without using the reserve; negative if the reserve is in use. */
+    long spareBytes() {
+        return freeBytes() - Math.max(reserveBytes, AMPLE_BYTES);
     }
 
     /**
-     * Returns the free space, or {@code Long.MAX_VALUE} if the query fails. {@link File} does not report why it failed;
+     * Returns the free space, or more than any disk has if the query fails. {@link File} does not report why it failed;
      * the next write will.
      */
     private long freeBytes() {
         long free = file.getUsableSpace();
-        return free == 0 && file.getTotalSpace() == 0 ? Long.MAX_VALUE : free;
+        return free == 0 && file.getTotalSpace() == 0 ? Long.MAX_VALUE / 2 : free;
     }
 }

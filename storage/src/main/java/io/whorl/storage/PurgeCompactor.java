@@ -1,8 +1,9 @@
 package io.whorl.storage;
 
+import io.whorl.storage.PurgeSchedule.PurgeDelay;
+import io.whorl.storage.PurgeSchedule.PurgeSample;
 import io.whorl.storage.directory.DirectoryLossSignal;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -15,7 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Physically removes deleted and overwritten data from the database files within one day.
+ * Physically removes deleted and overwritten data from the database files within one day, and returns the space of
+ * dropped replicas much sooner.
  *
  * <p>RocksDB keeps such data until a compaction reaches it. Compactions are triggered by writes, so on an idle node
  * they never run, and no RocksDB option changes that. {@code ttl} and periodic compactions skip a column family whose
@@ -23,37 +25,24 @@ import org.slf4j.LoggerFactory;
  * written. {@code CompactOnDeletionCollector} counts RocksDB deletes, but a deleted value is often first overwritten by
  * a record that marks the delete.
  *
- * <p>A background thread therefore flushes the memtables and runs a full compaction some time after a change. The delay
- * grows with the size of the database, which limits the average compaction rate to {@value #BYTES_PER_SECOND} bytes per
- * second. Above about 15 GB the rate is higher, because the one-day guarantee takes precedence.
+ * <p>A background thread therefore flushes the memtables and runs a full compaction some time after a change
+ * ({@link PurgeSchedule}).
+ *
+ * <p>Deleting the files that lie within a dropped range would be faster than a compaction. But RocksDB deletes such files
+ * whatever their age, so it would also delete a replica that has been copied to the node again.
  */
 final class PurgeCompactor implements AutoCloseable {
-    /** The bounds of the delay between a change and the next purge. */
-    record PurgeDelay(Duration min, Duration max) {
-        /** The maximum of 16 hours leaves the rest of the day for the compaction itself. */
-        static final PurgeDelay DEFAULT = new PurgeDelay(Duration.ofMinutes(1), Duration.ofHours(16));
-
-        Duration forSize(long bytes) {
-            Duration wait = Duration.ofSeconds(bytes / BYTES_PER_SECOND);
-            Duration atLeastMin = wait.compareTo(min) < 0 ? min : wait;
-            return atLeastMin.compareTo(max) > 0 ? max : atLeastMin;
-        }
-    }
-
-    static final long BYTES_PER_SECOND = 256 << 10;
-
     private static final Logger LOG = LoggerFactory.getLogger(PurgeCompactor.class);
     private static final String SST_BYTES_PROPERTY = "rocksdb.live-sst-files-size";
 
     /** The approximate size of one compaction. Its input files occupy disk space until it completes. */
     private static final long MAX_COMPACTION_BYTES = 2L << 30;
 
-    private static final int CHECKS_PER_MIN_DELAY = 10;
-
     private final RocksHandles rocks;
     private final FreeSpaceGuard space;
     private final DirectoryLossSignal loss;
-    private final PurgeDelay delay;
+    private final DroppedRanges dropped;
+    private final PurgeSchedule schedule;
 
     /** Deletes the journal's pages, which contain keys, and returns true on success. */
     private final BooleanSupplier drainJournal;
@@ -62,57 +51,36 @@ final class PurgeCompactor implements AutoCloseable {
     private final CompactRangeOptions rewriteOptions = new CompactRangeOptions()
             .setExclusiveManualCompaction(false)
             .setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized);
-    private final Thread thread;
-    private boolean stopping;
+    private final BackgroundCheck thread;
 
-    /** Starts the purge thread. Data left by an earlier process counts as a change. */
+    /** Starts the purge thread. */
     PurgeCompactor(
             Path directory,
             RocksHandles rocks,
             FreeSpaceGuard space,
             DirectoryLossSignal loss,
+            DroppedRanges dropped,
             PurgeDelay delay,
             BooleanSupplier drainJournal) {
         this.drainJournal = drainJournal;
         this.rocks = rocks;
         this.space = space;
         this.loss = loss;
-        this.delay = delay;
-        this.thread = new Thread(this::run, "whorl-storage-purge-" + directory.getFileName());
-        thread.setDaemon(true);
+        this.dropped = dropped;
+        this.schedule = new PurgeSchedule(delay, System.nanoTime());
+        this.thread = new BackgroundCheck(
+                "whorl-storage-purge-" + directory.getFileName(), delay.betweenChecks(), this::check);
         thread.start();
     }
 
-    private void run() {
-        long purgedSequence = -1;
-        long changedAt = System.nanoTime();
-        while (awaitNextCheck(delay.min().toMillis() / CHECKS_PER_MIN_DELAY)) {
-            long sequence = rocks.db().getLatestSequenceNumber();
-            long now = System.nanoTime();
-            if (sequence == purgedSequence) {
-                changedAt = now;
-            } else if (now - changedAt >= delay.forSize(sstBytes()).toNanos()) {
-                boolean drained = drainJournal.getAsBoolean();
-                purgedSequence = purge() && drained ? sequence : purgedSequence;
-                changedAt = now;
-            }
+    private void check() {
+        PurgeSample sample =
+                new PurgeSample(System.nanoTime(), rocks.db().getLatestSequenceNumber(), sstBytes(), dropped.bytes());
+        if (schedule.isDue(sample)) {
+            boolean drained = drainJournal.getAsBoolean();
+            boolean purged = purge(Math.max(0, sample.fileBytes() - schedule.unpurgedBytes(sample)));
+            schedule.onPurged(sample, purged && drained);
         }
-    }
-
-    /** Waits until the next check is due. Returns false if the compactor has been closed. */
-    private synchronized boolean awaitNextCheck(long millis) {
-        long deadline = System.nanoTime() + millis * 1_000_000;
-        long remainingMillis = millis;
-        while (!stopping && remainingMillis > 0) {
-            try {
-                wait(remainingMillis);
-            } catch (InterruptedException e) {
-                // Some applications interrupt all their threads. Only close() stops this one.
-                LOG.debug("ignored an interrupt", e);
-            }
-            remainingMillis = (deadline - System.nanoTime()) / 1_000_000;
-        }
-        return !stopping;
     }
 
     private long sstBytes() {
@@ -125,11 +93,11 @@ final class PurgeCompactor implements AutoCloseable {
     }
 
     /**
-     * Compacts all column families, and returns true if all data deleted before the call is gone. After a failure, the
-     * next attempt follows after the normal delay.
+     * Compacts all column families, and returns true if all data deleted before the call is gone.
+     *
+     * @param bytes the size of the data that will remain
      */
-    private boolean purge() {
-        long bytes = sstBytes();
+    private boolean purge(long bytes) {
         if (loss.failure() != null || !space.hasSpaceFor(Math.min(bytes, MAX_COMPACTION_BYTES))) {
             return false;
         }
@@ -175,31 +143,16 @@ final class PurgeCompactor implements AutoCloseable {
     /** Cancels any running purge and all of RocksDB's background work. Must be called only after the last write. */
     @Override
     public void close() {
-        synchronized (this) {
-            stopping = true;
-            notifyAll();
-        }
         compactOptions.setCanceled(true);
         rewriteOptions.setCanceled(true);
         rocks.db().cancelAllBackgroundWork(false);
-        boolean interrupted = false;
-        while (thread.isAlive()) {
-            try {
-                thread.join();
-            } catch (InterruptedException e) {
-                // Keep waiting: the thread uses the native objects that are freed next.
-                interrupted = true;
-            }
-        }
+        thread.stop();
         compactOptions.close();
         rewriteOptions.close();
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     @Override
     public String toString() {
-        return thread.getName();
+        return thread.toString();
     }
 }

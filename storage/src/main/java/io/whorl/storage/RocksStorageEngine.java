@@ -10,7 +10,7 @@ import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.spi.WriteBatch.BatchOperation;
 import io.whorl.core.store.StoredSize;
 import io.whorl.core.version.MalformedBytesException;
-import io.whorl.storage.PurgeCompactor.PurgeDelay;
+import io.whorl.storage.PurgeSchedule.PurgeDelay;
 import io.whorl.storage.RocksCursor.ScanMode;
 import io.whorl.storage.directory.DataDirectory;
 import io.whorl.storage.directory.DirectoryLock;
@@ -87,6 +87,7 @@ public final class RocksStorageEngine implements StorageEngine {
     private final Set<RocksCursor> cursors = ConcurrentHashMap.newKeySet();
     private final StallAwareWriter writer;
     private final DotJournal journal;
+    private final DroppedRanges dropped;
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile long position;
@@ -115,6 +116,7 @@ public final class RocksStorageEngine implements StorageEngine {
         this.errors = new StorageErrorTranslator(directory);
         this.writer = new StallAwareWriter(rocks, freeSpace, errors);
         this.journal = openJournal();
+        this.dropped = new DroppedRanges(rocks);
         this.guard = new CloseGuard("the storage engine in " + directory);
         // Recovery has flushed all recovered batches to SST files and synced those files.
         this.position = rocks.db().getLatestSequenceNumber();
@@ -166,8 +168,10 @@ public final class RocksStorageEngine implements StorageEngine {
             resources.push(watcher);
             RocksStorageEngine engine = new RocksStorageEngine(
                     absolute, resources, rocks, memory, walSync, durableMarker, openMarker, freeSpace, watcher, loss);
+            TieringPolicy tiering = TieringPolicy.of(memory.writeBufferBytesPerEngine());
+            resources.push(new TieredCompactor(absolute, rocks, freeSpace, loss, tiering).start());
             resources.push(new PurgeCompactor(
-                    absolute, rocks, freeSpace, loss, PurgeDelay.DEFAULT, engine::drainJournalIfOpen));
+                    absolute, rocks, freeSpace, loss, engine.dropped, PurgeDelay.DEFAULT, engine::drainJournalIfOpen));
             complete = true;
             return engine;
         } catch (IOException e) {
@@ -392,6 +396,7 @@ public final class RocksStorageEngine implements StorageEngine {
                 throw freeSpace.rejection();
             }
             journal.apply(batch.changes());
+            dropped.onApplied(batch.changes());
         } catch (RocksDBException e) {
             throw errors.translateWrite("applying a batch", e);
         } finally {

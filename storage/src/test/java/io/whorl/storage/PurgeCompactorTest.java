@@ -4,7 +4,8 @@ import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.core.spi.Space;
-import io.whorl.storage.PurgeCompactor.PurgeDelay;
+import io.whorl.core.spi.WriteBatch;
+import io.whorl.storage.PurgeSchedule.PurgeDelay;
 import io.whorl.storage.RocksOptions.Compression;
 import io.whorl.storage.directory.DirectoryLossSignal;
 import java.io.IOException;
@@ -124,6 +125,25 @@ class PurgeCompactorTest {
     }
 
     @Test
+    void counts_only_the_stored_bytes_of_a_dropped_range() throws Exception {
+        try (RocksHandles rocks = open()) {
+            for (int i = 0; i < 100; i++) {
+                rocks.db().put(rocks.family(Space.RECORDS), new byte[] {(byte) i}, new byte[10_000]);
+            }
+            rocks.db().compactRange(rocks.family(Space.RECORDS));
+            DroppedRanges dropped = new DroppedRanges(rocks);
+
+            dropped.onApplied(new WriteBatch()
+                    .deleteRange(Space.RECORDS, new byte[] {25}, new byte[] {50})
+                    .deleteRange(Space.RECORDS, new byte[] {101}, new byte[] {120})
+                    .deleteRange(Space.RECORDS, new byte[] {90}, new byte[] {60})
+                    .changes());
+
+            assertThat(dropped.bytes()).isBetween(240_000L, 270_000L);
+        }
+    }
+
+    @Test
     void close_cancels_a_running_purge() throws Exception {
         try (RocksHandles rocks = open();
                 WriteOptions unlogged = new WriteOptions()) {
@@ -176,7 +196,13 @@ class PurgeCompactorTest {
 
     private PurgeCompactor purge(RocksHandles rocks) {
         return new PurgeCompactor(
-                directory, rocks, new FreeSpaceGuard(directory, 0), new DirectoryLossSignal(), SHORT_DELAY, () -> true);
+                directory,
+                rocks,
+                new FreeSpaceGuard(directory, 0),
+                new DirectoryLossSignal(),
+                new DroppedRanges(rocks),
+                SHORT_DELAY,
+                () -> true);
     }
 
     private void purgeUntilGone(RocksHandles rocks) {
