@@ -27,7 +27,7 @@ final class RocksHandles implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RocksHandles.class);
     private static final Space[] SPACES = Space.values();
     private static final int BLOOM_BITS_PER_KEY = 10;
-    private static final String KEYS_PROPERTY = "rocksdb.estimate-num-keys";
+    static final String KEYS_PROPERTY = "rocksdb.estimate-num-keys";
     private static final long INFO_LOG_BYTES = 1 << 20;
     private static final int INFO_LOGS = 3;
 

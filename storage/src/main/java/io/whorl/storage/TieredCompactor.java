@@ -102,7 +102,9 @@ final class TieredCompactor implements AutoCloseable {
 
     private void compact(ColumnFamilyMetaData family) throws RocksDBException {
         LevelMetaData levelZero = family.levels().get(0);
-        setCapacity(policy.capacity(family.size() - levelZero.size(), space.spareBytes() + levelZero.size()));
+        long recordBytes = family.size() / Math.max(1, rocks.db().getLongProperty(records, RocksHandles.KEYS_PROPERTY));
+        long spaceBytes = space.spareBytes() + levelZero.size();
+        setCapacity(policy.capacity(family.size() - levelZero.size(), spaceBytes, recordBytes));
         // RocksDB lists the files newest first, and its own compactions take the oldest.
         List<SstFileMetaData> idle = levelZero.files().stream()
                 .takeWhile(file -> !file.beingCompacted())

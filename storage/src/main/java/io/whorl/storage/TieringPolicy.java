@@ -9,8 +9,9 @@ import java.util.List;
  * @param minBytes the size of the lower levels from which level 0 is tiered. A smaller database is cheap to rewrite,
  *     and is read faster from few files
  * @param maxBytes the largest capacity of level 0
+ * @param maxKeys the number of keys in level 0 whose Bloom filters, which every lookup needs, fit in the block cache
  */
-record TieringPolicy(long minBytes, long maxBytes) {
+record TieringPolicy(long minBytes, long maxBytes, long maxKeys) {
     /** RocksDB's default for the number of files at which it compacts level 0 into the level below. */
     static final int LEVELED_FILES = 4;
 
@@ -29,8 +30,11 @@ record TieringPolicy(long minBytes, long maxBytes) {
     /** Bounds the duration and the temporary space of the compaction that empties level 0, which cannot be split. */
     private static final long MAX_TIERED_BYTES = 2L << 30;
 
-    /** Keeps the Bloom filters of level 0 small enough for the block cache, even if the records are tiny. */
+    /** The smaller the flushed files, the more often each byte is merged before level 0 is full. */
     private static final int MAX_WRITE_BUFFER_MULTIPLE = 32;
+
+    /** At ten bits for each key, the filters then take about a seventh of the block cache. */
+    private static final int WRITE_BUFFER_BYTES_PER_KEY = 4;
 
     /** Emptying a level 0 of twice the size of the lower levels writes each of its bytes 1.5 times. */
     private static final int LOWER_LEVELS_MULTIPLE = 2;
@@ -56,7 +60,9 @@ record TieringPolicy(long minBytes, long maxBytes) {
     /** Returns the policy of an engine with the given write buffer budget. */
     static TieringPolicy of(long writeBufferBytes) {
         return new TieringPolicy(
-                LEVELED_BYTES, Math.min(MAX_TIERED_BYTES, MAX_WRITE_BUFFER_MULTIPLE * writeBufferBytes));
+                LEVELED_BYTES,
+                Math.min(MAX_TIERED_BYTES, MAX_WRITE_BUFFER_MULTIPLE * writeBufferBytes),
+                writeBufferBytes / WRITE_BUFFER_BYTES_PER_KEY);
     }
 
     /**
@@ -72,12 +78,14 @@ record TieringPolicy(long minBytes, long maxBytes) {
      *
      * @param lowerBytes the size of the levels below level 0
      * @param spaceBytes the disk space that is free or occupied by level 0
+     * @param recordBytes the average size of a record in the files
      */
-    LevelZeroCapacity capacity(long lowerBytes, long spaceBytes) {
+    LevelZeroCapacity capacity(long lowerBytes, long spaceBytes, long recordBytes) {
         if (lowerBytes < minBytes) {
             return capacityOf(minBytes);
         }
-        long bytes = Math.min(maxBytes, Math.min(LOWER_LEVELS_MULTIPLE * lowerBytes, spaceBytes / SPACE_DIVISOR));
+        long affordable = Math.min(spaceBytes / SPACE_DIVISOR, maxKeys * Math.min(recordBytes, minBytes));
+        long bytes = Math.min(Math.min(maxBytes, affordable), LOWER_LEVELS_MULTIPLE * lowerBytes);
         // Rounded, because RocksDB writes a file for every change of its options.
         return capacityOf(bytes - bytes % (minBytes / 4));
     }

@@ -27,7 +27,7 @@ import org.rocksdb.SstFileMetaData;
 /** Tests the merges of level 0 on a database whose limits are scaled down. */
 class TieredCompactorTest {
     private static final long MIB = 1 << 20;
-    private static final TieringPolicy POLICY = new TieringPolicy(64 << 10, MIB);
+    private static final TieringPolicy POLICY = new TieringPolicy(64 << 10, MIB, 10_000);
     private static final int KEYS = 200;
 
     private final Random random = new Random(1);
@@ -113,12 +113,16 @@ class TieredCompactorTest {
     void level_zero_grows_with_the_database_as_far_as_disk_and_memory_allow() {
         TieringPolicy policy = TieringPolicy.of(64 * MIB);
         long ample = 1L << 40;
-        assertThat(policy.capacity(255 * MIB, ample).isTiered()).isFalse();
-        assertThat(policy.capacity(300 * MIB, ample)).isEqualTo(new LevelZeroCapacity(576 * MIB, 16));
-        assertThat(policy.capacity(100_000 * MIB, ample).bytes()).isEqualTo(2_048 * MIB);
-        assertThat(policy.capacity(100_000 * MIB, 2_048 * MIB).bytes()).isEqualTo(512 * MIB);
-        assertThat(policy.capacity(100_000 * MIB, 1_024 * MIB).isTiered()).isFalse();
-        assertThat(TieringPolicy.of(8 * MIB).capacity(100_000 * MIB, ample).isTiered())
+        assertThat(policy.capacity(255 * MIB, ample, 1_000).isTiered()).isFalse();
+        assertThat(policy.capacity(300 * MIB, ample, 1_000)).isEqualTo(new LevelZeroCapacity(576 * MIB, 16));
+        assertThat(policy.capacity(100_000 * MIB, ample, 1_000).bytes()).isEqualTo(2_048 * MIB);
+        assertThat(policy.capacity(100_000 * MIB, ample, 32).bytes()).isEqualTo(512 * MIB);
+        assertThat(policy.capacity(100_000 * MIB, 2_048 * MIB, 1_000).bytes()).isEqualTo(512 * MIB);
+        assertThat(policy.capacity(100_000 * MIB, 1_024 * MIB, 1_000).isTiered())
+                .isFalse();
+        assertThat(TieringPolicy.of(8 * MIB)
+                        .capacity(100_000 * MIB, ample, 1_000)
+                        .isTiered())
                 .isFalse();
     }
 
