@@ -9,6 +9,12 @@ import java.util.function.UnaryOperator;
  */
 public sealed interface ClientMessage extends Message permits ClientMessage.Call, ClientMessage.CallResponse {
 
+    /**
+     * The request id of a {@link CallResponse} with which a member announces that it is about to close, and of the
+     * {@link Call} with which the client then releases it. Both have an empty body.
+     */
+    long GOODBYE = Long.MAX_VALUE;
+
     /** Returns this message, because no message of this family carries dots. */
     @Override
     default ClientMessage mapDots(UnaryOperator<DotSet> mapper) {

@@ -84,7 +84,7 @@ public interface Transport extends AutoCloseable {
         FULL
     }
 
-    /** A connected client. Thread-safe. */
+    /** A connected client. The sessions of one connection are equal. Thread-safe. */
     interface ClientSession {
         /** Returns the names in the client's certificate; empty without TLS. */
         Optional<List<String>> names();
@@ -95,6 +95,11 @@ public interface Transport extends AutoCloseable {
         /** Returns the highest cluster level that the client supports. */
         default int level() {
             return ClusterLevel.LATEST;
+        }
+
+        /** Returns false once the connection is closed. */
+        default boolean isConnected() {
+            return true;
         }
 
         /** Sends a response to the client, unless too many bytes are in flight or the connection is closed. */

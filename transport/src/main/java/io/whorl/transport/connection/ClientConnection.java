@@ -12,6 +12,11 @@ record ClientConnection(Connection connection, Optional<List<String>> names, Str
         implements Transport.ClientSession {
 
     @Override
+    public boolean isConnected() {
+        return !connection.isClosed();
+    }
+
+    @Override
     public SendResult respond(Envelope envelope) {
         if (connection.isClosed()) {
             return SendResult.UNREACHABLE;

@@ -38,6 +38,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class MemberConnections implements Transport.Sink {
     private static final long REFRESH_NANOS = 5_000_000_000L;
+    private static final long RELEASE_RETRY_NANOS = 5_000_000L;
     static final long DISCOVERY_INTERVAL_NANOS = 200_000_000L;
     /** A TLS handshake can take seconds in a new JVM on a busy machine. */
     private static final long MAX_CONNECT_WAIT_NANOS = 5_000_000_000L;
@@ -351,6 +352,7 @@ public final class MemberConnections implements Transport.Sink {
     @Override
     public void onConnected(NodeId peer, long peerIncarnation) {
         unresponsive.clear(peer);
+        unresponsive.setClosing(peer, false);
         binding.onMemberSeen();
         connected.put(peer, peerIncarnation);
         lastRejection = Optional.empty();
@@ -362,6 +364,7 @@ public final class MemberConnections implements Transport.Sink {
         binding.onMemberSeen();
         connected.remove(peer, peerIncarnation);
         awaitedSince.remove(peer);
+        unresponsive.setClosing(peer, false);
         inFlight.values().forEach(outgoing -> outgoing.onDisconnect(peer));
     }
 
@@ -369,6 +372,10 @@ public final class MemberConnections implements Transport.Sink {
     public void onReceived(NodeId from, long peerIncarnation, Envelope envelope) {
         if (envelope.message() instanceof ClientMessage.CallResponse response) {
             unresponsive.clear(from);
+            if (response.request() == ClientMessage.GOODBYE) {
+                unresponsive.setClosing(from, true);
+                release(from, peerIncarnation);
+            }
             OutgoingCall<?> outgoing = inFlight.get(response.request());
             if (outgoing != null) {
                 outgoing.onResponse(from, response.body());
@@ -377,6 +384,18 @@ public final class MemberConnections implements Transport.Sink {
             if (known != null && envelope.epoch() > known.epoch() && refreshing.compareAndSet(false, true)) {
                 refresh(REFRESH_NANOS, new RefreshCallback());
             }
+        }
+    }
+
+    /** Tells a member that has said goodbye that it may close, as soon as no write of this client depends on it. */
+    private void release(NodeId member, long incarnation) {
+        if (!Long.valueOf(incarnation).equals(connected.get(member))) {
+            return;
+        }
+        ClientMessage release = new ClientMessage.Call(ClientMessage.GOODBYE, REFRESH_NANOS, new byte[0]);
+        if (inFlight.values().stream().anyMatch(outgoing -> outgoing.dependsOn(member))
+                || transport.send(member, new Envelope(incarnation, 0, release)) == SendResult.FULL) {
+            timer.schedule(RELEASE_RETRY_NANOS, () -> release(member, incarnation));
         }
     }
 

@@ -173,6 +173,11 @@ final class OutgoingCall<R> {
         send();
     }
 
+    /** Returns true if this call is a change that the member has been sent, and that no other member could repeat. */
+    synchronized boolean dependsOn(NodeId member) {
+        return member.equals(target) && !pinned && !call.isReadOnly();
+    }
+
     /** Handles the loss of the connection to a member. */
     void onDisconnect(NodeId member) {
         boolean retries;

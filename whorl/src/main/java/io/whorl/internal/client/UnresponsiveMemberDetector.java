@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -33,6 +34,9 @@ final class UnresponsiveMemberDetector {
 
     private final Map<NodeId, PendingProbe> probes = new ConcurrentHashMap<>();
 
+    /** The members that have announced that they are about to close. */
+    private final Set<NodeId> closing = ConcurrentHashMap.newKeySet();
+
     /** An outstanding probe. {@code followsTimeout} is true if the previous probe timed out. */
     private record PendingProbe(long sentAt, boolean followsTimeout) {}
 
@@ -47,6 +51,15 @@ final class UnresponsiveMemberDetector {
     void clear(NodeId member) {
         outstandingSince.remove(member);
         probes.remove(member);
+    }
+
+    /** Records whether the member is about to close. While it is, it counts as unresponsive. */
+    void setClosing(NodeId member, boolean isClosing) {
+        if (isClosing) {
+            closing.add(member);
+        } else {
+            closing.remove(member);
+        }
     }
 
     /** Returns true if a response from any member is outstanding. */
@@ -74,15 +87,15 @@ final class UnresponsiveMemberDetector {
         return due;
     }
 
-    /** Returns true if a probe of the member has timed out, and the member has not responded since. */
+    /** Returns true if the member is about to close, or has not responded since a probe of it timed out. */
     boolean isUnresponsive(NodeId member) {
         PendingProbe probe = probes.get(member);
-        return probe != null && probe.followsTimeout();
+        return (probe != null && probe.followsTimeout()) || closing.contains(member);
     }
 
     /** Returns the members in the given order, except that unresponsive ones come last. */
     List<NodeId> unresponsiveLast(List<NodeId> members) {
-        if (probes.isEmpty()) {
+        if (probes.isEmpty() && closing.isEmpty()) {
             return members;
         }
         List<NodeId> ordered = new ArrayList<>();

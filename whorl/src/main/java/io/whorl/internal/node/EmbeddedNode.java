@@ -92,6 +92,7 @@ public final class EmbeddedNode extends ClusterOperationsDelegate implements OnP
     private final Decommission decommission;
     private final RollingRestart rollingRestart;
     private final ClientCallServer clients;
+    private final ClientDrain clientDrain;
     private final NodeSupervisor supervisor;
 
     private EmbeddedNode(Config config, NodeEnvironment environment, NodeThreads threads, NodeResources resources) {
@@ -137,7 +138,9 @@ public final class EmbeddedNode extends ClusterOperationsDelegate implements OnP
                 config.get(HostOptions.REQUEST_TIMEOUT),
                 config.get(HostOptions.MAX_VALUE_SIZE),
                 admitted);
-        this.shutdown = new NodeShutdown(node, resources, callbacks, subscribers, requests, localLocks, inFlight);
+        this.clientDrain = new ClientDrain(platform);
+        this.shutdown =
+                new NodeShutdown(node, resources, callbacks, subscribers, requests, localLocks, inFlight, clientDrain);
         ClusterChanges changes = new ClusterChanges(
                 node.monitor(), node.changeSubmitter(), requests, config.nanos(HostOptions.REQUEST_TIMEOUT));
         this.planner = new ChangePlanner(node.monitor(), requests, changes, random.fork("plans"));
@@ -465,7 +468,9 @@ public final class EmbeddedNode extends ClusterOperationsDelegate implements OnP
 
         @Override
         public void onClientCall(Transport.ClientSession client, ClientMessage.Call call) {
-            clients.onCall(client, call);
+            if (!clientDrain.onCall(client, call)) {
+                clients.onCall(client, call);
+            }
         }
 
         @Override

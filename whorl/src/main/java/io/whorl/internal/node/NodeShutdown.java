@@ -46,6 +46,7 @@ final class NodeShutdown {
     private final RequestDispatcher requests;
     private final LocalLocks localLocks;
     private final InFlightCounter inFlight;
+    private final ClientDrain clients;
     private final AtomicReference<StopReason> reason = new AtomicReference<>();
     private final AtomicBoolean started = new AtomicBoolean();
     private final CompletableFuture<StopReason> stopped = new CompletableFuture<>();
@@ -60,7 +61,8 @@ final class NodeShutdown {
             EventSubscribers subscribers,
             RequestDispatcher requests,
             LocalLocks localLocks,
-            InFlightCounter inFlight) {
+            InFlightCounter inFlight,
+            ClientDrain clients) {
         this.platform = requests.platform();
         this.node = node;
         this.resources = resources;
@@ -69,6 +71,7 @@ final class NodeShutdown {
         this.requests = requests;
         this.localLocks = localLocks;
         this.inFlight = inFlight;
+        this.clients = clients;
     }
 
     /** Returns why the node is stopping, or null while it is running. */
@@ -114,6 +117,7 @@ final class NodeShutdown {
      *     possibly more than once
      */
     void leave(Runnable onDrained) {
+        clients.start();
         inFlight.close(() -> localLocks.releaseAll().thenRun(onDrained));
     }
 
@@ -181,13 +185,14 @@ final class NodeShutdown {
     }
 
     /**
-     * Drains the requests in flight: those of the local application, and those that other nodes make through this one.
+     * Drains the requests in flight: those of the local application, and those of clients and other nodes.
      */
     private void drainRequests(StopReason cause, Duration drain) {
         long startedAt = platform.nanoTime();
         CompletableFuture<Void> peersDrained = new CompletableFuture<>();
         boolean graceful = cause.kind() == StopReason.Kind.CLOSED || cause.kind() == StopReason.Kind.LEFT;
         if (graceful) {
+            clients.start();
             node.drain(() -> peersDrained.complete(null));
         }
         if (!drain.isZero() && !inFlight.awaitEmpty(drain.toNanos())) {
@@ -198,6 +203,9 @@ final class NodeShutdown {
             // After the drain, so that the writes that a lock protects end before the next owner starts.
             localLocks.releaseAllAndWait(requests);
             await(peersDrained, startedAt + Math.max(MIN_PEER_DRAIN_NANOS, drain.toNanos()));
+        }
+        if (graceful && !drain.isZero()) {
+            clients.awaitRelease();
         }
     }
 

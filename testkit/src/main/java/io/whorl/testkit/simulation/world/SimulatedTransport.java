@@ -184,19 +184,14 @@ public final class SimulatedTransport implements Transport {
     /** Passes a message to the sink. The response to a client's call is sent only on the connection of that call. */
     void receive(SimulatedTransport sender, Envelope envelope) {
         if (envelope.message() instanceof ClientMessage.Call call) {
-            sink.onCall(new SimulatedClientSession(connectionTo(sender)), call);
+            sink.onCall(new SimulatedClientSession(this, connectionTo(sender)), call);
         } else {
             sink.onReceived(sender.self, sender.incarnation, envelope);
         }
     }
 
-    private final class SimulatedClientSession implements ClientSession {
-        private final SimulatedConnection connection;
-
-        SimulatedClientSession(SimulatedConnection connection) {
-            this.connection = connection;
-        }
-
+    private record SimulatedClientSession(SimulatedTransport transport, SimulatedConnection connection)
+            implements ClientSession {
         @Override
         public Optional<List<String>> names() {
             return Optional.empty();
@@ -208,10 +203,13 @@ public final class SimulatedTransport implements Transport {
         }
 
         @Override
+        public boolean isConnected() {
+            return connection.equals(transport.connections.get(connection.node));
+        }
+
+        @Override
         public SendResult respond(Envelope envelope) {
-            return connection.equals(connections.get(connection.node))
-                    ? send(connection.node, envelope)
-                    : SendResult.UNREACHABLE;
+            return isConnected() ? transport.send(connection.node, envelope) : SendResult.UNREACHABLE;
         }
     }
 
