@@ -50,6 +50,11 @@ record AdaptiveLimit(AdmissionLimits limits, int requests) {
         long meanLatency() {
             return succeeded == 0 ? 0 : latencyNanos / succeeded;
         }
+
+        /** Returns these measurements with all of the latency counted as time in a queue. */
+        IntervalStats allQueued() {
+            return new IntervalStats(succeeded, latencyNanos, succeeded, latencyNanos, limitReached);
+        }
     }
 
     /** Returns the limit that applies before anything has been measured. */
@@ -57,23 +62,35 @@ record AdaptiveLimit(AdmissionLimits limits, int requests) {
         return new AdaptiveLimit(limits, limits.initialRequests());
     }
 
-    /** Returns the limit that applies after an interval with these measurements. */
+    /** Returns the limit that applies after an interval with these measurements, at the configured target latency. */
     AdaptiveLimit after(IntervalStats interval) {
-        long targetLatency = limits.latencyNanos();
+        return after(interval, limits.latencyNanos());
+    }
+
+    /** Like {@link #after(IntervalStats)}, at another target latency. */
+    AdaptiveLimit after(IntervalStats interval, long targetLatency) {
         long latency = interval.meanLatency();
         if (latency > targetLatency) {
-            return interval.meanQueueTime() > targetLatency / QUEUE_TIME_DIVISOR
-                    ? decreased(latency, interval.limitReached())
-                    : this;
+            return isQueued(interval) ? decreased((double) targetLatency / latency, interval.limitReached()) : this;
         }
         boolean increases = interval.limitReached() || requests < limits.initialRequests();
         return increases && interval.succeeded() > 0 ? with(requests + 1 + requests / INCREASE_DIVISOR) : this;
     }
 
-    private AdaptiveLimit decreased(long latency, boolean limitReached) {
-        long ideal = (long) ((double) requests * limits.latencyNanos() / latency);
+    /** Returns true if requests have waited so long for the lane that it is the bottleneck. */
+    boolean isQueued(IntervalStats interval) {
+        return interval.meanQueueTime() > limits.latencyNanos() / QUEUE_TIME_DIVISOR;
+    }
+
+    private AdaptiveLimit decreased(double factor, boolean limitReached) {
+        long ideal = (long) (requests * factor);
         long floor = limitReached ? limits.minRequests() : Math.min(requests, limits.initialRequests());
         return with((int) Math.max(Math.max(ideal, floor), requests / MAX_DECREASE_FACTOR));
+    }
+
+    /** Returns this limit, lowered to the given number if it is higher, but not below its minimum. */
+    AdaptiveLimit atMost(long maxRequests) {
+        return with((int) Math.min(requests, maxRequests));
     }
 
     private AdaptiveLimit with(int next) {

@@ -1,66 +1,95 @@
 package io.whorl.core.admission;
 
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.config.AdmissionLimits;
 import io.whorl.core.coordinate.ReplicationLagThrottle;
 import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.message.Failure;
 import io.whorl.core.spi.Lane;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Decides when the requests of this node's callers may start on one lane. It counts the requests in flight, and queues
- * further ones in the {@link AdmissionQueue} if their number or size would exceed the limit. The lane thus starts no
- * more work than it can finish soon, and none for callers that have timed out. Thread-safe and non-blocking.
+ * Decides when callers' requests may start: on one lane of a node, or from a client to one member. It counts the
+ * requests in flight, and further ones wait in the {@link AdmissionQueue} if their number or size would exceed the limit.
+ * No more work is thus started than can finish soon, and none for callers that have timed out. Thread-safe and
+ * non-blocking.
  */
 public final class AdmissionController {
     private static final long MIN_RETRY_NANOS = 1_000_000L;
     private static final long MAX_RETRY_NANOS = 10_000_000_000L;
 
-    private final Lane lane;
     private final AdmissionLimits limits;
+    private final String place;
     public final ReplicationLagThrottle lagThrottle;
     private final AdmissionQueue queue;
+    private final ConcurrencyLimit limit;
     private final AtomicInteger inFlight = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
-    private final AtomicLong started = new AtomicLong();
-    private final AtomicLong queuedNanos = new AtomicLong();
-    private final AtomicLong successes = new AtomicLong();
-    private final AtomicLong latencyNanos = new AtomicLong();
-    private final AtomicBoolean limitReached = new AtomicBoolean();
-    private final AtomicLong intervalEnd;
-    private volatile AdaptiveLimit limit;
-    private volatile long meanLatency;
+    private volatile boolean unlimited;
 
-    AdmissionController(Lane lane, AdmissionLimits limits, DeadlineWatcher deadlines) {
-        this.lane = lane;
+    /** @param place where the requests are in flight, for the messages of failures */
+    private AdmissionController(
+            Lane lane,
+            AdmissionLimits limits,
+            ConcurrencyLimit limit,
+            DeadlineWatcher deadlines,
+            String place,
+            PlantedBugs bugs) {
         this.limits = limits;
-        this.queue = new AdmissionQueue(lane, this, limits, deadlines);
+        this.limit = limit;
+        this.place = place;
+        this.queue = new AdmissionQueue(lane, this, limits, deadlines, bugs);
         this.lagThrottle = new ReplicationLagThrottle(lane, inFlight::get, queue::onCapacityAvailable);
-        this.limit = AdaptiveLimit.initial(limits);
-        this.intervalEnd = new AtomicLong(lane.nanoTime() + limits.intervalNanos());
+    }
+
+    /** Returns the controller of a node's lane. */
+    static AdmissionController ofLane(Lane lane, AdmissionLimits limits, DeadlineWatcher deadlines, PlantedBugs bugs) {
+        ConcurrencyLimit limit = ConcurrencyLimit.ofLane(limits, lane.nanoTime());
+        return new AdmissionController(lane, limits, limit, deadlines, "on this partition's lane", bugs);
     }
 
     /**
-     * Reserves capacity for a request, or returns false if there is none. An admitted request must call
-     * {@link #release} when it completes.
+     * Returns the controller of a client's requests to one member.
+     *
+     * @param timer starts, rejects and expires the queued requests
+     */
+    public static AdmissionController ofClient(Lane timer, AdmissionLimits limits, String member, PlantedBugs bugs) {
+        ConcurrencyLimit limit = ConcurrencyLimit.ofSender(limits, timer.nanoTime());
+        String place = "from this client to node " + member;
+        return new AdmissionController(timer, limits, limit, new DeadlineWatcher(timer), place, bugs);
+    }
+
+    /**
+     * Reserves capacity for a new request, or returns false if the request has to be {@linkplain AdmissionQueue#add
+     * queued}. An admitted request must call {@link #release} when it completes.
      *
      * @param size the size of the request's key and value in bytes
      */
+    public boolean tryAdmit(long size) {
+        return queue.size() == 0 && tryAcquire(size);
+    }
+
+    /** Like {@link #tryAdmit}, for the request at the head of the queue. */
     boolean tryAcquire(long size) {
         int count = inFlight.incrementAndGet();
         long totalBytes = bytes.addAndGet(size);
         int maxRequests = limit.requests();
         boolean throttled = count > 1 && lagThrottle.isPaused();
-        if (count <= maxRequests && !throttled && (count == 1 || totalBytes <= limits.bytes())) {
+        if ((count <= maxRequests && !throttled && (count == 1 || totalBytes <= limits.bytes())) || unlimited) {
             return true;
         }
         unreserve(size);
         if (count > maxRequests) {
-            limitReached.setPlain(true);
+            limit.recordLimitReached();
         }
         return false;
+    }
+
+    /** Admits all queued and future requests. */
+    public void removeLimits() {
+        unlimited = true;
+        queue.onCapacityAvailable();
     }
 
     /** Returns the queue of requests that wait for capacity. */
@@ -68,19 +97,25 @@ public final class AdmissionController {
         return queue;
     }
 
-    /** Returns the failure for a request that can be neither admitted nor queued. */
-    Failure overloadFailure() {
-        return RequestFailures.overloaded(
-                retryNanos(),
-                inFlight() + " requests with " + bytes.get() + " bytes are in flight on this partition's lane, and "
-                        + queue.size() + " are queued; the queue is limited to " + limits.maxQueued() + " requests and "
-                        + limits.bytes()
-                        + " bytes");
+    /** Returns the limit on requests in flight, in which the outcomes of admitted requests must be recorded. */
+    public ConcurrencyLimit concurrency() {
+        return limit;
     }
 
-    /** Returns the current mean latency, from admission to completion, in nanoseconds. */
-    long meanLatency() {
-        return meanLatency;
+    /** Returns the failure for a request that finds the queue full. */
+    Failure queueFullFailure() {
+        return overloadFailure(
+                "the queue is limited to " + limits.maxQueued() + " requests and " + limits.bytes() + " bytes");
+    }
+
+    /** Returns a failure that describes the load, and gives the reason for rejecting a request. */
+    public Failure overloadFailure(String reason) {
+        // After half of the mean latency, half of the requests in flight will have completed.
+        long retryNanos = Math.max(MIN_RETRY_NANOS, Math.min(MAX_RETRY_NANOS, limit.meanLatency() / 2));
+        return RequestFailures.overloaded(
+                retryNanos,
+                inFlight() + " requests with " + bytes.get() + " bytes are in flight " + place + ", and " + queue.size()
+                        + " are queued; " + reason);
     }
 
     private void unreserve(long size) {
@@ -88,17 +123,10 @@ public final class AdmissionController {
         inFlight.decrementAndGet();
     }
 
-    void release(long size) {
+    /** Releases the capacity of a request that has completed. */
+    public void release(long size) {
         unreserve(size);
         queue.onCapacityAvailable();
-    }
-
-    /**
-     * Returns the suggested retry delay. After half of the mean latency, half of the requests in flight will have
-     * completed.
-     */
-    private long retryNanos() {
-        return Math.max(MIN_RETRY_NANOS, Math.min(MAX_RETRY_NANOS, meanLatency / 2));
     }
 
     /** Returns the number of requests in flight. */
@@ -109,37 +137,5 @@ public final class AdmissionController {
     /** Returns the current limit on requests in flight. */
     public int limit() {
         return limit.requests();
-    }
-
-    private void updateLimit(long now) {
-        long end = intervalEnd.get();
-        // Moving the end far into the future locks out other threads until this one sets the real end of the next
-        // interval.
-        if (now - end < 0 || !intervalEnd.compareAndSet(end, now + MAX_RETRY_NANOS)) {
-            return;
-        }
-        AdaptiveLimit.IntervalStats interval = new AdaptiveLimit.IntervalStats(
-                started.getAndSet(0),
-                queuedNanos.getAndSet(0),
-                successes.getAndSet(0),
-                latencyNanos.getAndSet(0),
-                limitReached.getAndSet(false));
-        limit = limit.after(interval);
-        meanLatency = interval.meanLatency();
-        intervalEnd.set(now + limit.nextIntervalNanos(interval));
-    }
-
-    /** Records that the lane starts a request, the given number of nanoseconds after its admission. */
-    void recordStart(long waitNanos) {
-        queuedNanos.addAndGet(waitNanos);
-        started.incrementAndGet();
-    }
-
-    /** Records the success of a request that was admitted at the given time. */
-    void recordSuccess(long admittedAt) {
-        long now = lane.nanoTime();
-        latencyNanos.addAndGet(now - admittedAt);
-        successes.incrementAndGet();
-        updateLimit(now);
     }
 }

@@ -1,18 +1,28 @@
 package io.whorl.core.admission;
 
+import io.whorl.core.admission.DeadlineWatcher.ExpiringTask;
+import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.config.AdmissionLimits;
+import io.whorl.core.message.Callback;
+import io.whorl.core.message.Failure;
 import io.whorl.core.spi.Lane;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /**
- * A FIFO queue of callers' requests that wait for capacity on a lane. A blocking request is always queued, until its
- * deadline, because there cannot be more such requests than threads. Asynchronous requests are bounded by a configured
- * count and by the same byte limit as the requests in flight; otherwise an application that ignores its futures would
- * fill the heap.
+ * A FIFO queue of callers' requests that wait for admission. A blocking request is always queued, until its deadline,
+ * because there cannot be more such requests than threads. Asynchronous requests are bounded by a configured count and
+ * by the same byte limit as the requests in flight; otherwise an application that ignores its futures would fill the
+ * heap.
+ *
+ * <p>That bound is high, so that a burst is accepted whole. Under {@linkplain OverloadDetector overload}, such a queue
+ * would only delay every request. The queue then <i>sheds</i> asynchronous requests: it holds half as many as may be in
+ * flight, and rejects those that have waited for longer than the target latency.
  *
  * <p>A request whose remaining time is shorter than the current mean latency is not started, because it would complete
  * too late and delay other requests. It fails at its deadline. An overloaded node thus keeps its full throughput.
@@ -20,56 +30,75 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>Requests can be added on any thread. They are admitted and expired only on the lane, so the two cannot race.
  */
 public final class AdmissionQueue {
+    private static final String SHED =
+            "requests keep arriving faster than they complete, so only those that can start soon are accepted";
+
     private final Lane lane;
     private final AdmissionController admission;
     private final AdmissionLimits limits;
     private final DeadlineWatcher deadlines;
+    private final PlantedBugs bugs;
+    private final OverloadDetector detector = new OverloadDetector();
     private final Queue<QueuedRequest> queue = new ConcurrentLinkedQueue<>();
     private final AtomicInteger size = new AtomicInteger();
     private final AtomicInteger asyncRequests = new AtomicInteger();
     private final AtomicLong asyncBytes = new AtomicLong();
     private final AtomicBoolean scheduled = new AtomicBoolean();
+    private volatile boolean shedding;
+
+    /** Whether the end of the detector's period is scheduled. Accessed only on the lane. */
+    private boolean detecting;
 
     /** @param deadlines enforces the deadlines of all requests that wait for the lane */
-    AdmissionQueue(Lane lane, AdmissionController admission, AdmissionLimits limits, DeadlineWatcher deadlines) {
+    AdmissionQueue(
+            Lane lane,
+            AdmissionController admission,
+            AdmissionLimits limits,
+            DeadlineWatcher deadlines,
+            PlantedBugs bugs) {
         this.lane = lane;
         this.admission = admission;
         this.limits = limits;
         this.deadlines = deadlines;
+        this.bugs = bugs;
     }
 
-    /**
-     * A request that waits for capacity.
-     *
-     * @param size the size of its key and value in bytes
-     * @param awaited true if a thread blocks until the request completes
-     * @param task starts the request when there is capacity, or fails it at its deadline
-     */
-    record QueuedRequest(long size, boolean awaited, DeadlineWatcher.ExpiringTask task) {}
+    /** @param task starts the request when there is capacity, or fails it at its deadline */
+    private record QueuedRequest(long size, long queuedAt, Callback<?> caller, ExpiringTask task) {}
 
     /** Returns the number of queued requests, including expired ones that have not been removed yet. */
     public int size() {
         return size.get();
     }
 
-    /** Queues a request, or returns false if the queue is full. */
-    boolean add(QueuedRequest entry) {
-        if (!entry.awaited() && !tryReserveAsync(entry.size())) {
-            return false;
+    /**
+     * Queues a request. Either {@code start} runs later, or the caller is notified of a failure, possibly at once.
+     *
+     * @param bytes the size of the request's key and value
+     * @param start starts the request, on the lane, once its capacity is reserved
+     * @param expired supplies the failure for a request that has not started by its deadline
+     */
+    public void add(long bytes, long deadline, Callback<?> caller, Runnable start, Supplier<Failure> expired) {
+        if (!caller.isAwaited() && !tryReserveAsync(bytes)) {
+            detector.recordRejection();
+            caller.onFailure(shedding ? admission.overloadFailure(SHED) : admission.queueFullFailure());
+            return;
         }
+        ExpiringTask task = ExpiringTask.of(deadline, start, () -> caller.onFailure(expired.get()));
         size.incrementAndGet();
-        queue.add(entry);
-        deadlines.add(entry.task());
+        queue.add(new QueuedRequest(bytes, lane.nanoTime(), caller, task));
+        deadlines.add(task);
         // All requests in flight may have completed since admission failed. The lane must also start watching the
         // deadline.
         schedule();
-        return true;
     }
 
     private boolean tryReserveAsync(long bytes) {
+        detector.recordArrival();
         int count = asyncRequests.incrementAndGet();
         long totalBytes = asyncBytes.addAndGet(bytes);
-        if (count <= limits.maxQueued() && (count == 1 || totalBytes <= limits.bytes())) {
+        int maxQueued = shedding ? Math.min(limits.maxQueued(), admission.limit() / 2) : limits.maxQueued();
+        if (count <= maxQueued && (count == 1 || totalBytes <= limits.bytes())) {
             return true;
         }
         asyncRequests.decrementAndGet();
@@ -92,26 +121,63 @@ public final class AdmissionQueue {
 
     private void admit() {
         scheduled.set(false);
-        long earliestCompletion = lane.nanoTime() + admission.meanLatency();
+        long now = lane.nanoTime();
+        long earliestCompletion = now + admission.concurrency().meanLatency();
         for (QueuedRequest next = queue.peek(); next != null; next = queue.peek()) {
-            boolean starts = !next.task().isDone() && next.task().deadline() - earliestCompletion > 0;
-            if (starts && !admission.tryAcquire(next.size())) {
-                break;
-            }
-            remove(next);
-            if (starts) {
+            if (next.task().isDone() || next.task().deadline() - earliestCompletion <= 0) {
+                remove(next);
+                detector.recordExpiry();
+            } else if (shedding
+                    && now - next.queuedAt() > limits.latencyNanos()
+                    && !next.caller().isAwaited()) {
+                remove(next);
+                shed(next);
+            } else if (admission.tryAcquire(next.size())) {
+                remove(next);
                 next.task().run();
+            } else {
+                break;
             }
         }
         deadlines.watch();
+        if (!detecting) {
+            detecting = true;
+            detector.resume();
+            lane.schedule(OverloadDetector.PERIOD_NANOS, this::endPeriod);
+        }
+    }
+
+    private void shed(QueuedRequest entry) {
+        detector.recordRejection();
+        entry.task().claim();
+        entry.caller().onFailure(admission.overloadFailure(SHED));
     }
 
     private void remove(QueuedRequest entry) {
         queue.poll();
         size.decrementAndGet();
-        if (!entry.awaited()) {
+        if (!entry.caller().isAwaited()) {
             asyncRequests.decrementAndGet();
             asyncBytes.addAndGet(-entry.size());
+        }
+    }
+
+    private void endPeriod() {
+        setShedding(detector.endPeriod(size.get() + admission.inFlight()));
+        detecting = size.get() > 0 || !detector.isCalm();
+        if (detecting) {
+            lane.schedule(OverloadDetector.PERIOD_NANOS, this::endPeriod);
+        }
+    }
+
+    private void setShedding(boolean overloaded) {
+        if (bugs.has(PlantedBug.OVERLOAD_QUEUED_LIKE_BURST)) {
+            return;
+        }
+        if (overloaded != shedding) {
+            shedding = overloaded;
+            admission.concurrency().setShedding(overloaded, lane.nanoTime());
+            onCapacityAvailable();
         }
     }
 }

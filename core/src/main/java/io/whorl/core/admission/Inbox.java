@@ -78,7 +78,8 @@ public final class Inbox<Q extends InboxRequest<?>> {
         this.expired = expired;
         this.limits = context.options().get(NodeOptions.INBOX);
         this.deadlines = new DeadlineWatcher(new GuardedLane(lane, context::runGuarded));
-        this.admission = new AdmissionController(lane, context.options().get(NodeOptions.ADMISSION), deadlines);
+        this.admission = AdmissionController.ofLane(
+                lane, context.options().get(NodeOptions.ADMISSION), deadlines, context.bugs());
     }
 
     /** Queues a message on the lane, or rejects it if there is no capacity. */
@@ -245,17 +246,13 @@ public final class Inbox<Q extends InboxRequest<?>> {
         long now = lane.nanoTime();
         // The timeout starts here, so it includes the time spent in queues.
         request.setDeadline(now + request.timeoutNanos());
-        if (admission.queue().size() == 0 && admission.tryAcquire(request.size)) {
+        if (admission.tryAdmit(request.size)) {
             enqueue(request, stored, now);
             return;
         }
         Lane.Trace trace = lane.trace();
         Runnable enter = () -> trace.run(() -> enqueue(request, stored, lane.nanoTime()));
-        DeadlineWatcher.ExpiringTask task = DeadlineWatcher.ExpiringTask.of(
-                request.deadline(), enter, () -> request.caller.onFailure(expired.get()));
-        if (!admission.queue().add(new AdmissionQueue.QueuedRequest(request.size, request.caller.isAwaited(), task))) {
-            request.caller.onFailure(admission.overloadFailure());
-        }
+        admission.queue().add(request.size, request.deadline(), request.caller, enter, expired);
     }
 
     private void enqueue(Q request, boolean stored, long now) {
@@ -284,12 +281,17 @@ public final class Inbox<Q extends InboxRequest<?>> {
         long now = lane.nanoTime();
         rate.recordDeparture(now, 1, queuedRequests.decrementAndGet() > 0 || queuedMessages.get() > 0);
         if (request.claim()) {
-            admission.recordStart(now - request.admittedAt());
+            admission.concurrency().recordStart(now - request.admittedAt());
             if (!context.runGuarded(() -> requestHandler.accept(request))) {
                 request.onFailure(RequestFailures.closed(Outcome.NOT_APPLIED));
             }
         }
         deadlines.watch();
+    }
+
+    /** Records the success of a request that was admitted at the given time. */
+    void recordSuccess(long admittedAt) {
+        admission.concurrency().recordSuccess(admittedAt, lane.nanoTime());
     }
 
     /** Returns the failure for a request that has not started by its deadline. */

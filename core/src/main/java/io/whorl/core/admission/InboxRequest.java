@@ -49,7 +49,7 @@ public abstract class InboxRequest<R> extends DeadlineWatcher.ExpiringTask imple
     @Override
     public final void onSuccess(R result) {
         inbox.admission.release(size);
-        inbox.admission.recordSuccess(admittedAt);
+        inbox.recordSuccess(admittedAt);
         caller.onSuccess(result);
     }
 

@@ -1,5 +1,6 @@
 package io.whorl.internal.client;
 
+import io.whorl.core.admission.AdmissionController;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.ClientMessage;
@@ -54,6 +55,7 @@ public final class MemberConnections implements Transport.Sink {
     private final PlantedBugs bugs;
     private final NodeId id;
     private final ClusterBinding binding;
+    private final CallAdmission admission;
     private final CallFormat format = new CallFormat(this::resolveRetirements);
     private final Map<NodeId, Long> connected = new ConcurrentSkipListMap<>();
     /** For members without a connection, the time at which a call first waited for one. */
@@ -80,6 +82,7 @@ public final class MemberConnections implements Transport.Sink {
         this.transport = transport;
         this.timer = timer;
         this.bugs = bugs;
+        this.admission = new CallAdmission(timer, bugs);
         this.id = new NodeId(random.nextIdentity());
         this.binding = new ClusterBinding(clusterName, id, random.nextIdentity(), timer::nanoTime, bugs);
     }
@@ -130,6 +133,20 @@ public final class MemberConnections implements Transport.Sink {
 
     boolean isUnresponsive(NodeId node) {
         return unresponsive.isUnresponsive(node);
+    }
+
+    /**
+     * Returns the admission controller of the first of these members that is connected and responsive. Returns null if
+     * there is none: such a request waits for a connection or goes to any member, and its latency says nothing about load.
+     */
+    AdmissionController admissionOf(List<NodeId> preferred) {
+        for (int i = 0; i < preferred.size(); i++) {
+            NodeId member = preferred.get(i);
+            if (isConnected(member) && !isUnresponsive(member)) {
+                return admission.of(member);
+            }
+        }
+        return null;
     }
 
     /**
@@ -307,6 +324,7 @@ public final class MemberConnections implements Transport.Sink {
             send(member, new ClientMessage.Call(requestIds.incrementAndGet(), REFRESH_NANOS, body), false);
         }
         if (connected.keySet().stream().anyMatch(unresponsive::isUnresponsive)) {
+            connected.keySet().stream().filter(unresponsive::isUnresponsive).forEach(admission::forget);
             inFlight.values().forEach(OutgoingCall::avoidUnresponsiveMember);
         }
         if (unresponsive.awaitsResponse()) {
@@ -365,6 +383,7 @@ public final class MemberConnections implements Transport.Sink {
         connected.remove(peer, peerIncarnation);
         awaitedSince.remove(peer);
         unresponsive.setClosing(peer, false);
+        admission.forget(peer);
         inFlight.values().forEach(outgoing -> outgoing.onDisconnect(peer));
     }
 

@@ -2,6 +2,7 @@ package io.whorl.internal.client;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Outcome;
+import io.whorl.core.admission.AdmissionController;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
@@ -26,10 +27,14 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
-/** The gateway of a client. It forwards each request to a member, preferring a connected replica node of the key. */
+/**
+ * The gateway of a client. It forwards each request that passes {@linkplain CallAdmission admission} to a member,
+ * preferring a connected replica node of the key.
+ */
 final class RemoteGateway implements Gateway {
     private static final Failure NOT_CONNECTED =
             Failure.of(FailureType.NODE_CLOSED, Outcome.NOT_APPLIED, "this client has no cluster state yet");
+    private static final String EXPIRED = "the request could not be sent in time";
 
     private final MemberConnections connections;
     private final Lane timer;
@@ -84,16 +89,34 @@ final class RemoteGateway implements Gateway {
         Ring ring = state.get().ring();
         List<NodeId> replicaNodes =
                 ring.primaries(request.partition(bucket, ring), bucket.options().replicas());
+        AdmissionController admission = connections.admissionOf(replicaNodes);
+        if (admission == null || admission.tryAdmit(request.bytes())) {
+            send(bucket, request, options, replicaNodes, new SentRequest<>(request, admission, callback));
+            return;
+        }
+        long deadline = timer.nanoTime() + options.timeoutNanos();
+        Runnable start = () -> {
+            CoordinatorOptions remaining = options.withTimeout(Math.max(1, deadline - timer.nanoTime()));
+            send(bucket, request, remaining, replicaNodes, new SentRequest<>(request, admission, callback));
+        };
+        admission.queue().add(request.bytes(), deadline, callback, start, () -> admission.overloadFailure(EXPIRED));
+    }
+
+    private <R> void send(
+            BucketDefinition bucket,
+            KeyRequest<R> request,
+            CoordinatorOptions options,
+            List<NodeId> replicaNodes,
+            Callback<R> callback) {
         DataCall<R> call = DataCall.of(bucket.number(), request, options, newestTimestamp.get(), clock);
-        Callback<R> observed = observing(request, callback);
         Optional<Predicate<R>> isPartial = call.partialResultTest();
         if (isPartial.isPresent()) {
             List<NodeId> connected =
                     replicaNodes.stream().filter(connections::isConnected).toList();
             sendUntilComplete(
-                    call, bucket, isPartial.get(), connected, timer.nanoTime() + options.timeoutNanos(), observed);
+                    call, bucket, isPartial.get(), connected, timer.nanoTime() + options.timeoutNanos(), callback);
         } else {
-            connections.call(call, bucket, replicaNodes, options.timeoutNanos(), observed);
+            connections.call(call, bucket, replicaNodes, options.timeoutNanos(), callback);
         }
     }
 
@@ -171,26 +194,41 @@ final class RemoteGateway implements Gateway {
     }
 
     /**
-     * Records the timestamps in the result, so that this client's later writes are newer, whichever member coordinates
-     * them.
+     * The callback of a request that has passed admission. It releases the request's capacity, and records the timestamps
+     * in the result, so that this client's later writes are newer, whichever member coordinates them.
      */
-    private <R> Callback<R> observing(KeyRequest<R> request, Callback<R> callback) {
-        return new Callback<>() {
-            @Override
-            public void onSuccess(R result) {
-                newestTimestamp.accumulateAndGet(request.newestTimestamp(result), Math::max);
-                callback.onSuccess(result);
-            }
+    private final class SentRequest<R> implements Callback<R> {
+        private final KeyRequest<R> request;
+        private final AdmissionController admission;
+        private final Callback<R> caller;
+        private final long sentAt = timer.nanoTime();
 
-            @Override
-            public void onFailure(Failure failure) {
-                callback.onFailure(failure);
-            }
+        /** @param admission the controller that has admitted the request; null if none applies */
+        SentRequest(KeyRequest<R> request, AdmissionController admission, Callback<R> caller) {
+            this.request = request;
+            this.admission = admission;
+            this.caller = caller;
+        }
 
-            @Override
-            public boolean isAwaited() {
-                return callback.isAwaited();
+        @Override
+        public void onSuccess(R result) {
+            newestTimestamp.accumulateAndGet(request.newestTimestamp(result), Math::max);
+            if (admission != null) {
+                admission.concurrency().recordSuccess(sentAt, timer.nanoTime());
+                admission.release(request.bytes());
             }
-        };
+            caller.onSuccess(result);
+        }
+
+        @Override
+        public void onFailure(Failure failure) {
+            if (admission != null) {
+                if (failure.kind() == FailureType.OVERLOADED) {
+                    admission.concurrency().recordRejection(timer.nanoTime());
+                }
+                admission.release(request.bytes());
+            }
+            caller.onFailure(failure);
+        }
     }
 }

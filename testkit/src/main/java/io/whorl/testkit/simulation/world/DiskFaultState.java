@@ -4,6 +4,7 @@ package io.whorl.testkit.simulation.world;
 public final class DiskFaultState {
     private long slowUntil;
     private long fullUntil;
+    private long meanTaskNanos;
     private long syncsHeldUntil;
     private boolean failsNextStep;
     private boolean failsNextSync;
@@ -11,6 +12,11 @@ public final class DiskFaultState {
     /** Makes the disk slow until the given time. */
     public void slowUntil(long time) {
         slowUntil = Math.max(slowUntil, time);
+    }
+
+    /** Makes every task of the host's lanes take about this long, which limits their throughput; 0 for no limit. */
+    public void setMeanTaskNanos(long nanos) {
+        meanTaskNanos = nanos;
     }
 
     /** Makes the disk reject batches until the given time. Reads still succeed. */
@@ -35,6 +41,10 @@ public final class DiskFaultState {
 
     boolean isSlow(long now) {
         return now < slowUntil;
+    }
+
+    long meanTaskNanos() {
+        return meanTaskNanos;
     }
 
     long syncsHeldUntil() {
@@ -67,6 +77,7 @@ public final class DiskFaultState {
     /** Clears all faults. */
     public void clear() {
         slowUntil = 0;
+        meanTaskNanos = 0;
         fullUntil = 0;
         syncsHeldUntil = 0;
         failsNextStep = false;

@@ -32,8 +32,11 @@ public final class NetworkConditions {
     public double breakAfterDelivery;
     /** A link rejects messages while more than this many bytes are in flight. */
     public long maxBytesInFlight = DEFAULT_MAX_BYTES_IN_FLIGHT;
+    /** The time that a link needs for each call of a client. Further calls wait, as they would in a socket. */
+    public long clientCallNanos;
 
     void reset() {
+        clientCallNanos = 0;
         loss = 0;
         lostMessages = NO_MESSAGE;
         duplicate = 0;

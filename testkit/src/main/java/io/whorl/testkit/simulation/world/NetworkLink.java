@@ -62,13 +62,15 @@ final class NetworkLink {
     /**
      * Returns the arrival time of a message that would arrive at {@code idleArrival} on an idle link. The message waits
      * for the end of a clog, and for earlier messages unless it overtakes them.
+     *
+     * @param spacingNanos the minimum time after the arrival of the previous message
      */
-    long arrivalTime(long now, long idleArrival, boolean overtakes) {
+    long arrivalTime(long now, long idleArrival, boolean overtakes, long spacingNanos) {
         long arrival = cloggedUntil > now ? Math.max(idleArrival, cloggedUntil + (idleArrival - now)) : idleArrival;
         if (overtakes) {
             return arrival;
         }
-        lastArrival = Math.max(lastArrival + 1, arrival);
+        lastArrival = Math.max(lastArrival + Math.max(1, spacingNanos), arrival);
         return lastArrival;
     }
 

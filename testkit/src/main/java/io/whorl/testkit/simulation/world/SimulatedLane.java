@@ -72,9 +72,15 @@ final class SimulatedLane implements Lane {
     private void wake() {
         if (!awake) {
             awake = true;
-            boolean slow = process.host().disk().faults().isSlow(kernel.now());
-            process.after(random.between(1, slow ? MAX_SLOW_DISK_TASK_NANOS : MAX_TASK_NANOS), this::runNext);
+            process.after(random.between(1, maxTaskNanos()), this::runNext);
         }
+    }
+
+    private long maxTaskNanos() {
+        DiskFaultState faults = process.host().disk().faults();
+        return faults.isSlow(kernel.now())
+                ? MAX_SLOW_DISK_TASK_NANOS
+                : Math.max(MAX_TASK_NANOS, 2 * faults.meanTaskNanos());
     }
 
     private void runNext() {

@@ -196,7 +196,8 @@ public final class SimulatedNetwork {
         }
         InFlightPacket packet = new InFlightPacket(link, link.dropCount(), from, connection.peer(), bytes, mark);
         link.addBytesInFlight(traced.length);
-        schedule(link.arrivalTime(kernel.now(), kernel.now() + latency, overtakes), () -> {
+        long spacingNanos = from.isClient() ? conditions.clientCallNanos : 0;
+        schedule(link.arrivalTime(kernel.now(), kernel.now() + latency, overtakes, spacingNanos), () -> {
             link.addBytesInFlight(-traced.length);
             deliver(packet);
         });

@@ -1,0 +1,151 @@
+package io.whorl.core.admission;
+
+import io.whorl.core.admission.AdaptiveLimit.IntervalStats;
+import io.whorl.core.config.AdmissionLimits;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Measures requests in intervals, and maintains their {@link AdaptiveLimit}. Thread-safe and non-blocking.
+ *
+ * <p>A lane knows how long its requests wait for it. A sender does not know where its requests wait: in a socket, for a
+ * lane or for a replica node. It therefore takes the latency that it has measured with few requests in flight as its
+ * <i>baseline</i>, and counts only the rest against the target, like TCP Vegas (Brakmo and Peterson, IEEE JSAC 1995). If
+ * requests become slower for another reason than queueing, the limit falls to its minimum. The baseline is measured
+ * again there, and the limit recovers. A lane that sheds requests although they do not wait for it does the same, because
+ * they then wait for another node.
+ */
+public final class ConcurrencyLimit {
+    /** The baseline varies by this fraction of itself even if no request is queued. */
+    private static final int BASELINE_JITTER_DIVISOR = 4;
+
+    private final AdmissionLimits limits;
+    private final boolean isSender;
+    private final AtomicLong started = new AtomicLong();
+    private final AtomicLong queuedNanos = new AtomicLong();
+    private final AtomicLong successes = new AtomicLong();
+    private final AtomicLong latencyNanos = new AtomicLong();
+    private final AtomicBoolean limitReached = new AtomicBoolean();
+    private final AtomicBoolean rejected = new AtomicBoolean();
+    private final AtomicBoolean ending = new AtomicBoolean();
+    private volatile long intervalEnd;
+    private volatile AdaptiveLimit limit;
+    private volatile long meanLatency;
+    private volatile boolean shedding;
+
+    // Accessed only by the thread that ends an interval.
+    private long intervalStart;
+    private long baselineNanos;
+
+    private ConcurrencyLimit(AdmissionLimits limits, boolean isSender, long now) {
+        this.limits = limits;
+        this.isSender = isSender;
+        this.limit = AdaptiveLimit.initial(limits);
+        this.intervalStart = now;
+        this.intervalEnd = now + limits.intervalNanos();
+    }
+
+    /** Returns the limit of a lane, which {@linkplain #recordStart records} how long each request has waited for it. */
+    static ConcurrencyLimit ofLane(AdmissionLimits limits, long now) {
+        return new ConcurrencyLimit(limits, false, now);
+    }
+
+    /** Returns the limit of a sender, whose target latency is in addition to its baseline. */
+    public static ConcurrencyLimit ofSender(AdmissionLimits limits, long now) {
+        return new ConcurrencyLimit(limits, true, now);
+    }
+
+    /** Returns the current limit on requests in flight. */
+    public int requests() {
+        return limit.requests();
+    }
+
+    /** Returns the mean latency of the last interval, in nanoseconds. */
+    long meanLatency() {
+        return meanLatency;
+    }
+
+    /** Records that a request had to wait because the limit was reached. */
+    public void recordLimitReached() {
+        limitReached.setPlain(true);
+    }
+
+    /** Records that the lane starts a request, the given number of nanoseconds after its admission. */
+    void recordStart(long waitNanos) {
+        queuedNanos.addAndGet(waitNanos);
+        started.incrementAndGet();
+    }
+
+    /** Records the success of a request that was admitted at the given time. */
+    public void recordSuccess(long admittedAt, long now) {
+        latencyNanos.addAndGet(now - admittedAt);
+        successes.incrementAndGet();
+        endIntervalIfDue(now);
+    }
+
+    /** Records that the receiver has rejected a sender's request as overloaded. */
+    public void recordRejection(long now) {
+        rejected.set(true);
+        endIntervalIfDue(now);
+    }
+
+    /** While requests are shed, half of the target latency is left for their wait in the queue. */
+    void setShedding(boolean sheds, long now) {
+        shedding = sheds;
+        // An interval is as long as the latency, which can be seconds when an overload is detected.
+        if (intervalEnd - now > limits.intervalNanos()) {
+            intervalEnd = now + limits.intervalNanos();
+        }
+    }
+
+    private void endIntervalIfDue(long now) {
+        if (now - intervalEnd < 0 || !ending.compareAndSet(false, true)) {
+            return;
+        }
+        // Another thread may have ended the interval between the two conditions.
+        if (now - intervalEnd >= 0) {
+            endInterval(now);
+        }
+        ending.set(false);
+    }
+
+    private void endInterval(long now) {
+        IntervalStats interval = new IntervalStats(
+                started.getAndSet(0),
+                queuedNanos.getAndSet(0),
+                successes.getAndSet(0),
+                latencyNanos.getAndSet(0),
+                limitReached.getAndSet(false));
+        // Little's law gives the mean number of requests in flight, without those that failed. The planned length
+        // leaves out the idle time before the request that ends the interval.
+        long concurrency = interval.latencyNanos() / Math.max(1, intervalEnd - intervalStart);
+        if (interval.succeeded() > 0) {
+            baselineNanos =
+                    isUnloaded(concurrency) ? interval.meanLatency() : Math.min(baselineNanos, interval.meanLatency());
+        }
+        limit = rejected.getAndSet(false)
+                ? limit.atMost(Math.max(concurrency, limit.requests() / 2))
+                : nextLimit(interval, now - intervalStart);
+        meanLatency = interval.meanLatency();
+        intervalStart = now;
+        intervalEnd = now + limit.nextIntervalNanos(interval);
+    }
+
+    /** At the minimum limit, the estimate may exceed the limit a little. A much higher one shows an earlier backlog. */
+    private boolean isUnloaded(long concurrency) {
+        int min = limits.minRequests();
+        return concurrency <= (limit.requests() == min ? 2L * min : min);
+    }
+
+    private AdaptiveLimit nextLimit(IntervalStats interval, long lengthNanos) {
+        boolean sheds = shedding;
+        boolean mayQueueElsewhere = isSender || (sheds && !limit.isQueued(interval));
+        long targetNanos = (sheds ? limits.latencyNanos() / 2 : limits.latencyNanos())
+                + (mayQueueElsewhere ? baselineNanos + baselineNanos / BASELINE_JITTER_DIVISOR : 0);
+        AdaptiveLimit next = limit.after(mayQueueElsewhere ? interval.allQueued() : interval, targetNanos);
+        // Callers are being rejected anyway, so the limit need not approach its value cautiously.
+        return sheds && next.requests() < limit.requests()
+                ? limit.atMost((long) ((double) interval.succeeded() * targetNanos / lengthNanos))
+                : next;
+    }
+}

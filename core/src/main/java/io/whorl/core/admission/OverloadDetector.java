@@ -1,0 +1,77 @@
+package io.whorl.core.admission;
+
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Distinguishes overload from a burst. Both make requests queue, but a burst ends.
+ *
+ * <p>The detector is evaluated twice a second. It reports overload once asynchronous requests have arrived faster than
+ * they completed in five consecutive periods. A long queue alone is no sign of overload: it may be what remains of a
+ * burst, or belong to an application that keeps a fixed number of requests in flight. The overload is over when no
+ * request has been rejected for two periods. An empty queue would not show that, because shedding keeps the queue short.
+ *
+ * <p>{@link #recordArrival} and {@link #recordRejection} can be called on any thread, the other methods only on the lane.
+ */
+final class OverloadDetector {
+    static final long PERIOD_NANOS = 500_000_000L;
+
+    private static final int PERIODS_TO_BEGIN = 5;
+    private static final int PERIODS_TO_END = 2;
+
+    /** A backlog that grows by less than this fraction of the arrivals may only be fluctuating. */
+    private static final int GROWTH_DIVISOR = 8;
+
+    private final AtomicInteger arrivals = new AtomicInteger();
+    private final AtomicInteger rejections = new AtomicInteger();
+    private int expired;
+    private int previousBacklog;
+    private boolean overloaded;
+
+    /** The number of consecutive periods that contradict {@link #overloaded}. */
+    private int periods;
+
+    /** Records an asynchronous request that could not be admitted at once. */
+    void recordArrival() {
+        arrivals.incrementAndGet();
+    }
+
+    /** Records that an asynchronous request was rejected. */
+    void recordRejection() {
+        rejections.incrementAndGet();
+    }
+
+    /** Records that a request left the queue because it could not complete by its deadline. */
+    void recordExpiry() {
+        expired++;
+    }
+
+    /**
+     * Ends a period, and returns true if there is overload.
+     *
+     * @param backlog the number of requests that are queued or in flight
+     */
+    boolean endPeriod(int backlog) {
+        int arrived = arrivals.getAndSet(0);
+        boolean hasRejected = rejections.getAndSet(0) > 0;
+        boolean hasGrown = arrived > 0 && backlog - previousBacklog + expired > arrived / GROWTH_DIVISOR;
+        previousBacklog = backlog;
+        expired = 0;
+        boolean contradicts = overloaded ? !hasRejected : hasRejected || hasGrown;
+        periods = contradicts ? periods + 1 : 0;
+        if (periods == (overloaded ? PERIODS_TO_END : PERIODS_TO_BEGIN)) {
+            overloaded = !overloaded;
+            periods = 0;
+        }
+        return overloaded;
+    }
+
+    /** Begins the first period after a pause in the evaluation. */
+    void resume() {
+        previousBacklog = 0;
+    }
+
+    /** Returns true if the evaluation can pause until a request is queued again. */
+    boolean isCalm() {
+        return !overloaded && periods == 0;
+    }
+}
