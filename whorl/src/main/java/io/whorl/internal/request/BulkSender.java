@@ -25,7 +25,8 @@ import java.util.function.Supplier;
  * Sends the requests of one bulk call, one per key, with a limited number in flight.
  *
  * <p>If the node rejects a request as overloaded, the sender waits for the time that the node suggests, halves the
- * limit, and retries. While no request is rejected, the limit grows again.
+ * limit, and retries. While no request is rejected, the limit grows again. The {@link BulkThrottle} lowers it
+ * while the application also makes single requests.
  *
  * <p>Only one thread sends at a time: the calling thread, or a thread of the callback executor. A thread that completes
  * a request only records the outcome, and wakes the sender once half of the requests in flight have completed.
@@ -59,6 +60,8 @@ public final class BulkSender<T> {
     private final AtomicReferenceArray<Object> outcomes;
 
     private final RequestWindow window;
+    private final BulkThrottle throttle;
+    private final boolean throttled;
     private final Queue<RejectedKey> rejected = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean released = new AtomicBoolean();
 
@@ -86,6 +89,8 @@ public final class BulkSender<T> {
         this.sender = sender;
         this.platform = requests.platform();
         this.window = new RequestWindow(platform);
+        this.throttle = requests.bulkThrottle();
+        this.throttled = count > BulkThrottle.MAX_EXEMPT_REQUESTS;
         long now = platform.nanoTime();
         this.backoffEnd = now;
         this.deadline = now + timeoutNanos;
@@ -99,7 +104,7 @@ public final class BulkSender<T> {
             try {
                 awaitAll(Thread.currentThread());
             } finally {
-                requests.leave();
+                leave(true);
             }
         }
         translateFailures();
@@ -109,6 +114,9 @@ public final class BulkSender<T> {
     private boolean enter() {
         try {
             requests.enter();
+            if (throttled) {
+                throttle.onCallStarted();
+            }
             return true;
         } catch (WhorlException e) {
             failUnsent(e);
@@ -164,6 +172,9 @@ public final class BulkSender<T> {
     /** Must precede completing the future. Otherwise a callback that closes the node would wait for this very call. */
     private void leave(boolean entered) {
         if (entered && released.compareAndSet(false, true)) {
+            if (throttled) {
+                throttle.onCallEnded();
+            }
             requests.leave();
         }
     }
@@ -198,8 +209,9 @@ public final class BulkSender<T> {
         if (backoffEnd - platform.nanoTime() > 0) {
             return RESUME_AFTER_BACKOFF;
         }
+        int allowed = throttled ? throttle.window(limit) : limit;
         for (int sent = 0;
-                sent < MAX_IN_FLIGHT && hasNext() && window.inFlight() < limit && rejected.isEmpty();
+                sent < MAX_IN_FLIGHT && hasNext() && window.inFlight() < allowed && rejected.isEmpty();
                 sent++) {
             long remainingNanos = deadline - platform.nanoTime();
             if (remainingNanos > 0) {
@@ -212,11 +224,11 @@ public final class BulkSender<T> {
             }
         }
         int inFlight = window.inFlight();
-        if (!rejected.isEmpty() || (hasNext() && inFlight < limit)) {
+        if (!rejected.isEmpty() || (hasNext() && inFlight < allowed)) {
             return RESUME_NOW;
         }
         if (hasNext()) {
-            return limit / 2;
+            return allowed / 2;
         }
         return inFlight == 0 ? ALL_COMPLETED : 0;
     }
@@ -296,6 +308,9 @@ public final class BulkSender<T> {
         public void onSuccess(T result) {
             if (outcomes.compareAndSet(index, null, result)) {
                 requests.recorder().succeeded(kind, startedAt);
+            }
+            if (throttled) {
+                throttle.onSuccess(startedAt);
             }
             window.end();
         }

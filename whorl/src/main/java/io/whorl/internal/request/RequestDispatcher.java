@@ -41,6 +41,7 @@ public final class RequestDispatcher {
     private final Set<Runnable> stopListeners;
     private final Set<UnawaitedCallback<?>> pending;
     private final UpdateQueues updates;
+    private final BulkThrottle bulkThrottle;
     private volatile boolean crashed;
     private volatile boolean abandoning;
     private volatile boolean stopped;
@@ -69,6 +70,7 @@ public final class RequestDispatcher {
         this.stopListeners = platform.newConcurrentSet();
         this.pending = platform.newConcurrentSet();
         this.updates = new UpdateQueues(this);
+        this.bulkThrottle = new BulkThrottle(platform);
     }
 
     public Platform platform() {
@@ -105,6 +107,10 @@ public final class RequestDispatcher {
     /** Returns the queues that serialize the updates of each key. */
     public UpdateQueues updates() {
         return updates;
+    }
+
+    BulkThrottle bulkThrottle() {
+        return bulkThrottle;
     }
 
     /** Simulates a crash: from now on, every result is reported as a failure with an unknown outcome. */
@@ -187,6 +193,7 @@ public final class RequestDispatcher {
     }
 
     private <T> T await(String name, long timeoutNanos, RequestSender<T> sender, BlockingCallback<T> waiter) {
+        bulkThrottle.onSingleRequest();
         sender.send(gateway, new InFlightCallback<>(waiter));
         return waiter.await(timeoutNanos, name, isStopped);
     }
@@ -194,6 +201,7 @@ public final class RequestDispatcher {
     /** Sends a request, and invokes the callback on the callback executor. */
     public <T> void send(RequestSender<T> sender, Callback<T> callback) {
         enter();
+        bulkThrottle.onSingleRequest();
         dispatch(sender, callbacks.on(callback));
     }
 
@@ -221,6 +229,7 @@ public final class RequestDispatcher {
      */
     <T> void sendOrRejectAtOnce(RequestSender<T> sender, Callback<T> callback) {
         enter();
+        bulkThrottle.onSingleRequest();
         ImmediateRejection<T> rejection = new ImmediateRejection<>(callback, callbacks.on(callback));
         dispatch(sender, rejection);
         rejection.returning();
