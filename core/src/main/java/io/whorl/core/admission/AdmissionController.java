@@ -67,7 +67,11 @@ public final class AdmissionController {
      * @param size the size of the request's key and value in bytes
      */
     public boolean tryAdmit(long size) {
-        return queue.size() == 0 && tryAcquire(size);
+        boolean admitted = queue.size() == 0 && tryAcquire(size);
+        if (admitted) {
+            queue.onAdmitted();
+        }
+        return admitted;
     }
 
     /** Like {@link #tryAdmit}, for the request at the head of the queue. */

@@ -30,6 +30,9 @@ import java.util.function.Supplier;
  * <p>Requests can be added on any thread. They are admitted and expired only on the lane, so the two cannot race.
  */
 public final class AdmissionQueue {
+    /** The detector runs from this many requests in flight on, because a slow lane takes seconds to reach its limit. */
+    private static final int MIN_WATCHED_REQUESTS = 128;
+
     private static final String SHED =
             "requests keep arriving faster than they complete, so only those that can start soon are accepted";
 
@@ -46,8 +49,8 @@ public final class AdmissionQueue {
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private volatile boolean shedding;
 
-    /** Whether the end of the detector's period is scheduled. Accessed only on the lane. */
-    private boolean detecting;
+    /** Whether the end of the detector's period is scheduled. Written only on the lane. */
+    private volatile boolean detecting;
 
     /** @param deadlines enforces the deadlines of all requests that wait for the lane */
     AdmissionQueue(
@@ -106,6 +109,13 @@ public final class AdmissionQueue {
         return false;
     }
 
+    /** Called for a request that is admitted without being queued. */
+    void onAdmitted() {
+        if (admission.inFlight() >= MIN_WATCHED_REQUESTS && !detecting) {
+            schedule();
+        }
+    }
+
     /** Schedules the admission of queued requests, because a completed request may have freed capacity. */
     void onCapacityAvailable() {
         if (size.get() > 0) {
@@ -142,7 +152,7 @@ public final class AdmissionQueue {
         deadlines.watch();
         if (!detecting) {
             detecting = true;
-            detector.resume();
+            detector.resume(backlog());
             lane.schedule(OverloadDetector.PERIOD_NANOS, this::endPeriod);
         }
     }
@@ -162,9 +172,13 @@ public final class AdmissionQueue {
         }
     }
 
+    private int backlog() {
+        return size.get() + admission.inFlight();
+    }
+
     private void endPeriod() {
-        setShedding(detector.endPeriod(size.get() + admission.inFlight()));
-        detecting = size.get() > 0 || !detector.isCalm();
+        setShedding(detector.endPeriod(backlog()));
+        detecting = size.get() > 0 || admission.inFlight() >= MIN_WATCHED_REQUESTS || !detector.isCalm();
         if (detecting) {
             lane.schedule(OverloadDetector.PERIOD_NANOS, this::endPeriod);
         }

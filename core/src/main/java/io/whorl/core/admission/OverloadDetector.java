@@ -21,6 +21,9 @@ final class OverloadDetector {
     /** A backlog that grows by less than this fraction of the arrivals may only be fluctuating. */
     private static final int GROWTH_DIVISOR = 8;
 
+    /** The same holds for growth by fewer requests than this. */
+    private static final int MIN_GROWTH = 64;
+
     private final AtomicInteger arrivals = new AtomicInteger();
     private final AtomicInteger rejections = new AtomicInteger();
     private int expired;
@@ -53,7 +56,7 @@ final class OverloadDetector {
     boolean endPeriod(int backlog) {
         int arrived = arrivals.getAndSet(0);
         boolean hasRejected = rejections.getAndSet(0) > 0;
-        boolean hasGrown = arrived > 0 && backlog - previousBacklog + expired > arrived / GROWTH_DIVISOR;
+        boolean hasGrown = backlog - previousBacklog + expired > Math.max(MIN_GROWTH, arrived / GROWTH_DIVISOR);
         previousBacklog = backlog;
         expired = 0;
         boolean contradicts = overloaded ? !hasRejected : hasRejected || hasGrown;
@@ -66,11 +69,11 @@ final class OverloadDetector {
     }
 
     /** Begins the first period after a pause in the evaluation. */
-    void resume() {
-        previousBacklog = 0;
+    void resume(int backlog) {
+        previousBacklog = backlog;
     }
 
-    /** Returns true if the evaluation can pause until a request is queued again. */
+    /** Returns true if the evaluation can pause while there is no backlog. */
     boolean isCalm() {
         return !overloaded && periods == 0;
     }
