@@ -188,9 +188,10 @@ public final class AdmissionQueue {
         if (bugs.has(PlantedBug.OVERLOAD_QUEUED_LIKE_BURST)) {
             return;
         }
+        // Lowering the limit rejects nothing, so it need not wait for certainty. What is in flight takes time to drain.
+        admission.concurrency().setOverloaded(detector.suspectsOverload(), lane.nanoTime());
         if (overloaded != shedding) {
             shedding = overloaded;
-            admission.concurrency().setShedding(overloaded, lane.nanoTime());
             onCapacityAvailable();
         }
     }

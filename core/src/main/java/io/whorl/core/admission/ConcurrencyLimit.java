@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * lane or for a replica node. It therefore takes the latency that it has measured with few requests in flight as its
  * <i>baseline</i>, and counts only the rest against the target, like TCP Vegas (Brakmo and Peterson, IEEE JSAC 1995). If
  * requests become slower for another reason than queueing, the limit falls to its minimum. The baseline is measured
- * again there, and the limit recovers. A lane that sheds requests although they do not wait for it does the same, because
- * they then wait for another node.
+ * again there, and the limit recovers. An overloaded lane whose requests do not wait for it does the same, because
+ * they wait for another node.
  */
 public final class ConcurrencyLimit {
     /** The baseline varies by this fraction of itself even if no request is queued. */
@@ -31,7 +31,7 @@ public final class ConcurrencyLimit {
     private volatile long intervalEnd;
     private volatile AdaptiveLimit limit;
     private volatile long meanLatency;
-    private volatile boolean shedding;
+    private volatile boolean overloaded;
 
     // Accessed only by the thread that ends an interval.
     private long intervalStart;
@@ -89,11 +89,11 @@ public final class ConcurrencyLimit {
         endIntervalIfDue(now);
     }
 
-    /** While requests are shed, half of the target latency is left for their wait in the queue. */
-    void setShedding(boolean sheds, long now) {
-        shedding = sheds;
+    /** Under overload, half of the target latency is left for the wait in the queue. */
+    void setOverloaded(boolean isOverloaded, long now) {
+        overloaded = isOverloaded;
         // An interval is as long as the latency, which can be seconds when an overload is detected.
-        if (intervalEnd - now > limits.intervalNanos()) {
+        if (isOverloaded && intervalEnd - now > limits.intervalNanos()) {
             intervalEnd = now + limits.intervalNanos();
         }
     }
@@ -128,7 +128,7 @@ public final class ConcurrencyLimit {
                 : nextLimit(interval, now - intervalStart);
         meanLatency = interval.meanLatency();
         intervalStart = now;
-        intervalEnd = now + limit.nextIntervalNanos(interval);
+        intervalEnd = now + (overloaded ? limits.intervalNanos() : limit.nextIntervalNanos(interval));
     }
 
     /** At the minimum limit, the estimate may exceed the limit a little. A much higher one shows an earlier backlog. */
@@ -138,13 +138,13 @@ public final class ConcurrencyLimit {
     }
 
     private AdaptiveLimit nextLimit(IntervalStats interval, long lengthNanos) {
-        boolean sheds = shedding;
-        boolean mayQueueElsewhere = isSender || (sheds && !limit.isQueued(interval));
-        long targetNanos = (sheds ? limits.latencyNanos() / 2 : limits.latencyNanos())
+        boolean isOverloaded = overloaded;
+        boolean mayQueueElsewhere = isSender || (isOverloaded && !limit.isQueued(interval));
+        long targetNanos = (isOverloaded ? limits.latencyNanos() / 2 : limits.latencyNanos())
                 + (mayQueueElsewhere ? baselineNanos + baselineNanos / BASELINE_JITTER_DIVISOR : 0);
         AdaptiveLimit next = limit.after(mayQueueElsewhere ? interval.allQueued() : interval, targetNanos);
-        // Callers are being rejected anyway, so the limit need not approach its value cautiously.
-        return sheds && next.requests() < limit.requests()
+        // Under overload, the limit falls at once to what completes within the target at the measured throughput.
+        return isOverloaded && interval.limitReached() && next.requests() < limit.requests()
                 ? limit.atMost((long) ((double) interval.succeeded() * targetNanos / lengthNanos))
                 : next;
     }

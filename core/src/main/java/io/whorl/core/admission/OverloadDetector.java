@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class OverloadDetector {
     static final long PERIOD_NANOS = 500_000_000L;
 
+    private static final int PERIODS_TO_SUSPECT = 2;
     private static final int PERIODS_TO_BEGIN = 5;
     private static final int PERIODS_TO_END = 2;
 
@@ -66,6 +67,11 @@ final class OverloadDetector {
             periods = 0;
         }
         return overloaded;
+    }
+
+    /** Returns true if there is overload, or if the backlog has already grown for a second. */
+    boolean suspectsOverload() {
+        return overloaded || periods >= PERIODS_TO_SUSPECT;
     }
 
     /** Begins the first period after a pause in the evaluation. */
