@@ -51,7 +51,7 @@ class SustainedOverloadTest {
             SimulatedCluster cluster = start(world);
             List<AsyncBucket<Long, Long>> handles =
                     Stream.of(0, 1, 2).map(i -> open(cluster.node(i)).async()).toList();
-            setServiceTime(cluster, 400);
+            setServiceTime(cluster, 250);
             OverloadWorkload workload = new OverloadWorkload(world, handles, KEYS);
             workload.overload(workload.measurePeak(), 0);
         });
