@@ -7,15 +7,13 @@ import io.whorl.Whorl;
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.CausalContext;
-import io.whorl.api.Changes;
 import io.whorl.api.Codec;
 import io.whorl.api.Conflicts;
 import io.whorl.api.Difference;
 import io.whorl.api.KeyEvent;
-import io.whorl.api.Lock;
 import io.whorl.api.Subscription;
-import io.whorl.api.Versioned;
 import io.whorl.api.View;
+import io.whorl.support.Waits;
 import io.whorl.testkit.TestCluster;
 import java.time.Duration;
 import java.util.List;
@@ -25,7 +23,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The examples in docs/using/changes.md. */
@@ -45,50 +42,18 @@ class ChangeExamplesTest {
 
     void index(Bucket<String, String> products, KeyEvent<String, String> event) {
         if (event instanceof KeyEvent.Changed<String, String> changed) {
-            update(changed.key(), changed.now());
+            update(changed.key(), changed.value());
         } else if (event instanceof KeyEvent.Missed<String, String> missed) {
             for (String key : List.copyOf(searchIndex.keySet())) {
                 if (missed.concerns().test(key)) {
-                    update(key, products.fetch(key));
+                    update(key, products.get(key));
                 }
             }
         }
     }
 
-    void update(String key, Versioned<String> now) {
-        if (now.isAbsent()) {
-            searchIndex.remove(key);
-        } else {
-            searchIndex.put(key, now.values().get(0));
-        }
-    }
-
-    Subscription resume(Whorl node, Changes<String, String> changes, String consumer) {
-        Bucket<String, String> products = node.bucket("products", Codec.utf8(), Codec.utf8());
-        Bucket<String, String> tokens = node.bucket("tokens", Codec.utf8(), Codec.utf8());
-        Changes<String, String> rest = tokens.get(consumer).map(changes::after).orElse(changes.fromBeginning());
-        return rest.subscribe(event -> {
-            if (event instanceof KeyEvent.Reached<String, String> reached) {
-                tokens.put(consumer, reached.token());
-            } else {
-                index(products, event);
-            }
-        });
-    }
-
-    void consumeIfFree(Whorl node, Bucket<String, String> products, int part) {
-        String consumer = "indexer-" + part + "-of-4";
-        Optional<Lock> lock = node.locks("consumers").tryAcquire(consumer, Duration.ofSeconds(10));
-        if (lock.isPresent()) {
-            try {
-                Subscription subscription =
-                        resume(node, products.changes().split(4).get(part), consumer);
-                lock.get().lost().thenRun(subscription::close);
-            } catch (RuntimeException e) {
-                lock.get().close();
-                throw e;
-            }
-        }
+    void update(String key, Optional<String> value) {
+        value.ifPresentOrElse(text -> searchIndex.put(key, text), () -> searchIndex.remove(key));
     }
 
     @Test
@@ -128,30 +93,26 @@ class ChangeExamplesTest {
     }
 
     @Test
-    @Tag("slow")
-    void another_instance_takes_over_the_parts_of_one_that_has_stopped() {
+    void a_group_continues_on_another_instance() {
         Whorl node = cluster.node(0);
         node.defineBucket(
                 "products",
                 BucketOptions.builder().keepChanges(Duration.ofHours(1)).build());
-        Bucket<String, String> products = products(node);
-        products.putAll(Map.of("book", "A book", "pen", "A pen"));
-        for (int part = 0; part < 4; part++) {
-            consumeIfFree(cluster.node(1), products(cluster.node(1)), part);
-        }
-        Bucket<String, String> tokens = node.bucket("tokens", Codec.utf8(), Codec.utf8());
-        await().until(() -> searchIndex.size() == 2 && tokens.scan().stream().count() == 4);
+        products(node).putAll(Map.of("book", "A book", "pen", "A pen"));
+        consume(products(cluster.node(1)));
+        await().until(() -> searchIndex.size() == 2);
 
         cluster.stop(1);
-        products.delete("pen");
-        products.put("lamp", "A lamp");
+        products(node).delete("pen");
+        products(node).put("lamp", "A lamp");
+        consume(products(node)).awaitCurrent(Waits.LIMIT);
 
-        await().until(() -> {
-            for (int part = 0; part < 4; part++) {
-                consumeIfFree(node, products, part);
-            }
-            return searchIndex.equals(Map.of("book", "A book", "lamp", "A lamp"));
-        });
+        assertThat(searchIndex).isEqualTo(Map.of("book", "A book", "lamp", "A lamp"));
+    }
+
+    private Subscription consume(Bucket<String, String> products) {
+        Subscription consumer = products.changes().consume("indexer", event -> index(products, event));
+        return consumer;
     }
 
     @Test

@@ -1,11 +1,12 @@
 package io.whorl.api;
 
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
  * The changes of a bucket, from {@link Bucket#changes()}. Immutable and thread-safe: each method returns a new instance,
- * and nothing happens before {@link #subscribe} or {@link #view}.
+ * and nothing happens before {@link #subscribe}, {@link #consume} or {@link #view}.
  *
  * <p>Once faults have ended, a subscriber has received the present state of every key that was written since it began,
  * or a {@link KeyEvent.Missed} that concerns the key. Within one subscription a key never goes back to an older state,
@@ -45,12 +46,22 @@ public interface Changes<K, V> {
     List<Changes<K, V>> split(int parts);
 
     /**
+     * Skips the values that the codec cannot decode, instead of trying them again. The function is called in place of the
+     * subscriber, on its thread. If the function throws, it is called for that key again later. A change whose key cannot
+     * be decoded is logged and skipped. A view leaves such keys out in any case, and does not call the function.
+     */
+    default Changes<K, V> onUndecodable(BiConsumer<? super K, ? super CodecException> skip) {
+        throw new UnsupportedOperationException("this implementation of Changes does not support onUndecodable");
+    }
+
+    /**
      * Starts to deliver events, and returns once the starting position is taken: every later write is delivered.
      *
      * <p>The subscriber is called on a thread of its own, with one event at a time, and may block or use the bucket. No
      * write and no other subscriber waits for it; a slow subscriber receives fewer, newer states. If it throws, the
      * exception is logged, other keys continue, and the subscriber is called for that key again later. Tokens do not
-     * pass the event until then. A key or value that the codec cannot decode is treated likewise.
+     * pass the event until then. A key or value that the codec cannot decode is treated likewise, unless
+     * {@link #onUndecodable} is set.
      *
      * <p>The subscription outlasts the failures of other nodes. It ends when it is closed, when its node or client is
      * closed, or with a last {@link KeyEvent.Missed} when the bucket is dropped, or when a client finds another
@@ -63,6 +74,36 @@ public interface Changes<K, V> {
      * @throws NodeClosedException if the node or client is closed
      */
     Subscription subscribe(Consumer<? super KeyEvent<K, V>> subscriber);
+
+    /**
+     * Joins a group of consumers, which share these keys about equally, and returns once the cluster has recorded that. The
+     * keys are shared again when a consumer joins, closes, or has been silent for ten seconds. The cluster keeps the group's
+     * positions in the bucket of registers {@code whorl-consumers}. A new group starts from the beginning.
+     *
+     * <p>The handler is called as the subscriber of {@link #subscribe} is, but receives no {@link KeyEvent.Reached}. It must
+     * be idempotent, and must have applied an event when it returns.
+     *
+     * <p>Once faults have ended, the last event that any consumer has handled for a key has the key's present state, or is a
+     * {@link KeyEvent.Missed}. A consumer that finishes an event after its keys have passed to another one has that key
+     * delivered again, unless it dies before it can report that.
+     *
+     * <p>The subscription {@linkplain Subscription#ended ends} like that of {@code subscribe}, and with
+     * {@link IllegalStateException} if an operator removes the group. If the bucket is dropped and created again, a group of
+     * the same name starts from the beginning, with a {@code Missed}.
+     *
+     * @param group 1 to 128 ASCII letters, digits and {@code - . _}, beginning with a letter, a digit or {@code _}. Groups of
+     *     different buckets are unrelated
+     * @throws IllegalArgumentException if the name is invalid, or if the group exists with another prefix or part
+     * @throws IllegalStateException if these changes resume {@linkplain #after after} a token
+     * @throws QuorumUnavailableException if too few replicas of the group's register are reachable
+     * @throws ChangeRefusedException if a member runs a version without change streams
+     * @throws AccessDeniedException if a client lacks the right {@code read} for this bucket, or {@code read} and
+     *     {@code write} for {@code whorl-consumers}, or {@code operate} while that bucket does not exist
+     * @throws NodeClosedException if the node or client is closed
+     */
+    default Subscription consume(String group, Consumer<? super KeyEvent<K, V>> handler) {
+        throw new UnsupportedOperationException("this implementation of Changes does not support consume");
+    }
 
     /** Like {@link #view(long)}, with half of the JVM's maximum heap as the bound. */
     View<K, V> view();

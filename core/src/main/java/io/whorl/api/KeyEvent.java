@@ -1,5 +1,6 @@
 package io.whorl.api;
 
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
@@ -17,7 +18,12 @@ public sealed interface KeyEvent<K, V> {
      * @param <K> the type of the keys
      * @param <V> the type of the values
      */
-    record Changed<K, V>(K key, Versioned<V> now) implements KeyEvent<K, V> {}
+    record Changed<K, V>(K key, Versioned<V> now) implements KeyEvent<K, V> {
+        /** Returns the key's value, with siblings resolved as {@link Bucket#get} resolves them. Empty if the key is absent. */
+        public Optional<V> value() {
+            return now.resolved();
+        }
+    }
 
     /**
      * Deletes among some keys may have been missed, or writes to them were lost. Read those of them that you keep
@@ -31,7 +37,8 @@ public sealed interface KeyEvent<K, V> {
     record Missed<K, V>(Predicate<K> concerns) implements KeyEvent<K, V> {}
 
     /**
-     * The subscriber has handled everything up to a token. This event comes at most once a second.
+     * The subscriber has handled everything up to a token. This event comes at most once a second, and never to the
+     * handler of a {@linkplain Changes#consume group}.
      *
      * @param token the text for {@link Changes#after}; it has several kilobytes, and contains the prefix of the keys
      * @param <K> the type of the keys

@@ -16,6 +16,14 @@ public interface Versioned<V> {
     /** Returns the values, latest first. The list is empty if the key is absent. */
     List<V> values();
 
+    /**
+     * Returns the one value that {@link Bucket#get} would return: the latest, or what the resolver of the bucket's handle
+     * makes of siblings. Empty if the key is absent.
+     */
+    default Optional<V> resolved() {
+        return values().stream().findFirst();
+    }
+
     /** Returns the context to pass to the write that replaces these values. An absent key has a context too. */
     CausalContext context();
 

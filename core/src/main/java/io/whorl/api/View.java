@@ -2,6 +2,7 @@ package io.whorl.api;
 
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -80,6 +81,14 @@ public interface View<K, V> extends AutoCloseable {
      * @throws IllegalStateException if the view is closed
      */
     void awaitCurrent(Duration timeout);
+
+    /**
+     * Returns a stage that completes when the view has stopped following its bucket: normally if it was closed, and
+     * otherwise with the reason, as that of {@link Subscription#ended} does.
+     */
+    default CompletionStage<Void> ended() {
+        throw new UnsupportedOperationException("this implementation of View does not support ended");
+    }
 
     /**
      * Stops following the bucket, and ends the subscriptions. The maps keep their last contents, as they do when the node

@@ -55,12 +55,15 @@ public record ChangeToken(
         return newest;
     }
 
-    /** Returns the token's bytes. */
+    /** Returns the token's bytes. Its positions may be a follower's, or come from {@link #decode}. */
     public byte[] encode() {
         Map<Actor, Integer> actors = new LinkedHashMap<>();
         ByteWriter body = new ByteWriter().varint(positions.size());
         for (FollowPosition position : positions) {
-            DotSet beyond = position.floor().minus(position.dots());
+            // An unresolved position was decoded, so its floor has been reduced already.
+            boolean isResolved =
+                    position.dots().isResolved() && position.floor().isResolved();
+            DotSet beyond = isResolved ? position.floor().minus(position.dots()) : position.floor();
             body.u8(!position.known() ? UNKNOWN : beyond.isEmpty() ? AT_FLOOR : BELOW_FLOOR);
             if (position.known()) {
                 write(body, position.dots(), actors);

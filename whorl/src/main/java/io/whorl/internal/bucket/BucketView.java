@@ -308,7 +308,8 @@ public record BucketView<K, V>(
                 encoding.decode(result.siblings()),
                 binding(key).context(result.history()),
                 lastExpiry(result.siblings()),
-                FetchedValues.expiriesOf(result.siblings()));
+                FetchedValues.expiriesOf(result.siblings()),
+                result.siblings().size() > 1 ? resolver : Optional.empty());
     }
 
     private static Optional<Instant> lastExpiry(List<Sibling> siblings) {

@@ -1,15 +1,25 @@
 package io.whorl.internal.bucket;
 
 import io.whorl.api.CausalContext;
+import io.whorl.api.Resolver;
 import io.whorl.api.Versioned;
 import io.whorl.core.version.Sibling;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
-/** The result of a fetch. */
+/**
+ * The result of a fetch.
+ *
+ * @param resolver the resolver of the handle; empty if it has none, or if there are no siblings
+ */
 public record FetchedValues<V>(
-        List<V> values, CausalContext context, Optional<Instant> expiry, List<Optional<Instant>> siblingExpiries)
+        List<V> values,
+        CausalContext context,
+        Optional<Instant> expiry,
+        List<Optional<Instant>> siblingExpiries,
+        Optional<Resolver<V>> resolver)
         implements Versioned<V> {
 
     /** Returns the expiry of each sibling; or an empty list if there is just one, whose expiry is that of the key. */
@@ -21,6 +31,13 @@ public record FetchedValues<V>(
 
     public static Optional<Instant> expiryOf(Sibling sibling) {
         return sibling.expiry() == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(sibling.expiry()));
+    }
+
+    @Override
+    public Optional<V> resolved() {
+        return resolver.isEmpty()
+                ? Versioned.super.resolved()
+                : Optional.of(Objects.requireNonNull(resolver.get().resolve(values), "the resolver returned null"));
     }
 
     @Override

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -71,6 +72,9 @@ public final class ChangeFeed implements AutoCloseable {
 
     /** Why the feed has ended; null while it runs. */
     private final AtomicReference<Failure> ended = new AtomicReference<>();
+
+    /** Completes after the listener's last call, and fails unless {@link #close} has ended the feed. */
+    private final CompletableFuture<Void> completion = new CompletableFuture<>();
 
     private final AtomicLong listedPages = new AtomicLong();
     private final AtomicLong nextDenialWarning;
@@ -122,6 +126,27 @@ public final class ChangeFeed implements AutoCloseable {
     /** Starts at the positions of a token that covers the scope. */
     public void startAfter(ChangeToken token) {
         prepare();
+        startAt(token);
+    }
+
+    /**
+     * Starts without waiting for a replica, for a caller that has {@linkplain #requireFollowable checked} the bucket.
+     *
+     * @param token covers the scope; empty to start from the beginning
+     */
+    void startUnchecked(Optional<ChangeToken> token) {
+        register();
+        token.ifPresentOrElse(this::startAt, () -> thread.execute(follower::startFromBeginning));
+    }
+
+    /** Throws what starting a feed would throw if following can never work. */
+    static void requireFollowable(FollowedBucket<?, ?> bucket, FollowScope scope) {
+        try (ChangeFeed feed = new ChangeFeed(bucket, scope, (partition, changes) -> {})) {
+            feed.prepare();
+        }
+    }
+
+    private void startAt(ChangeToken token) {
         try {
             RetiredIncarnations retired = retirementsFor(token);
             int offset = scope.firstPartition() - token.firstPartition();
@@ -150,14 +175,26 @@ public final class ChangeFeed implements AutoCloseable {
         if (requests.isClosed()) {
             throw requests.closedException();
         }
-        requests.node().meters().followers().add(lagNanos);
-        requests.addStopListener(onNodeStop);
+        register();
         try {
             await("subscribe", bucket.reading().timeoutNanos(), this::probe);
         } catch (RuntimeException e) {
             close();
             throw e;
         }
+    }
+
+    private void register() {
+        requests.node().meters().followers().add(lagNanos);
+        requests.addStopListener(onNodeStop);
+        if (!isRunning()) {
+            unregister(); // another thread has closed the feed
+        }
+    }
+
+    private void unregister() {
+        requests.removeStopListener(onNodeStop);
+        requests.node().meters().followers().remove(lagNanos);
     }
 
     private void probe(Callback<Void> callback) {
@@ -255,11 +292,29 @@ public final class ChangeFeed implements AutoCloseable {
      * @throws IllegalStateException if the listener calls this method
      */
     public void awaitCurrent(Duration timeout) {
+        long nanos = timeoutNanos(timeout);
+        await("awaitCurrent", nanos, current -> whenCurrent(nanos, current));
+    }
+
+    /** The asynchronous form of {@link #awaitCurrent}. Must be called on the feed's thread, which also calls back. */
+    void whenCurrent(long timeoutNanos, Callback<Void> callback) {
+        follower.awaitCurrent(timeoutNanos, callback);
+    }
+
+    /** Checks the timeout of an application's wait, and returns it in nanoseconds. */
+    static long timeoutNanos(Duration timeout) {
         if (timeout.isNegative() || timeout.isZero()) {
             throw new IllegalArgumentException("timeout must be positive, but was " + timeout);
         }
-        long nanos = (timeout.compareTo(MAX_TIMEOUT) > 0 ? MAX_TIMEOUT : timeout).toNanos();
-        await("awaitCurrent", nanos, current -> follower.awaitCurrent(nanos, current));
+        return (timeout.compareTo(MAX_TIMEOUT) > 0 ? MAX_TIMEOUT : timeout).toNanos();
+    }
+
+    /** Rejects a wait on the feed's own thread. */
+    void requireOtherThread(String call) {
+        if (thread.isCurrent()) {
+            throw new IllegalStateException(
+                    call + " was called on the thread that delivers the changes, which would wait for itself");
+        }
     }
 
     /** Waits as {@link #awaitCurrent} does, for as long as listings make progress within the handle's timeout. */
@@ -277,12 +332,10 @@ public final class ChangeFeed implements AutoCloseable {
         }
     }
 
-    private void await(String name, long timeoutNanos, Consumer<Callback<Void>> step) {
+    /** Runs a step on the feed's thread, and waits until it calls back or the feed ends. */
+    void await(String name, long timeoutNanos, Consumer<Callback<Void>> step) {
         requests.requireMayBlock();
-        if (thread.isCurrent()) {
-            throw new IllegalStateException(
-                    name + " was called on the thread that delivers the changes, which would wait for itself");
-        }
+        requireOtherThread(name);
         CompletableFuture<Optional<Failure>> outcome = new CompletableFuture<>();
         waiters.add(outcome);
         try {
@@ -325,9 +378,46 @@ public final class ChangeFeed implements AutoCloseable {
         return follower.admits(bucket.partitionOf(key), read);
     }
 
+    /**
+     * Reads a key for the listener. Returns empty if the result may differ from what the feed has delivered, so that no
+     * later change would correct it. Blocks, and must be called on the feed's thread.
+     */
+    Optional<KeyChange> readAtPosition(byte[] key) {
+        ReadResult read = bucket.read(key);
+        if (!admits(key, read)) {
+            return Optional.empty();
+        }
+        KeyChange change = new KeyChange(key, read);
+        return Optional.of(bucket.definition().options().counters() ? expiringAsOne(change) : change);
+    }
+
+    /** A counter expires as a whole, with its newest subtotal, whereas listeners let each sibling expire. */
+    private static KeyChange expiringAsOne(KeyChange counter) {
+        List<Sibling> subtotals = counter.state().siblings();
+        List<Sibling> aligned = subtotals.stream()
+                .map(subtotal -> new Sibling(
+                        subtotal.dot(),
+                        subtotal.value(),
+                        subtotal.timestamp(),
+                        subtotals.get(0).expiry()))
+                .toList();
+        return new KeyChange(
+                counter.key(), new ReadResult(aligned, counter.state().history()));
+    }
+
+    /** See {@link io.whorl.api.Subscription#ended}. */
+    CompletionStage<Void> ended() {
+        return completion.minimalCompletionStage();
+    }
+
     /** Returns the greater of {@link Follower#lagNanos} and {@link ChangeListener#lagNanos}. */
     public Duration lag() {
         return Duration.ofNanos(Math.max(follower.lagNanos(), listener.lagNanos()));
+    }
+
+    /** See {@link Follower#lagNanos}. */
+    long followerLagNanos() {
+        return follower.lagNanos();
     }
 
     /** Runs a task on the feed's thread after a delay, unless the feed has ended by then. */
@@ -357,13 +447,19 @@ public final class ChangeFeed implements AutoCloseable {
         if (end(closed("the changes of bucket '" + bucket.definition().name() + "' were closed"))) {
             listener = (partition, changes) -> {};
             thread.shutdown();
+            completion.complete(null);
         }
     }
 
     private void onNodeStop() {
-        endAndNotify(closed(
-                "the node or client that follows bucket '" + bucket.definition().name() + "' has stopped"));
+        Failure stopped = closed(
+                "the node or client that follows bucket '" + bucket.definition().name() + "' has stopped");
+        boolean endsFeed = endAndNotify(stopped);
         thread.join(JOIN_NANOS);
+        if (endsFeed) {
+            // A subscriber may still be blocking the thread.
+            completion.completeExceptionally(FailureTranslator.exception(stopped));
+        }
     }
 
     private void onTaskFailure(Throwable thrown) {
@@ -378,11 +474,15 @@ public final class ChangeFeed implements AutoCloseable {
         return Failure.of(FailureType.NODE_CLOSED, Outcome.NOT_APPLIED, detail);
     }
 
-    private void endAndNotify(Failure failure) {
-        if (end(failure)) {
-            thread.execute(() -> listener.onEnd(failure));
-            thread.shutdown();
+    /** Returns true for the call that ends the feed. */
+    private boolean endAndNotify(Failure failure) {
+        if (!end(failure)) {
+            return false;
         }
+        thread.execute(() -> listener.onEnd(failure));
+        thread.execute(() -> completion.completeExceptionally(FailureTranslator.exception(failure)));
+        thread.shutdown();
+        return true;
     }
 
     /** Returns true for the call that ends the feed. */
@@ -391,8 +491,7 @@ public final class ChangeFeed implements AutoCloseable {
             return false;
         }
         follower.stop();
-        requests.removeStopListener(onNodeStop);
-        requests.node().meters().followers().remove(lagNanos);
+        unregister();
         waiters.forEach(waiter -> waiter.complete(Optional.of(failure)));
         return true;
     }
@@ -404,21 +503,9 @@ public final class ChangeFeed implements AutoCloseable {
             boolean areCounters = bucket.definition().options().counters();
             listener.onChanges(
                     partition,
-                    areCounters ? changes.stream().map(this::expiringAsOne).toList() : changes);
-        }
-
-        /** A counter expires as a whole, with its newest subtotal, whereas listeners let each sibling expire. */
-        private KeyChange expiringAsOne(KeyChange counter) {
-            List<Sibling> subtotals = counter.state().siblings();
-            List<Sibling> aligned = subtotals.stream()
-                    .map(subtotal -> new Sibling(
-                            subtotal.dot(),
-                            subtotal.value(),
-                            subtotal.timestamp(),
-                            subtotals.get(0).expiry()))
-                    .toList();
-            return new KeyChange(
-                    counter.key(), new ReadResult(aligned, counter.state().history()));
+                    areCounters
+                            ? changes.stream().map(ChangeFeed::expiringAsOne).toList()
+                            : changes);
         }
 
         @Override

@@ -1,6 +1,7 @@
 package io.whorl.internal.changes;
 
 import io.whorl.api.Changes;
+import io.whorl.api.CodecException;
 import io.whorl.api.KeyEvent;
 import io.whorl.api.Subscription;
 import io.whorl.api.View;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -18,12 +20,18 @@ import java.util.function.Consumer;
  * @param scope the keys; it has no partitions if a prefix has excluded all of a part
  * @param listsFirst whether the changes start with all keys that exist
  * @param token where the changes resume; null to start from now on or from the beginning
+ * @param skip receives the keys whose values cannot be decoded; null to try them again
  */
-public record ChangesHandle<K, V>(FollowedBucket<K, V> bucket, FollowScope scope, boolean listsFirst, ChangeToken token)
+public record ChangesHandle<K, V>(
+        FollowedBucket<K, V> bucket,
+        FollowScope scope,
+        boolean listsFirst,
+        ChangeToken token,
+        BiConsumer<? super K, ? super CodecException> skip)
         implements Changes<K, V> {
     /** Returns the changes of all keys from now on. */
     public static <K, V> ChangesHandle<K, V> of(FollowedBucket<K, V> bucket) {
-        return new ChangesHandle<>(bucket, bucket.allKeys(), false, null);
+        return new ChangesHandle<>(bucket, bucket.allKeys(), false, null, null);
     }
 
     @Override
@@ -48,12 +56,12 @@ public record ChangesHandle<K, V>(FollowedBucket<K, V> bucket, FollowScope scope
 
     private ChangesHandle<K, V> within(int first, int end, byte[] prefix) {
         return new ChangesHandle<>(
-                bucket, new FollowScope(first, end, prefix, scope.values(), scope.listing()), listsFirst, token);
+                bucket, new FollowScope(first, end, prefix, scope.values(), scope.listing()), listsFirst, token, skip);
     }
 
     @Override
     public ChangesHandle<K, V> fromBeginning() {
-        return new ChangesHandle<>(bucket, scope, true, null);
+        return new ChangesHandle<>(bucket, scope, true, null, skip);
     }
 
     @Override
@@ -65,7 +73,12 @@ public record ChangesHandle<K, V>(FollowedBucket<K, V> bucket, FollowScope scope
         if (disjoint && scope.partitions() > 0) {
             throw ChangeTokenText.invalid("it belongs to another part");
         }
-        return new ChangesHandle<>(bucket, scope, false, parsed);
+        return new ChangesHandle<>(bucket, scope, false, parsed, skip);
+    }
+
+    @Override
+    public ChangesHandle<K, V> onUndecodable(BiConsumer<? super K, ? super CodecException> function) {
+        return new ChangesHandle<>(bucket, scope, listsFirst, token, Objects.requireNonNull(function, "skip"));
     }
 
     @Override
@@ -96,7 +109,7 @@ public record ChangesHandle<K, V>(FollowedBucket<K, V> bucket, FollowScope scope
                 throw ChangeTokenText.invalid("it covers only the keys with another prefix");
             }
         }
-        KeyEventStream<K, V> stream = new KeyEventStream<>(bucket, scope, subscriber);
+        KeyEventStream<K, V> stream = new KeyEventStream<>(bucket, scope, subscriber, skip, DeliveryGate.OPEN);
         if (resumes) {
             stream.feed().startAfter(token);
         } else if (listsFirst) {
@@ -106,6 +119,17 @@ public record ChangesHandle<K, V>(FollowedBucket<K, V> bucket, FollowScope scope
         }
         stream.startCheckpoints();
         return stream;
+    }
+
+    @Override
+    public Subscription consume(String group, Consumer<? super KeyEvent<K, V>> handler) {
+        GroupRegister.requireGroupName(group);
+        Objects.requireNonNull(handler, "handler");
+        if (token != null) {
+            throw new IllegalStateException(
+                    "a group keeps its own positions, so it cannot resume after a token; call consume without after");
+        }
+        return GroupMember.join(this, group, handler);
     }
 
     @Override

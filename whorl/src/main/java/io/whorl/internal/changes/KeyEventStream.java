@@ -1,8 +1,12 @@
 package io.whorl.internal.changes;
 
+import io.whorl.api.CodecException;
 import io.whorl.api.KeyEvent;
+import io.whorl.api.Outcome;
 import io.whorl.api.Subscription;
 import io.whorl.api.WhorlException;
+import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.changes.ChangeListener;
 import io.whorl.core.changes.ChangeToken;
 import io.whorl.core.changes.FollowPosition;
@@ -10,30 +14,41 @@ import io.whorl.core.changes.FollowScope;
 import io.whorl.core.changes.KeyChange;
 import io.whorl.core.changes.ListingCause;
 import io.whorl.core.coordinate.ReadResult;
+import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.KeyHash;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.version.ByteKey;
+import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Sibling;
 import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.Encoding;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * One subscription to {@link io.whorl.api.Changes}. It turns what a feed delivers into {@link KeyEvent}s, and keeps the positions
- * that the subscriber has handled. Everything except {@link #close} runs on the feed's thread.
+ * that the subscriber has handled. Its state is accessed only on the feed's thread, except for those positions.
  *
  * <p>When the subscriber throws, the feed moves on, so that one key does not hold up the others. The stream keeps the
  * failed state for a retry, until a newer state of the key replaces it. Meanwhile the tokens keep that partition's
@@ -60,6 +75,8 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
     private final Platform platform;
     private final FollowScope scope;
     private final Consumer<? super KeyEvent<K, V>> subscriber;
+    private final BiConsumer<? super K, ? super CodecException> skip;
+    private final DeliveryGate gate;
     private final ThrottledWarning subscriberFailure;
     private final ThrottledWarning decodingFailure;
     private final ChangeFeed feed;
@@ -67,13 +84,14 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
 
     // By the index of the partition within the scope.
     private final FollowPosition[] delivered;
-    private final FollowPosition[] handled;
+    private final AtomicReferenceArray<FollowPosition> handled;
     private final int[] failedKeys;
 
     /** The partitions for which the subscriber is due a {@code Missed}. One event covers them all. */
     private final BitSet missed = new BitSet();
 
     private final Map<ByteKey, FailedChange> failed = new LinkedHashMap<>();
+    private final List<RetryWait> retryWaits = new ArrayList<>();
     private long failedBytes;
     private long retryNanos = MIN_RETRY_NANOS;
     private boolean retryScheduled;
@@ -96,8 +114,14 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
     /** True while the timer waits only to repeat the token, so that an idle stream seldom wakes its thread. */
     private boolean idle;
 
-    /** @param overtaken whether the partition was listed since, so that the key may have been deleted unnoticed */
-    private record FailedChange(int partition, KeyChange change, boolean overtaken) {
+    /** Waits until the subscriber has handled some failed keys, and is due no {@code Missed}. */
+    private record RetryWait(Set<ByteKey> keys, Runnable onHandled) {}
+
+    /**
+     * @param overtaken whether the partition was listed since, so that the key may have been deleted unnoticed
+     * @param needsRead whether the change has only a key, whose state each attempt reads
+     */
+    private record FailedChange(int partition, KeyChange change, boolean overtaken, boolean needsRead) {
         long bytes() {
             long bytes = BYTES_PER_CHANGE + change.key().length;
             for (Sibling sibling : change.state().siblings()) {
@@ -116,7 +140,15 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
         }
     }
 
-    KeyEventStream(FollowedBucket<K, V> bucket, FollowScope scope, Consumer<? super KeyEvent<K, V>> subscriber) {
+    /** @param skip receives the keys whose values cannot be decoded; null to try them again */
+    KeyEventStream(
+            FollowedBucket<K, V> bucket,
+            FollowScope scope,
+            Consumer<? super KeyEvent<K, V>> subscriber,
+            BiConsumer<? super K, ? super CodecException> skip,
+            DeliveryGate gate) {
+        this.skip = skip;
+        this.gate = gate;
         this.bucket = bucket;
         this.platform = bucket.platform();
         this.scope = scope;
@@ -133,7 +165,7 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
                         + "' cannot be decoded. Its subscriber lacks that key until it is written again or deleted");
         this.delivered = new FollowPosition[scope.partitions()];
         Arrays.fill(delivered, FollowPosition.UNKNOWN);
-        this.handled = delivered.clone();
+        this.handled = new AtomicReferenceArray<>(delivered);
         this.failedKeys = new int[scope.partitions()];
         this.feed = new ChangeFeed(bucket, scope, this);
     }
@@ -162,6 +194,36 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
         feed.schedule(CHECKPOINT_NANOS, this::checkpoint);
     }
 
+    /**
+     * Starts the stream of a group's consumer, without waiting for a replica.
+     *
+     * @param positions covers the scope; empty to start from the beginning
+     */
+    void startUnchecked(Optional<ChangeToken> positions) {
+        positions.ifPresent(start -> {
+            for (int index = 0; index < handled.length(); index++) {
+                handled.set(index, start.positions().get(scope.firstPartition() - start.firstPartition() + index));
+            }
+        });
+        feed.startUnchecked(positions);
+        startCheckpoints();
+    }
+
+    /** Returns the position up to which the subscriber has handled each partition. Can be called on any thread. */
+    List<FollowPosition> handledPositions() {
+        return IntStream.range(0, handled.length()).mapToObj(handled::get).toList();
+    }
+
+    @Override
+    public CompletionStage<Void> ended() {
+        return feed.ended();
+    }
+
+    @Override
+    public Duration lag() {
+        return feed.isRunning() ? feed.lag() : Duration.ZERO;
+    }
+
     @Override
     public long lagNanos() {
         long since = failingSince;
@@ -174,6 +236,88 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
         } else if (failingSince == NOT_FAILING) {
             failingSince = platform.nanoTime();
         }
+        endRetryWaits();
+    }
+
+    // ---- waiting for the subscriber
+
+    @Override
+    public void awaitCurrent(Duration timeout) {
+        long nanos = ChangeFeed.timeoutNanos(timeout);
+        try {
+            feed.await("awaitCurrent", nanos, current -> whenCurrent(nanos, current));
+        } catch (WhorlException e) {
+            if (closed.isDone()) {
+                throw new IllegalStateException(
+                        "the subscription to the changes of bucket '"
+                                + bucket.definition().name() + "' is closed",
+                        e);
+            }
+            throw e;
+        }
+    }
+
+    /** The asynchronous form of {@link #awaitCurrent}. Must be called on the feed's thread, which also calls back. */
+    void whenCurrent(long timeoutNanos, Callback<Void> callback) {
+        long deadline = platform.nanoTime() + timeoutNanos;
+        feed.whenCurrent(timeoutNanos, new Callback<>() {
+            @Override
+            public void onSuccess(Void delivered) {
+                whenRetried(deadline, callback);
+            }
+
+            @Override
+            public void onFailure(Failure failure) {
+                callback.onFailure(failure);
+            }
+        });
+    }
+
+    private void whenRetried(long deadline, Callback<Void> callback) {
+        RetryWait wait = new RetryWait(new HashSet<>(failed.keySet()), () -> callback.onSuccess(null));
+        retryWaits.add(wait);
+        publishMissed();
+        if (retryWaits.contains(wait)) {
+            feed.schedule(Math.max(0, deadline - platform.nanoTime()), () -> {
+                if (retryWaits.remove(wait)) {
+                    callback.onFailure(Failure.of(
+                            FailureType.TIMED_OUT,
+                            Outcome.UNKNOWN,
+                            "the subscriber of bucket '" + bucket.definition().name() + "' was not current before the"
+                                    + " timeout, because it or a codec keeps throwing for some events; the log has the"
+                                    + " exception"));
+                }
+            });
+        }
+    }
+
+    private void endRetryWaits() {
+        for (Iterator<RetryWait> waits = retryWaits.iterator(); waits.hasNext(); ) {
+            RetryWait wait = waits.next();
+            wait.keys.retainAll(failed.keySet());
+            if (wait.keys.isEmpty() && missed.isEmpty()) {
+                waits.remove();
+                advanceAllHandled();
+                wait.onHandled.run();
+            }
+        }
+    }
+
+    /**
+     * Delivers the present state of a key of the scope, even if it has not changed. Can be called on any thread.
+     *
+     * @param onHandled runs on the feed's thread once the subscriber has returned for the key
+     */
+    void redeliver(byte[] key, Runnable onHandled) {
+        feed.schedule(0, () -> {
+            if (!failed.containsKey(new ByteKey(key))) {
+                KeyChange unread = new KeyChange(key, new ReadResult(List.of(), DotSet.empty()));
+                remember(new FailedChange(bucket.partitionOf(key), unread, false, true));
+            }
+            retryWaits.add(new RetryWait(new HashSet<>(Set.of(new ByteKey(key))), onHandled));
+            updateFailingSince();
+            scheduleRetry();
+        });
     }
 
     // ---- changes
@@ -188,7 +332,7 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
                 forget(failed.remove(new ByteKey(change.key())));
             }
             if (!deliver(change)) {
-                remember(new FailedChange(partition, change, false));
+                remember(new FailedChange(partition, change, false, false));
                 updateFailingSince();
                 blockWhile(() -> failedBytes > MAX_FAILED_BYTES, this::freeCapacity);
                 scheduleRetry();
@@ -199,20 +343,45 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
 
     private boolean deliver(KeyChange change) {
         ReadResult state = withoutExpired(change.state());
+        K key = null;
         KeyEvent<K, V> event;
         try {
-            event = new KeyEvent.Changed<>(
-                    bucket.encoding().decodeKey(change.key()),
-                    bucket.versioned().apply(change.key(), state));
+            key = bucket.encoding().decodeKey(change.key());
+            event = new KeyEvent.Changed<>(key, bucket.versioned().apply(change.key(), state));
         } catch (Throwable e) { // Other languages of the JVM throw checked exceptions through a codec.
             if (state.siblings().isEmpty() && !(e instanceof OutOfMemoryError)) {
                 // The key itself is unreadable, so the subscriber has nothing to remove.
                 return true;
             }
-            decodingFailure.log(e);
+            return onUndecodable(change.key(), key, e);
+        }
+        return call(change.key(), subscriber, event);
+    }
+
+    /**
+     * Returns true if the change is skipped.
+     *
+     * @param key null if the key itself cannot be decoded
+     */
+    private boolean onUndecodable(byte[] encodedKey, K key, Throwable thrown) {
+        boolean skips = skip != null && thrown instanceof CodecException;
+        if (skips && key != null) {
+            return call(encodedKey, failure -> skip.accept(key, failure), (CodecException) thrown);
+        }
+        decodingFailure.log(thrown);
+        return skips;
+    }
+
+    private boolean readAndDeliver(byte[] key) {
+        try {
+            return feed.readAtPosition(key).map(this::deliver).orElse(false);
+        } catch (WhorlException e) {
+            LOG.debug(
+                    "A key of bucket '{}' cannot be read for its redelivery",
+                    bucket.definition().name(),
+                    e);
             return false;
         }
-        return publish(event);
     }
 
     /** A state may have waited for a retry, or for a slow subscriber, since its replica read it. */
@@ -259,7 +428,7 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
         int before = failed.size();
         for (Iterator<FailedChange> changes = failed.values().iterator(); changes.hasNext() && feed.isRunning(); ) {
             FailedChange next = changes.next();
-            if (deliver(next.change)) {
+            if (next.needsRead ? readAndDeliver(next.change.key()) : deliver(next.change)) {
                 changes.remove();
                 forget(next);
                 if (next.overtaken) {
@@ -290,7 +459,7 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
             ByteKey key = new ByteKey(next.change.key());
             failed.put(key, failed.remove(key)); // to the end of the rotation
             try {
-                if (feed.isRunning() && next.isReplacedIn(bucket.read(next.change.key()))) {
+                if (feed.isRunning() && !next.needsRead && next.isReplacedIn(bucket.read(next.change.key()))) {
                     forget(failed.remove(key));
                     addMissed(next.partition);
                 }
@@ -339,8 +508,9 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
     public void onListingEnd(int partition, ListingCause cause) {
         if (cause != ListingCause.INITIAL) {
             addMissed(partition);
-            failed.replaceAll((key, change) ->
-                    change.partition == partition ? new FailedChange(partition, change.change, true) : change);
+            failed.replaceAll((key, change) -> change.partition == partition && !change.needsRead
+                    ? new FailedChange(partition, change.change, true, false)
+                    : change);
         }
     }
 
@@ -350,7 +520,7 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
     }
 
     private void publishMissed() {
-        if (!missed.isEmpty() && publish(missedIn((BitSet) missed.clone()))) {
+        if (!missed.isEmpty() && call(null, subscriber, missedIn((BitSet) missed.clone()))) {
             missed.clear();
         }
         missedHasFailed = !missed.isEmpty();
@@ -374,6 +544,13 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
 
     @Override
     public void onPosition(int partition, FollowPosition position) {
+        PlantedBugs bugs = bucket.requests().bugs();
+        if (bugs.has(PlantedBug.UNHANDLED_POSITION_SAVED) && !failed.isEmpty()) {
+            handled.set(partition - scope.firstPartition(), position);
+        }
+        if (!feed.isRunning()) {
+            return; // onChanges may have left out some of the changes
+        }
         int index = partition - scope.firstPartition();
         delivered[index] = position;
         advanceHandled(index);
@@ -383,12 +560,12 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
     private void advanceHandled(int index) {
         boolean isHandled = failedKeys[index] == 0 && !missed.get(scope.firstPartition() + index);
         FollowPosition latest = delivered[index];
-        FollowPosition earlier = handled[index];
+        FollowPosition earlier = handled.get(index);
         if (isHandled || !latest.known()) {
-            handled[index] = latest;
+            handled.set(index, latest);
         } else if (earlier.known() && earlier.floor() != latest.floor()) {
             // The floor must still cover the other keys that the subscriber has received since.
-            handled[index] = new FollowPosition(earlier.dots(), latest.floor(), true);
+            handled.set(index, new FollowPosition(earlier.dots(), latest.floor(), true));
         }
     }
 
@@ -417,7 +594,8 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
 
     /** Returns true if the subscriber has taken the token. */
     private boolean publishToken(String next) {
-        boolean sent = feed.isRunning() && publish(new KeyEvent.Reached<>(next));
+        boolean sent =
+                feed.isRunning() && (!gate.passesTokens() || call(null, subscriber, new KeyEvent.Reached<K, V>(next)));
         if (sent) {
             token = next;
             tokenSentAt = platform.nanoTime();
@@ -425,31 +603,41 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
         return sent;
     }
 
-    private String currentToken() {
-        for (int index = 0; index < handled.length; index++) {
+    private void advanceAllHandled() {
+        for (int index = 0; index < handled.length(); index++) {
             advanceHandled(index);
         }
+    }
+
+    private String currentToken() {
+        advanceAllHandled();
         return ChangeTokenText.of(new ChangeToken(
                 bucket.cluster(),
                 bucket.definition().number(),
                 scope.prefix(),
                 scope.firstPartition(),
-                List.of(handled)));
+                handledPositions()));
     }
 
     // ---- the subscriber
 
-    /** Returns false if the subscription is closed, or the subscriber has thrown. */
-    private boolean publish(KeyEvent<K, V> event) {
-        if (closed.isDone()) {
+    /**
+     * Calls the application. Returns false if the subscription or the gate is closed, or if the application has thrown.
+     *
+     * @param key the key that the call concerns; null if it concerns many
+     */
+    private <T> boolean call(byte[] key, Consumer<? super T> application, T argument) {
+        if (closed.isDone() || !gate.enter(key)) {
             return false;
         }
         try {
-            subscriber.accept(event);
+            application.accept(argument);
             return true;
         } catch (Throwable e) { // Other languages of the JVM throw checked exceptions through a Consumer.
             subscriberFailure.log(e);
             return false;
+        } finally {
+            gate.exit();
         }
     }
 

@@ -16,10 +16,13 @@ import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.spi.Lane;
 import io.whorl.internal.platform.Platform;
+import io.whorl.internal.request.FailureTranslator;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -53,6 +56,7 @@ final class LiveView<K, V> implements View<K, V> {
     private final long maxBytes;
     private final PlatformLock lock;
     private final List<ViewSubscription<K, V>> subscriptions = new CopyOnWriteArrayList<>();
+    private final CompletableFuture<Void> completion = new CompletableFuture<>();
 
     private Lane.Timer expiryTimer;
     private long timerDeadline = ViewEntry.NEVER;
@@ -66,6 +70,10 @@ final class LiveView<K, V> implements View<K, V> {
         this.contents = new ViewContents<>(platform, bucket, scope, feed.clock(), maxBytes, this::publish);
         this.map = contents.asMap();
         this.maxBytes = maxBytes;
+        feed.ended().exceptionally(reason -> {
+            completion.completeExceptionally(reason.getCause());
+            return null;
+        });
     }
 
     /** Returns a view that is loaded and current. */
@@ -104,7 +112,7 @@ final class LiveView<K, V> implements View<K, V> {
     public Subscription subscribe(Consumer<? super Difference<K, V>> subscriber) {
         Objects.requireNonNull(subscriber, "subscriber");
         requireOpen();
-        ViewSubscription<K, V> subscription = new ViewSubscription<>(bucket, subscriber, subscriptions::remove);
+        ViewSubscription<K, V> subscription = new ViewSubscription<>(bucket, this, subscriber, subscriptions::remove);
         subscriptions.add(subscription);
         subscription.start();
         if (!feed.isRunning()) {
@@ -126,14 +134,26 @@ final class LiveView<K, V> implements View<K, V> {
 
     @Override
     public void awaitCurrent(Duration timeout) {
+        awaitCurrent(timeout, deadline -> {
+            for (ViewSubscription<K, V> subscription : subscriptions) {
+                subscription.awaitHandled(deadline);
+            }
+        });
+    }
+
+    /** The part of {@code awaitCurrent} that waits for subscribers. */
+    interface SubscriberWait {
+        void until(long deadline) throws InterruptedException;
+    }
+
+    /** Waits until the contents are current, and then for subscribers. */
+    void awaitCurrent(Duration timeout, SubscriberWait subscribers) {
         Objects.requireNonNull(timeout, "timeout");
         long deadline = platform.nanoTime() + Math.min(MAX_TIMEOUT_NANOS, TimeUnit.NANOSECONDS.convert(timeout));
         try {
             feed.awaitCurrent(timeout);
             removeExpired(deadline);
-            for (ViewSubscription<K, V> subscription : subscriptions) {
-                subscription.awaitHandled(deadline);
-            }
+            subscribers.until(deadline);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new RequestInterruptedException(
@@ -158,6 +178,16 @@ final class LiveView<K, V> implements View<K, V> {
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Returns for how long the contents have lacked changes. */
+    long contentsLagNanos() {
+        return feed.followerLagNanos();
+    }
+
+    @Override
+    public CompletionStage<Void> ended() {
+        return completion.minimalCompletionStage();
     }
 
     private void requireOpen() {
@@ -205,8 +235,12 @@ final class LiveView<K, V> implements View<K, V> {
     private void fail(Throwable cause) {
         String name = bucket.definition().name();
         contents.discard(() -> exceptionFor(cause));
-        close();
+        closed = true;
+        feed.close();
         LOG.error("A view of bucket '{}' has failed, and has released its contents", name, cause);
+        RuntimeException reason = exceptionFor(cause);
+        subscriptions.forEach(subscription -> subscription.end(reason));
+        completion.completeExceptionally(reason);
     }
 
     private RuntimeException exceptionFor(Throwable cause) {
@@ -228,6 +262,7 @@ final class LiveView<K, V> implements View<K, V> {
         closed = true;
         feed.close();
         subscriptions.forEach(ViewSubscription::close);
+        completion.complete(null);
     }
 
     @Override
@@ -270,7 +305,7 @@ final class LiveView<K, V> implements View<K, V> {
                     change(contents::removeAll);
                 }
             }
-            subscriptions.forEach(ViewSubscription::finish);
+            subscriptions.forEach(subscription -> subscription.finish(FailureTranslator.exception(failure)));
         }
     }
 }

@@ -2,8 +2,10 @@ package io.whorl.internal.changes;
 
 import io.whorl.api.Codec;
 import io.whorl.api.Difference;
+import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.Subscription;
 import io.whorl.internal.platform.Platform;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -12,6 +14,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,11 +39,13 @@ final class ViewSubscription<K, V> implements Subscription {
     private static final long STUCK_NANOS = 5_000_000_000L;
 
     private final Platform platform;
+    private final LiveView<K, V> view;
     private final Consumer<? super Difference<K, V>> subscriber;
     private final Codec<V> values;
     private final Consumer<ViewSubscription<K, V>> onClose;
     private final ThrottledWarning subscriberFailure;
     private final Thread thread;
+    private final CompletableFuture<Void> completion = new CompletableFuture<>();
 
     // By identity. A key is in at most one of the two.
     private final Map<Object, PendingDifference<K, V>> ready = new LinkedHashMap<>();
@@ -59,15 +65,19 @@ final class ViewSubscription<K, V> implements Subscription {
     private long timedSequence;
     private long timedSince;
 
-    private boolean finishing;
+    /** Why the view has ended, unless it was closed; null until then. */
+    private volatile RuntimeException endReason;
+
     private volatile boolean closed;
 
     ViewSubscription(
             FollowedBucket<K, V> bucket,
+            LiveView<K, V> view,
             Consumer<? super Difference<K, V>> subscriber,
             Consumer<ViewSubscription<K, V>> onClose) {
         String name = bucket.definition().name();
         this.platform = bucket.platform();
+        this.view = view;
         this.subscriber = subscriber;
         this.values = bucket.encoding().values();
         this.onClose = onClose;
@@ -120,14 +130,14 @@ final class ViewSubscription<K, V> implements Subscription {
         for (PendingDifference<K, V> next = take(); next != null; next = take()) {
             endCall(deliver(next));
         }
-        close();
+        end(endReason);
     }
 
     /** Waits for the next difference, and returns null if the subscription has ended. */
     private synchronized PendingDifference<K, V> take() {
         while (!closed) {
             long now = platform.nanoTime();
-            if (!awaitingRetry.isEmpty() && now - retryAt >= 0 && !finishing) {
+            if (!awaitingRetry.isEmpty() && now - retryAt >= 0 && endReason == null) {
                 awaitingRetry.values().forEach(failed -> enqueue(ready, failed.at(++lastSequence)));
                 awaitingRetry.clear();
                 retryNanos = Math.min(MAX_RETRY_NANOS, 2 * retryNanos);
@@ -139,7 +149,7 @@ final class ViewSubscription<K, V> implements Subscription {
                 callStartedAt = now;
                 return inCall;
             }
-            if (finishing) {
+            if (endReason != null) {
                 break;
             }
             try {
@@ -228,6 +238,49 @@ final class ViewSubscription<K, V> implements Subscription {
         }
     }
 
+    @Override
+    public void awaitCurrent(Duration timeout) {
+        if (Thread.currentThread() == thread) {
+            throw new IllegalStateException("awaitCurrent was called by the subscriber, which would wait for itself");
+        }
+        view.awaitCurrent(timeout, this::requireHandled);
+    }
+
+    /** Unlike {@link #awaitHandled}, waits for a stuck subscriber too, and throws at the deadline. */
+    private synchronized void requireHandled(long deadline) throws InterruptedException {
+        long target = lastSequence;
+        Set<Object> unhandled = new HashSet<>();
+        for (boolean wasBehind = true; !closed; ) {
+            if (wasBehind) {
+                unhandled.addAll(failing);
+            }
+            unhandled.retainAll(failing);
+            wasBehind = isBehind(target);
+            if (!wasBehind && unhandled.isEmpty()) {
+                return;
+            }
+            long nanos = deadline - platform.nanoTime();
+            if (nanos <= 0) {
+                throw new RequestTimedOutException(
+                        0,
+                        1,
+                        "awaitCurrent timed out for " + view + ": the subscriber is still busy, or keeps throwing");
+            }
+            platform.waitOn(this, nanos);
+        }
+        throw endReason != null ? endReason : new IllegalStateException("the subscription to " + view + " is closed");
+    }
+
+    @Override
+    public Duration lag() {
+        return closed ? Duration.ZERO : Duration.ofNanos(Math.max(view.contentsLagNanos(), lagNanos()));
+    }
+
+    @Override
+    public CompletionStage<Void> ended() {
+        return completion.minimalCompletionStage();
+    }
+
     private boolean isBehind(long target) {
         return (inCall != null && inCall.sequence() <= target)
                 || (!ready.isEmpty() && ready.values().iterator().next().sequence() <= target);
@@ -241,20 +294,34 @@ final class ViewSubscription<K, V> implements Subscription {
     }
 
     /** Ends the subscription once the subscriber has been called for the differences that are ready. */
-    synchronized void finish() {
-        finishing = true;
+    synchronized void finish(RuntimeException reason) {
+        endReason = reason;
         platform.notifyAllOn(this);
     }
 
     @Override
     public void close() {
+        end(null);
+    }
+
+    /** @param reason null if the subscription or its view was closed */
+    void end(RuntimeException reason) {
         synchronized (this) {
+            if (closed) {
+                return;
+            }
             closed = true;
+            endReason = reason;
             ready.clear();
             awaitingRetry.clear();
             failing.clear();
             platform.notifyAllOn(this);
         }
         onClose.accept(this);
+        if (reason == null) {
+            completion.complete(null);
+        } else {
+            completion.completeExceptionally(reason);
+        }
     }
 }

@@ -80,7 +80,11 @@ public final class CountersHandle<K> implements Counters<K> {
     private Versioned<Long> versioned(byte[] key, ReadResult state) {
         Optional<Instant> expiry = state.siblings().stream().findFirst().flatMap(FetchedValues::expiryOf);
         return new FetchedValues<>(
-                total(state).stream().toList(), view.binding(key).context(state.history()), expiry, List.of());
+                total(state).stream().toList(),
+                view.binding(key).context(state.history()),
+                expiry,
+                List.of(),
+                Optional.empty());
     }
 
     private static Optional<Long> total(ReadResult state) {

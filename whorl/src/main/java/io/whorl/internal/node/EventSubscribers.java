@@ -1,12 +1,16 @@
 package io.whorl.internal.node;
 
+import io.whorl.api.NodeClosedException;
 import io.whorl.api.NodeEvent;
+import io.whorl.api.Outcome;
 import io.whorl.api.Subscription;
 import io.whorl.internal.request.CallbackExecutor;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -67,6 +71,7 @@ final class EventSubscribers {
     private final class Subscriber implements Subscription {
         private final Consumer<? super NodeEvent> consumer;
         private final Deque<NodeEvent> queue = new ArrayDeque<>();
+        private final CompletableFuture<Void> outcome = new CompletableFuture<>();
         private long missed;
         private boolean delivering;
         private boolean ended;
@@ -132,12 +137,21 @@ final class EventSubscribers {
             } catch (RuntimeException | Error e) {
                 LOG.warn("a subscriber threw an exception for the event {}; it still receives later events", event, e);
             }
+            if (event instanceof NodeEvent.NodeStopped) {
+                outcome.completeExceptionally(new NodeClosedException(Outcome.NOT_APPLIED, "the node has stopped"));
+            }
+        }
+
+        @Override
+        public CompletionStage<Void> ended() {
+            return outcome.minimalCompletionStage();
         }
 
         @Override
         public void close() {
             closed = true;
             subscribers.remove(this);
+            outcome.complete(null);
         }
     }
 }

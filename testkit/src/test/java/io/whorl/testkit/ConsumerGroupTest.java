@@ -1,0 +1,270 @@
+package io.whorl.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.whorl.BucketOperations;
+import io.whorl.api.Bucket;
+import io.whorl.api.BucketMismatchException;
+import io.whorl.api.Codec;
+import io.whorl.api.KeyEvent;
+import io.whorl.api.NodeClosedException;
+import io.whorl.api.RequestTimedOutException;
+import io.whorl.api.Subscription;
+import io.whorl.core.config.NodeOptions;
+import io.whorl.internal.catalog.ConsumerGroups;
+import io.whorl.internal.catalog.ConsumerGroups.GroupSummary;
+import io.whorl.testkit.simulation.product.Machine;
+import io.whorl.testkit.simulation.product.SimulatedCluster;
+import io.whorl.testkit.simulation.product.VirtualTime;
+import io.whorl.testkit.simulation.product.World;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+
+/** Tests groups of consumers on virtual time. Each consumer is a client on a machine of its own. */
+class ConsumerGroupTest {
+    private static final Duration LIMIT = Duration.ofMinutes(1);
+    private static final int KEYS = 48;
+
+    private final Map<String, String> sink = new TreeMap<>();
+    private World world;
+    private SimulatedCluster cluster;
+    private Bucket<String, String> products;
+
+    private void run(World.Task script) {
+        VirtualTime.run(started -> {
+            world = started;
+            cluster = world.cluster("shop")
+                    .options(config -> config.with(NodeOptions.PARTITIONS, 8))
+                    .start();
+            products = open(cluster.node(0));
+            cluster.awaitReady();
+            script.run();
+        });
+    }
+
+    private static Bucket<String, String> open(BucketOperations whorl) {
+        return whorl.bucket("products", Codec.utf8(), Codec.utf8());
+    }
+
+    private void putAll(String value) {
+        for (int i = 0; i < KEYS; i++) {
+            products.put("k" + i, value);
+        }
+    }
+
+    private final class Indexer {
+        final Machine machine = world.newMachine();
+        final List<KeyEvent<String, String>> events = new ArrayList<>();
+        final CompletableFuture<Void> release = new CompletableFuture<>();
+        Predicate<KeyEvent<String, String>> blocksOn = event -> false;
+        boolean isBlocked;
+        Subscription subscription;
+
+        Indexer start() throws InterruptedException {
+            CompletableFuture<Void> joined = world.spawn(machine.platform(), "indexer", () -> {
+                subscription = open(machine.connect(cluster)).changes().consume("indexer", this::handle);
+            });
+            world.await("the consumer has joined", joined::isDone);
+            return this;
+        }
+
+        private void handle(KeyEvent<String, String> event) {
+            if (blocksOn.test(event)) {
+                isBlocked = true;
+                machine.platform().join(release);
+            }
+            events.add(event);
+            if (event instanceof KeyEvent.Changed<String, String> changed) {
+                sink.compute(changed.key(), (key, old) -> changed.value().orElse(null));
+            }
+        }
+
+        void awaitEnd() throws InterruptedException {
+            world.await("the consumer has ended", subscription.ended().toCompletableFuture()::isDone);
+        }
+    }
+
+    private Indexer startIndexer() throws InterruptedException {
+        return new Indexer().start();
+    }
+
+    private ConsumerGroups groups() {
+        return ConsumerGroups.of(cluster.node(0)).orElseThrow();
+    }
+
+    @Test
+    void consumers_share_the_keys_and_take_over_from_one_that_closes_or_dies() {
+        run(() -> {
+            putAll("old");
+            Indexer first = startIndexer();
+            first.subscription.awaitCurrent(LIMIT);
+            assertThat(first.events).hasSize(KEYS);
+
+            List<Indexer> all = List.of(first, startIndexer(), startIndexer());
+            first.events.clear();
+            first.subscription.awaitCurrent(LIMIT);
+            putAll("shared");
+            first.subscription.awaitCurrent(LIMIT);
+            assertThat(all)
+                    .allSatisfy(indexer -> assertThat(indexer.events.size()).isBetween(KEYS / 8, KEYS * 5 / 8));
+            assertThat(all.stream().flatMap(indexer -> indexer.events.stream())).hasSize(KEYS);
+            assertThat(groups().list()).extracting(GroupSummary::consumers).containsExactly(3);
+
+            all.get(1).subscription.close();
+            putAll("closed");
+            first.subscription.awaitCurrent(Duration.ofSeconds(5));
+            assertThat(sink.values()).containsOnly("closed");
+            assertThat(all.get(1).subscription.ended()).isCompleted();
+
+            all.get(2).machine.crash(false);
+            putAll("died");
+            first.subscription.awaitCurrent(LIMIT);
+            assertThat(sink.values()).containsOnly("died");
+        });
+    }
+
+    @Test
+    void a_closing_node_saves_its_positions_and_hands_its_keys_over() {
+        run(() -> {
+            Subscription onNode = open(cluster.node(1)).changes().consume("indexer", event -> {});
+            putAll("handled");
+            world.sleep(Duration.ofMillis(500));
+
+            cluster.stop(1);
+            Indexer successor = startIndexer();
+            successor.subscription.awaitCurrent(Duration.ofSeconds(5));
+
+            assertThat(successor.events).isEmpty();
+            assertThatThrownBy(onNode.ended().toCompletableFuture()::join)
+                    .hasCauseInstanceOf(NodeClosedException.class);
+        });
+    }
+
+    @Test
+    void a_key_that_a_former_owner_handles_late_is_delivered_again_even_if_it_was_deleted() {
+        run(() -> {
+            Indexer late = startIndexer();
+            late.blocksOn = event -> event instanceof KeyEvent.Changed;
+            products.put("book", "old");
+            world.await("the handler blocks", () -> late.isBlocked);
+            cluster.network().cut(List.of(late.machine.host()), cluster.hosts());
+            Indexer successor = startIndexer();
+            products.delete("book");
+            successor.subscription.awaitCurrent(LIMIT);
+
+            late.release.complete(null);
+            world.await("the late write has landed", () -> sink.containsKey("book"));
+            cluster.network().heal();
+
+            world.await("the key is delivered again", sink::isEmpty);
+        });
+    }
+
+    @Test
+    void after_a_late_missed_all_keys_are_delivered_again() {
+        run(() -> {
+            putAll("value");
+            Indexer late = startIndexer();
+            late.blocksOn = event -> event instanceof KeyEvent.Missed;
+            groups().reset("products", "indexer");
+            world.await("the handler blocks", () -> late.isBlocked);
+            late.subscription.close();
+            startIndexer().subscription.awaitCurrent(LIMIT);
+
+            sink.clear();
+            late.release.complete(null);
+
+            world.await("the keys are delivered again", () -> sink.size() == KEYS);
+        });
+    }
+
+    @Test
+    void a_consumer_that_has_lost_its_lease_begins_no_further_call() {
+        run(() -> {
+            Indexer stale = startIndexer();
+            stale.subscription.awaitCurrent(LIMIT);
+            stale.blocksOn = event -> true;
+            putAll("old");
+            world.sleep(Duration.ofSeconds(1));
+            cluster.network().cut(List.of(stale.machine.host()), cluster.hosts());
+            startIndexer().subscription.awaitCurrent(LIMIT);
+
+            stale.release.complete(null);
+            world.sleep(Duration.ofSeconds(5));
+
+            assertThat(stale.events).hasSize(1);
+            assertThat(stale.subscription.lag()).isGreaterThan(Duration.ofSeconds(10));
+        });
+    }
+
+    @Test
+    void a_stuck_handler_shows_in_the_lag_and_so_does_a_group_without_consumers() {
+        run(() -> {
+            Indexer stuck = startIndexer();
+            stuck.blocksOn = event -> true;
+            products.put("book", "value");
+
+            assertThatThrownBy(() -> stuck.subscription.awaitCurrent(Duration.ofSeconds(20)))
+                    .isInstanceOf(RequestTimedOutException.class)
+                    .hasMessageContaining("a handler is still busy");
+            assertThat(groups().list().get(0).lagMillis()).isBetween(15_000L, 25_000L);
+            stuck.release.complete(null);
+            world.await("the lag is gone", () -> stuck.subscription.lag().isZero());
+
+            stuck.machine.crash(false);
+            world.sleep(Duration.ofSeconds(15));
+            assertThat(groups().list()).singleElement().satisfies(group -> {
+                assertThat(group.consumers()).isZero();
+                assertThat(group.lagMillis()).isGreaterThan(14_000);
+            });
+        });
+    }
+
+    @Test
+    void consumers_end_with_their_bucket_and_the_group_starts_again_on_a_new_one() {
+        run(() -> {
+            Indexer old = startIndexer();
+            old.subscription.awaitCurrent(LIMIT);
+            cluster.node(0).dropBucket("products");
+            old.awaitEnd();
+            assertThatThrownBy(() -> old.subscription.awaitCurrent(LIMIT)).isInstanceOf(BucketMismatchException.class);
+            assertThat(groups().list()).extracting(GroupSummary::bucketDropped).containsExactly(true);
+
+            open(cluster.node(0)).put("lamp", "new");
+            Indexer next = startIndexer();
+            next.subscription.awaitCurrent(LIMIT);
+
+            assertThat(sink).containsOnlyKeys("lamp");
+            assertThat(next.events).hasAtLeastOneElementOfType(KeyEvent.Missed.class);
+        });
+    }
+
+    @Test
+    void rejects_a_bad_name_other_keys_and_a_token() {
+        run(() -> {
+            startIndexer();
+            List<String> tokens = new ArrayList<>();
+            products.changes().subscribe(event -> tokens.add(((KeyEvent.Reached<String, String>) event).token()));
+            world.await("there is a token", () -> !tokens.isEmpty());
+
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> products.changes().consume("a/b", event -> {}))
+                    .withMessageStartingWith("group name was \"a/b\"");
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> products.changes().prefix("k").consume("indexer", event -> {}))
+                    .withMessageContaining("exists with another prefix or part");
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> products.changes().after(tokens.get(0)).consume("other", event -> {}))
+                    .withMessageContaining("keeps its own positions");
+        });
+    }
+}

@@ -1,0 +1,128 @@
+package io.whorl.internal.changes;
+
+import io.whorl.api.AccessDeniedException;
+import io.whorl.api.BucketMismatchException;
+import io.whorl.api.BucketOptions;
+import io.whorl.core.coordinate.CoordinatorOptions;
+import io.whorl.core.message.RegisterMessage.RegisterOperationType;
+import io.whorl.core.register.RegisterOperation;
+import io.whorl.core.register.RegisterResult;
+import io.whorl.core.request.KeyRequest.RegisterRequest;
+import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.version.MalformedBytesException;
+import io.whorl.internal.request.RequestDispatcher;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * The register that holds the {@link GroupState} of one group. Its requests block. They do not count in the request
+ * metrics, and are admitted while the node or client closes, so that a consumer can still leave its group.
+ */
+public final class GroupRegister {
+    /** The bucket of all groups. A key is the name of the followed bucket, {@link #SEPARATOR}, and the group's name. */
+    public static final String BUCKET = "whorl-consumers";
+
+    /** Occurs in neither part of a key. */
+    public static final String SEPARATOR = "/";
+
+    private final RequestDispatcher requests;
+    private final BucketDefinition bucket;
+    private final String key;
+
+    /**
+     * The register as a response has reported it.
+     *
+     * @param applied whether the request has written this state
+     * @param age for a read, the least time since the last write
+     */
+    public record GroupSnapshot(Optional<GroupState> state, long version, boolean applied, Duration age) {
+        /** Returns true if no consumer has written for so long that all of them count as dead. */
+        public boolean isSilent() {
+            return age.toNanos() >= GroupProtocol.SILENCE_NANOS;
+        }
+    }
+
+    /** @param bucket the definition of {@link #BUCKET} */
+    public GroupRegister(RequestDispatcher requests, BucketDefinition bucket, String followedBucket, String group) {
+        this.requests = requests;
+        this.bucket = bucket;
+        this.key = followedBucket + SEPARATOR + group;
+    }
+
+    /** Returns the register of a group, after creating {@link #BUCKET} if it does not exist. */
+    static GroupRegister open(FollowedBucket<?, ?> followed, String group) {
+        RequestDispatcher requests = followed.requests();
+        long timeoutNanos = followed.reading().timeoutNanos();
+        BucketDefinition bucket = requests.newestState("consume", timeoutNanos)
+                .bucket(BUCKET)
+                .orElseGet(() -> createBucket(requests, timeoutNanos));
+        if (!bucket.options().linearizable()) {
+            throw new BucketMismatchException(
+                    "groups of consumers keep their positions in a bucket of registers named '" + BUCKET
+                            + "', but that bucket holds other data; move that data to a bucket with another name");
+        }
+        return new GroupRegister(requests, bucket, followed.definition().name(), group);
+    }
+
+    private static BucketDefinition createBucket(RequestDispatcher requests, long timeoutNanos) {
+        BucketOptions options = BucketOptions.builder().linearizable().build();
+        try {
+            return requests.await(
+                    "creating bucket '" + BUCKET + "'",
+                    timeoutNanos,
+                    (node, callback) -> node.createBucket(BUCKET, options, timeoutNanos, callback));
+        } catch (AccessDeniedException e) {
+            throw new AccessDeniedException("groups of consumers need the bucket '" + BUCKET + "', which this client"
+                    + " may not create. Create it once with 'whorl bucket create " + BUCKET + " --registers': "
+                    + e.getMessage());
+        }
+    }
+
+    /** Rejects the name of a group that would not be valid for a bucket. */
+    static void requireGroupName(String group) {
+        if (!Objects.requireNonNull(group, "group").matches("[A-Za-z0-9_][A-Za-z0-9._-]{0,127}")) {
+            throw new IllegalArgumentException("group name was \"" + group
+                    + "\"; expected 1 to 128 ASCII letters, digits and - . _, beginning with a letter, a digit or _");
+        }
+    }
+
+    /** Reads the group. */
+    public GroupSnapshot read(long timeoutNanos) {
+        return send(RegisterOperationType.GET, RegisterOperation.NEEDS_AGE, null, timeoutNanos);
+    }
+
+    /** Writes the group, if the register is still as it was seen. Otherwise returns its current state. */
+    public GroupSnapshot write(GroupSnapshot seen, GroupState next, long timeoutNanos) {
+        RegisterOperationType type =
+                seen.state().isPresent() ? RegisterOperationType.REPLACE : RegisterOperationType.PUT_IF_ABSENT;
+        return send(type, seen.version(), GroupStateCodec.encode(next), timeoutNanos);
+    }
+
+    private GroupSnapshot send(RegisterOperationType type, long expected, byte[] value, long timeoutNanos) {
+        long operationId = requests.platform().randomUuid().getMostSignificantBits();
+        RegisterRequest request = new RegisterRequest(
+                new RegisterOperation(key.getBytes(StandardCharsets.UTF_8), type, expected, operationId, value, false));
+        RegisterResult result = requests.awaitWithin(
+                "group '" + key + "'",
+                timeoutNanos,
+                (gateway, callback) ->
+                        gateway.submit(bucket, request, CoordinatorOptions.of(0, timeoutNanos), callback));
+        return new GroupSnapshot(
+                Optional.ofNullable(result.value()).map(this::decode),
+                result.version(),
+                result.applied(),
+                Duration.ofNanos(result.age().storedNanos()));
+    }
+
+    private GroupState decode(byte[] value) {
+        try {
+            return GroupStateCodec.decode(value);
+        } catch (MalformedBytesException e) {
+            throw new BucketMismatchException("key '" + key + "' of bucket '" + BUCKET
+                    + "' does not hold a group that this" + " release can read (" + e.getMessage()
+                    + "); upgrade this program, or use another name for the group");
+        }
+    }
+}

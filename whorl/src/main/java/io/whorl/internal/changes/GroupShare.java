@@ -1,0 +1,186 @@
+package io.whorl.internal.changes;
+
+import io.whorl.api.KeyEvent;
+import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.changes.FollowPosition;
+import io.whorl.core.changes.FollowScope;
+import io.whorl.core.message.Callback;
+import io.whorl.core.message.Failure;
+import io.whorl.internal.changes.GroupState.PartitionSpan;
+import io.whorl.internal.changes.GroupState.Redelivery;
+import io.whorl.internal.platform.Platform;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
+/**
+ * The partitions that a consumer has claimed, from the claim until its handler's last call has been accounted for. It has
+ * one stream for all of them. Used by the thread of its {@link GroupMember}, unless a method says otherwise.
+ */
+final class GroupShare<K, V> {
+    /** How long a consumer that should release its partitions keeps them for a call in progress. */
+    private static final long DRAIN_NANOS = 5_000_000_000L;
+
+    private static final long BARRIER_ATTEMPT_NANOS = 10_000_000_000L;
+
+    private final FollowedBucket<K, V> bucket;
+    private final Platform platform;
+    private final long groupId;
+    private final long epoch;
+    private final PartitionSpan span;
+    private final ShareLease lease;
+    private final KeyEventStream<K, V> stream;
+    private final Runnable onProgress;
+
+    private final Set<Long> requestedRedeliveries = new HashSet<>();
+    private final Set<Long> handledRedeliveries = ConcurrentHashMap.newKeySet();
+    private final AtomicLong requestedBarrier = new AtomicLong();
+    private final AtomicLong reachedBarrier = new AtomicLong();
+    private OptionalLong stoppedAt = OptionalLong.empty();
+
+    /** True if the partitions were taken away during the lease, as when this machine's clock has stood still. */
+    private boolean lostDuringLease;
+
+    /** @param onProgress called on any thread when there is more than positions to write to the group */
+    GroupShare(
+            ChangesHandle<K, V> changes,
+            Consumer<? super KeyEvent<K, V>> handler,
+            GroupState group,
+            PartitionSpan span,
+            long validUntil,
+            Runnable onProgress) {
+        this.bucket = changes.bucket();
+        this.platform = bucket.platform();
+        this.groupId = group.id();
+        this.epoch = group.epoch();
+        this.span = span;
+        this.onProgress = onProgress;
+        this.lease = new ShareLease(platform, bucket.requests().bugs(), validUntil);
+        FollowScope all = changes.scope();
+        FollowScope own = new FollowScope(span.first(), span.end(), all.prefix(), all.values(), all.listing());
+        this.stream = new KeyEventStream<>(bucket, own, handler, changes.skip(), lease);
+    }
+
+    /** @param isFirst whether no consumer has handled anything before, so that no {@code Missed} is needed */
+    void start(GroupState group, boolean isFirst) {
+        stream.startUnchecked(isFirst ? Optional.empty() : Optional.of(group.progress()));
+    }
+
+    KeyEventStream<K, V> stream() {
+        return stream;
+    }
+
+    ShareLease lease() {
+        return lease;
+    }
+
+    PartitionSpan span() {
+        return span;
+    }
+
+    /** Returns true if the group has not discarded any positions since the stream began. */
+    boolean isOfEpoch(GroupState group) {
+        return group.id() == groupId && group.epoch() == epoch;
+    }
+
+    // ---- while the stream runs
+
+    /** Starts on the redeliveries and the barrier that the group asks for. */
+    void serve(GroupState group) {
+        for (Redelivery entry : group.redeliveries()) {
+            if (span.contains(bucket.partitionOf(entry.key())) && requestedRedeliveries.add(entry.id())) {
+                stream.redeliver(entry.key(), () -> {
+                    handledRedeliveries.add(entry.id());
+                    onProgress.run();
+                });
+            }
+        }
+        long barrier = group.barrier();
+        if (requestedBarrier.getAndSet(barrier) < barrier) {
+            stream.feed().schedule(0, () -> pursue(barrier));
+        }
+    }
+
+    private void pursue(long barrier) {
+        stream.whenCurrent(BARRIER_ATTEMPT_NANOS, new Callback<>() {
+            @Override
+            public void onSuccess(Void current) {
+                reachedBarrier.accumulateAndGet(barrier, Math::max);
+                onProgress.run();
+            }
+
+            @Override
+            public void onFailure(Failure failure) {
+                requestedBarrier.compareAndSet(barrier, 0);
+            }
+        });
+    }
+
+    long reachedBarrier() {
+        return reachedBarrier.get();
+    }
+
+    Set<Long> handledRedeliveries() {
+        return handledRedeliveries;
+    }
+
+    List<FollowPosition> positions() {
+        return stream.handledPositions();
+    }
+
+    // ---- the end
+
+    /** Lets no further call of the handler begin. Can be called on any thread. */
+    void stopCalls() {
+        stream.close();
+        lease.stop();
+    }
+
+    /** Stops the calls, and starts the wait for the one in progress. */
+    void stop() {
+        if (stoppedAt.isEmpty()) {
+            stoppedAt = OptionalLong.of(platform.nanoTime());
+            stopCalls();
+        }
+    }
+
+    boolean isStopped() {
+        return stoppedAt.isPresent();
+    }
+
+    /** Returns true if the partitions should be released although a call is still in progress. */
+    boolean isOverdue() {
+        return isStopped() && platform.nanoTime() - stoppedAt.getAsLong() >= DRAIN_NANOS;
+    }
+
+    /** Called when the group shows that the consumer does not own the partitions. */
+    void onLost() {
+        lostDuringLease |= lease.isValid();
+        lease.giveUp();
+        stop();
+    }
+
+    /** Asks the group to repair what the handler may have overwritten after the partitions were lost. */
+    GroupState withLateCallsReported(GroupState group) {
+        PlantedBugs bugs = bucket.requests().bugs();
+        if (bugs.has(PlantedBug.LATE_EVENT_NOT_REPORTED)) {
+            return group;
+        }
+        if (!lease.wasLastCallLate() && !(lostDuringLease && lease.hasCalled())) {
+            return group;
+        }
+        if (group.id() != groupId) {
+            return group.rewound(group.partitions());
+        }
+        // A second Missed would not do, because it does not restore a key that the handler has removed by mistake.
+        return lostDuringLease || lease.lastKey() == null
+                ? group.rewound(span)
+                : group.with(new Redelivery(platform.randomUuid().getMostSignificantBits(), lease.lastKey()));
+    }
+}

@@ -1,0 +1,123 @@
+package io.whorl.internal.changes;
+
+import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.internal.platform.Platform;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Admits the calls of a group's handler while the consumer is certain to own their partitions. A call begins only during
+ * the lease, so only the last one can end after it. Thread-safe.
+ */
+final class ShareLease implements DeliveryGate {
+    private static final Logger LOG = LoggerFactory.getLogger(ShareLease.class);
+
+    private final Platform platform;
+    private final PlantedBugs bugs;
+
+    // Guarded by this object's monitor.
+    private long validUntil;
+    private boolean stopped;
+    private boolean givenUp;
+    private boolean inCall;
+    private boolean hasCalled;
+    private byte[] lastKey;
+    private long lastCallEndedAt;
+
+    ShareLease(Platform platform, PlantedBugs bugs, long validUntil) {
+        this.platform = platform;
+        this.bugs = bugs;
+        this.validUntil = validUntil;
+    }
+
+    /** Waits while the lease has expired, because a renewal may yet show that no other consumer has taken over. */
+    @Override
+    public synchronized boolean enter(byte[] key) {
+        while (!stopped && !isValid() && !bugs.has(PlantedBug.CONSUMED_WITHOUT_LEASE)) {
+            try {
+                platform.waitOn(this, Platform.FOREVER);
+            } catch (InterruptedException e) {
+                LOG.debug("The handler of a group has left its thread interrupted");
+            }
+        }
+        if (stopped) {
+            return false;
+        }
+        inCall = true;
+        hasCalled = true;
+        lastKey = key;
+        return true;
+    }
+
+    @Override
+    public synchronized void exit() {
+        inCall = false;
+        lastCallEndedAt = platform.nanoTime();
+        if (stopped) {
+            platform.notifyAllOn(this);
+        }
+    }
+
+    @Override
+    public boolean passesTokens() {
+        return false;
+    }
+
+    synchronized boolean isValid() {
+        return validUntil - platform.nanoTime() > 0;
+    }
+
+    /** Extends the lease, unless it was given up. */
+    synchronized void renew(long until) {
+        if (!givenUp) {
+            validUntil = until;
+            platform.notifyAllOn(this);
+        }
+    }
+
+    /** Admits no further call. The lease continues for the one in progress. */
+    synchronized void stop() {
+        stopped = true;
+        platform.notifyAllOn(this);
+    }
+
+    /** Ends the lease now and for good, because another consumer may take over at any time. */
+    synchronized void giveUp() {
+        if (isValid()) {
+            validUntil = platform.nanoTime();
+        }
+        givenUp = true;
+    }
+
+    /** Returns true once the last call has ended. */
+    synchronized boolean isDrained() {
+        return stopped && !inCall;
+    }
+
+    /** Waits a limited time for the call in progress, after {@link #stop}. */
+    synchronized void awaitDrained(long nanos) {
+        long deadline = platform.nanoTime() + nanos;
+        try {
+            while (inCall && deadline - platform.nanoTime() > 0) {
+                platform.waitOn(this, deadline - platform.nanoTime());
+            }
+        } catch (InterruptedException e) {
+            LOG.debug("The wait for the handler of a group was interrupted");
+        }
+    }
+
+    synchronized boolean hasCalled() {
+        return hasCalled;
+    }
+
+    /** Returns true if the last call has ended after the lease. */
+    synchronized boolean wasLastCallLate() {
+        return hasCalled && lastCallEndedAt - validUntil >= 0;
+    }
+
+    /** Returns the key of the last call; null if that was a {@code Missed}. */
+    synchronized byte[] lastKey() {
+        return lastKey;
+    }
+}
