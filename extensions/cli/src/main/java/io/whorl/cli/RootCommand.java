@@ -25,6 +25,7 @@ import io.whorl.cli.command.UserEnvironment;
 import io.whorl.cli.data.BucketCommand;
 import io.whorl.cli.data.DeleteCommand;
 import io.whorl.cli.data.GetCommand;
+import io.whorl.cli.data.GroupCommand;
 import io.whorl.cli.data.KeysCommand;
 import io.whorl.cli.data.PutCommand;
 import io.whorl.cli.data.ScanCommand;
@@ -67,6 +68,7 @@ final class RootCommand implements CommandContext {
             ScanCommand.class,
             WatchCommand.class,
             BucketCommand.class,
+            GroupCommand.class,
             PlanCommand.class,
             LeaveCommand.class,
             RemoveCommand.class,
