@@ -48,6 +48,8 @@
     <module>extensions/cli</module>
     <module>extensions/server</module>
     <module>extensions/micrometer</module>
+    <module>extensions/shedlock</module>
+    <module>extensions/bucket4j</module>
     <module>extensions/spring-boot-starter</module>
     <module>benchmarks</module>
     <module>${whorl.examples}</module>

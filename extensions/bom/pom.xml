@@ -94,6 +94,16 @@
       </dependency>
       <dependency>
         <groupId>io.whorl</groupId>
+        <artifactId>whorl-shedlock</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.whorl</groupId>
+        <artifactId>whorl-bucket4j</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.whorl</groupId>
         <artifactId>whorl-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -24,6 +24,7 @@
          Spring Boot. -->
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <spring-session-3.version>3.5.7</spring-session-3.version>
+    <shedlock.version>6.10.0</shedlock.version>
   </properties>
 
   <dependencyManagement>
@@ -56,6 +57,18 @@
         <exclusion>
           <groupId>io.micrometer</groupId>
           <artifactId>micrometer-core</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.whorl</groupId>
+      <artifactId>whorl-shedlock</artifactId>
+      <version>${project.version}</version>
+      <exclusions>
+        <!-- Applications that need ShedLock get it from shedlock-spring. -->
+        <exclusion>
+          <groupId>net.javacrumbs.shedlock</groupId>
+          <artifactId>shedlock-core</artifactId>
         </exclusion>
       </exclusions>
     </dependency>
@@ -129,6 +142,17 @@
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-core</artifactId>
+      <version>${shedlock.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.integration</groupId>
+      <artifactId>spring-integration-core</artifactId>
       <scope>provided</scope>
     </dependency>
     <dependency>

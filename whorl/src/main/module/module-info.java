@@ -20,6 +20,7 @@ open module io.whorl {
     exports io.whorl.internal;
     exports io.whorl.internal.changes;
     exports io.whorl.internal.client;
+    exports io.whorl.internal.handle;
     exports io.whorl.internal.host;
     exports io.whorl.internal.lane;
     exports io.whorl.internal.node;

@@ -32,7 +32,9 @@ class DependenciesTest {
                     extensions/console | io.whorl:whorl io.whorl:whorl-core org.slf4j:slf4j-api com.fasterxml.jackson.core:jackson-core
                     extensions/server | io.whorl:whorl io.whorl:whorl-cli io.whorl:whorl-console info.picocli:picocli org.slf4j:slf4j-simple
                     extensions/micrometer | io.whorl:whorl io.whorl:whorl-core io.micrometer:micrometer-core
-                    extensions/spring-boot-starter | io.whorl:whorl io.whorl:whorl-core io.whorl:whorl-micrometer io.whorl:whorl-console org.slf4j:slf4j-api org.springframework.session:spring-session-core
+                    extensions/shedlock | io.whorl:whorl io.whorl:whorl-core net.javacrumbs.shedlock:shedlock-core
+                    extensions/bucket4j | io.whorl:whorl io.whorl:whorl-core com.bucket4j:bucket4j_jdk17-core
+                    extensions/spring-boot-starter | io.whorl:whorl io.whorl:whorl-core io.whorl:whorl-shedlock io.whorl:whorl-micrometer io.whorl:whorl-console org.slf4j:slf4j-api org.springframework.session:spring-session-core
                     whorl     | io.whorl:whorl-core io.whorl:whorl-storage io.whorl:whorl-transport org.slf4j:slf4j-api
                     """)
     void a_published_module_has_only_the_allowed_dependencies(String module, String allowed) throws Exception {

@@ -122,6 +122,7 @@ class ModulesTest {
             strings = {
                 "testkit",
                 "extensions/backup",
+                "extensions/bucket4j",
                 "extensions/console",
                 "extensions/json",
                 "extensions/micrometer",

@@ -1,0 +1,88 @@
+package io.whorl.bucket4j;
+
+import io.github.bucket4j.distributed.proxy.AbstractProxyManager;
+import io.github.bucket4j.distributed.proxy.ClientSideConfig;
+import io.github.bucket4j.distributed.remote.CommandResult;
+import io.github.bucket4j.distributed.remote.Request;
+import io.whorl.BucketOperations;
+import io.whorl.api.Bucket;
+import io.whorl.api.Codec;
+import io.whorl.internal.handle.ExpiringCompute;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A proxy manager for Bucket4j. Each token bucket is one key, which every command changes by {@link Bucket#compute}. For keys
+ * other than texts, use {@code withMapper}. Thread-safe.
+ *
+ * <p>A token bucket admits no more than its tokens, except during a network partition or while its replicas move. Two
+ * commands can then both succeed on the same state, and the later state wins. A command that fails throws a
+ * {@link io.whorl.api.WhorlException}; if its outcome is unknown, it may have consumed its tokens.
+ *
+ * <p>Unless the configuration says otherwise, the time is that of {@link BucketOperations#clusterTime}, and a key expires
+ * ten seconds after its token bucket would be full again.
+ */
+public final class WhorlProxyManager extends AbstractProxyManager<String> {
+    private final BucketOperations whorl;
+    private final Bucket<String, byte[]> states;
+    private final ExpiringCompute<String, byte[]> compute;
+
+    /** Like {@link #WhorlProxyManager(BucketOperations, String, ClientSideConfig)}, with the default configuration. */
+    public WhorlProxyManager(BucketOperations whorl, String bucket) {
+        this(whorl, bucket, ClientSideConfig.getDefault());
+    }
+
+    /**
+     * Creates a proxy manager, and the bucket if it does not exist.
+     *
+     * @param whorl a node or a client
+     * @param bucket the name of a bucket that holds nothing else
+     * @param config may set the expiry, the clock, and a request timeout of up to an hour
+     * @throws io.whorl.api.WhorlException for the same reasons as {@link BucketOperations#bucket}
+     */
+    public WhorlProxyManager(BucketOperations whorl, String bucket, ClientSideConfig config) {
+        super(Objects.requireNonNull(config, "config"));
+        this.whorl = Objects.requireNonNull(whorl, "whorl");
+        Bucket<String, byte[]> latest =
+                whorl.bucket(bucket, Codec.utf8(), Codec.bytes()).resolvedBy(siblings -> siblings.get(0));
+        this.states = config.getRequestTimeoutNanos()
+                .map(Duration::ofNanos)
+                .map(latest::timeout)
+                .orElse(latest);
+        this.compute = new ExpiringCompute<>(states);
+    }
+
+    @Override
+    protected <T> CommandResult<T> execute(String key, Request<T> request) {
+        CommandExecution<T> execution = new CommandExecution<>(whorl, request);
+        compute.await(key, execution);
+        return execution.result();
+    }
+
+    @Override
+    protected <T> CompletableFuture<CommandResult<T>> executeAsync(String key, Request<T> request) {
+        CommandExecution<T> execution = new CommandExecution<>(whorl, request);
+        return compute.start(key, execution).thenApply(state -> execution.result());
+    }
+
+    @Override
+    public void removeProxy(String key) {
+        states.delete(key);
+    }
+
+    @Override
+    protected CompletableFuture<Void> removeAsync(String key) {
+        return states.async().delete(key).thenApply(deleted -> null);
+    }
+
+    @Override
+    public boolean isAsyncModeSupported() {
+        return true;
+    }
+
+    @Override
+    public boolean isExpireAfterWriteSupported() {
+        return true;
+    }
+}

@@ -1,0 +1,149 @@
+package io.whorl.shedlock;
+
+import io.whorl.BucketOperations;
+import io.whorl.api.Codec;
+import io.whorl.api.Outcome;
+import io.whorl.api.Registers;
+import io.whorl.api.WhorlException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.BiFunction;
+import net.javacrumbs.shedlock.core.AbstractSimpleLock;
+import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.SimpleLock;
+
+/**
+ * A lock provider for ShedLock. Each lock is a {@linkplain Registers register} that holds the time at which the lock ends.
+ * One caller has a lock until it unlocks, or until {@code lockAtMostFor} has passed. An unlocked lock stays taken until
+ * {@code lockAtLeastFor} has passed, even if its node stops. Thread-safe.
+ *
+ * <p>Times are those of {@link BucketOperations#clusterTime}: the cluster's on a node, and the local clock's in a client.
+ * While a majority of the register's replicas is unreachable, the methods throw a {@link WhorlException}, and ShedLock does
+ * not run the job.
+ *
+ * <p>{@link io.whorl.api.Locks} would not do here, because it renews a lock beyond {@code lockAtMostFor}, and releases it
+ * when its node stops.
+ */
+public final class WhorlLockProvider implements ExtensibleLockProvider {
+    /** An acquisition with an unknown outcome may hold the lock, and then no instance would run the job. */
+    private static final int MAX_ATTEMPTS = 3;
+
+    private static final Duration MAX_DURATION = ChronoUnit.MILLENNIA.getDuration();
+
+    private final BucketOperations whorl;
+    private final String bucket;
+
+    /**
+     * Creates a provider, and the bucket if it does not exist.
+     *
+     * @param whorl a node or a client
+     * @param bucket the name of a bucket of registers that holds nothing else
+     * @throws WhorlException for the same reasons as {@link BucketOperations#registers}
+     */
+    public WhorlLockProvider(BucketOperations whorl, String bucket) {
+        this.whorl = Objects.requireNonNull(whorl, "whorl");
+        this.bucket = Objects.requireNonNull(bucket, "bucket");
+        registers();
+    }
+
+    /** Opens the bucket for each call, so that jobs continue after it was dropped. */
+    private Registers<String, String> registers() {
+        return whorl.registers(bucket, Codec.utf8(), Codec.utf8());
+    }
+
+    @Override
+    public Optional<SimpleLock> lock(LockConfiguration configuration) {
+        return take(configuration, UUID.randomUUID().toString(), true);
+    }
+
+    /** Acquires a lock that is free, or extends one that the owner holds. */
+    private Optional<SimpleLock> take(LockConfiguration configuration, String owner, boolean mayBeFree) {
+        Duration atMost = capped(configuration.getLockAtMostFor());
+        Duration atLeast = capped(configuration.getLockAtLeastFor());
+        return change(configuration.getName(), (stored, now) -> {
+                    boolean mayTake = stored.filter(lease -> lease.isHeldAt(now))
+                            .map(lease -> lease.owner().equals(owner))
+                            .orElse(mayBeFree);
+                    return mayTake ? Optional.of(new JobLease(now.plus(atMost), owner)) : stored;
+                })
+                .filter(lease -> lease.owner().equals(owner) && (mayBeFree || lease.isHeldAt(whorl.clusterTime())))
+                .map(lease -> new HeldJobLock(
+                        configuration, owner, lease.end().minus(atMost).plus(atLeast)));
+    }
+
+    private static Duration capped(Duration duration) {
+        return duration.compareTo(MAX_DURATION) > 0 ? MAX_DURATION : duration;
+    }
+
+    /**
+     * Changes a lock's register, and returns its value afterwards.
+     *
+     * @param function receives the stored lease and the time. It must be idempotent, because unknown outcomes are retried
+     */
+    private Optional<JobLease> change(
+            String name, BiFunction<Optional<JobLease>, Instant, Optional<JobLease>> function) {
+        Registers<String, String> registers = registers();
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return registers
+                        .compute(
+                                name,
+                                stored -> function.apply(parse(name, stored), whorl.clusterTime())
+                                        .map(JobLease::text))
+                        .current()
+                        .map(held -> JobLease.parse(held.value(), bucket, name));
+            } catch (WhorlException e) {
+                if (e.outcome() != Outcome.UNKNOWN
+                        || attempt == MAX_ATTEMPTS
+                        || Thread.currentThread().isInterrupted()) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private Optional<JobLease> parse(String name, Optional<String> stored) {
+        return stored.map(text -> JobLease.parse(text, bucket, name));
+    }
+
+    private final class HeldJobLock extends AbstractSimpleLock {
+        private final String owner;
+        private final Instant earliestEnd;
+
+        HeldJobLock(LockConfiguration configuration, String owner, Instant earliestEnd) {
+            super(configuration);
+            this.owner = owner;
+            this.earliestEnd = earliestEnd;
+        }
+
+        /** A job often ends by an interrupt, which must not leave the lock taken for all of {@code lockAtMostFor}. */
+        @Override
+        protected void doUnlock() {
+            boolean wasInterrupted = Thread.interrupted();
+            try {
+                change(lockConfiguration.getName(), this::unlocked);
+            } finally {
+                if (wasInterrupted) {
+                    Thread.currentThread().interrupt();
+                }
+            }
+        }
+
+        private Optional<JobLease> unlocked(Optional<JobLease> stored, Instant now) {
+            if (stored.filter(lease -> lease.owner().equals(owner)).isEmpty()) {
+                return stored;
+            }
+            return Optional.of(new JobLease(earliestEnd, owner)).filter(lease -> lease.isHeldAt(now));
+        }
+
+        @Override
+        protected Optional<SimpleLock> doExtend(LockConfiguration extended) {
+            return take(extended, owner, false);
+        }
+    }
+}
