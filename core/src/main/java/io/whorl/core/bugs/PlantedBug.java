@@ -255,8 +255,6 @@ public enum PlantedBug {
     LATE_EVENT_NOT_REPORTED,
     /** A stream's position passes events for which its subscriber has not returned. */
     UNHANDLED_POSITION_SAVED,
-    /** A consumer keeps calling its handler after its lease has expired. */
-    CONSUMED_WITHOUT_LEASE,
     /** A mirror does not ask the members of its source whether they report a loss. */
     MIRROR_IGNORES_REPORTED_LOSS,
     /** A mirror takes absent keys for deleted ones, although the source lacks writes that were already mirrored. */

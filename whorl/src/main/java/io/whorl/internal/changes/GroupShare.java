@@ -61,7 +61,7 @@ final class GroupShare<K, V> {
         this.epoch = group.epoch();
         this.span = span;
         this.onProgress = onProgress;
-        this.lease = new ShareLease(platform, bucket.requests().bugs(), validUntil);
+        this.lease = new ShareLease(platform, validUntil);
         FollowScope all = changes.scope();
         FollowScope own = new FollowScope(span.first(), span.end(), all.prefix(), all.values(), all.listing());
         this.stream = new KeyEventStream<>(bucket, own, handler, changes.skip(), lease);

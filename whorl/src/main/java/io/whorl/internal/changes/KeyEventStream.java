@@ -545,7 +545,7 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
     @Override
     public void onPosition(int partition, FollowPosition position) {
         PlantedBugs bugs = bucket.requests().bugs();
-        if (bugs.has(PlantedBug.UNHANDLED_POSITION_SAVED) && !failed.isEmpty()) {
+        if (bugs.has(PlantedBug.UNHANDLED_POSITION_SAVED)) {
             handled.set(partition - scope.firstPartition(), position);
         }
         if (!feed.isRunning()) {

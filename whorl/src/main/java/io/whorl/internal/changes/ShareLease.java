@@ -1,7 +1,5 @@
 package io.whorl.internal.changes;
 
-import io.whorl.core.bugs.PlantedBug;
-import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.internal.platform.Platform;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,7 +12,6 @@ final class ShareLease implements DeliveryGate {
     private static final Logger LOG = LoggerFactory.getLogger(ShareLease.class);
 
     private final Platform platform;
-    private final PlantedBugs bugs;
 
     // Guarded by this object's monitor.
     private long validUntil;
@@ -25,16 +22,15 @@ final class ShareLease implements DeliveryGate {
     private byte[] lastKey;
     private long lastCallEndedAt;
 
-    ShareLease(Platform platform, PlantedBugs bugs, long validUntil) {
+    ShareLease(Platform platform, long validUntil) {
         this.platform = platform;
-        this.bugs = bugs;
         this.validUntil = validUntil;
     }
 
     /** Waits while the lease has expired, because a renewal may yet show that no other consumer has taken over. */
     @Override
     public synchronized boolean enter(byte[] key) {
-        while (!stopped && !isValid() && !bugs.has(PlantedBug.CONSUMED_WITHOUT_LEASE)) {
+        while (!stopped && !isValid()) {
             try {
                 platform.waitOn(this, Platform.FOREVER);
             } catch (InterruptedException e) {

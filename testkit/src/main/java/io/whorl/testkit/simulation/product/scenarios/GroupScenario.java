@@ -31,7 +31,8 @@ import java.util.concurrent.CompletableFuture;
  * to one {@link GroupSink}, which must end with the bucket's state (G2). Afterwards the consumers that remain must divide
  * new keys among them (G1).
  *
- * <p>A later write of a key would repair the sink, so the writers move on to new keys as time passes.
+ * <p>A later write of a key would repair the sink, so the writers move on to new keys as time passes. Even so, random faults
+ * seldom leave a hand-over unrepaired, so each run ends with two episodes that aim at one.
  */
 public final class GroupScenario implements Scenario {
     private static final String BUCKET = "consumed";
@@ -43,7 +44,10 @@ public final class GroupScenario implements Scenario {
     private static final long MAX_STALL_NANOS = 25 * Kernel.SECOND;
     private static final long MAX_ABSENCE_NANOS = 15 * Kernel.SECOND;
     private static final Duration CATCH_UP = Duration.ofMinutes(4);
+    private static final Duration PAST_A_HEARTBEAT = Duration.ofSeconds(4);
     private static final int FINAL_KEYS = 64;
+    private static final String REJECTED_KEY = "rejected";
+    private static final String LATE_KEY = "late";
 
     private final GroupSink sink = new GroupSink();
 
@@ -56,6 +60,11 @@ public final class GroupScenario implements Scenario {
     private final List<GroupConsumer> consumers = new ArrayList<>();
     private World world;
     private SimulatedCluster cluster;
+
+    /** The key on which the next handler to receive it gets stuck, and that handler's consumer; null outside episodes. */
+    private String trap;
+
+    private GroupConsumer trapped;
     private boolean faulty;
     private int valueCount;
 
@@ -93,6 +102,9 @@ public final class GroupScenario implements Scenario {
             bucket.put(key, "final");
         }
         checkSink(bucket);
+        handOverDuringFailure(bucket);
+        handOverDuringCall(bucket);
+        checkSink(bucket);
         checkShares(bucket);
         group.stop();
     }
@@ -127,7 +139,8 @@ public final class GroupScenario implements Scenario {
                 consumer.subscription = subscription;
                 consumers.add(consumer);
                 CompletableFuture<Void> ended = subscription.ended().toCompletableFuture();
-                while (!caller.isStopping() && !ended.isDone() && !(faulty && random.chance(0.04))) {
+                while (!caller.isStopping() && !ended.isDone() && !consumer.mustLeave) {
+                    consumer.mustLeave = faulty && random.chance(0.04);
                     caller.platform().sleep(Kernel.SECOND);
                 }
             } finally {
@@ -143,7 +156,9 @@ public final class GroupScenario implements Scenario {
         private final double stallProbability;
         private final double failureProbability;
         private final Set<String> finalKeys = new TreeSet<>();
+        private final CompletableFuture<Void> released = new CompletableFuture<>();
         private Subscription subscription;
+        private boolean mustLeave;
         private boolean inCall;
 
         GroupConsumer(Caller caller) {
@@ -160,6 +175,9 @@ public final class GroupScenario implements Scenario {
                 throw new IllegalStateException("the scenario rejects an event");
             }
             long began = sink.beginCall();
+            if (event instanceof KeyEvent.Changed<String, String> changed) {
+                enterTrap(changed.key());
+            }
             Map<String, List<String>> states = statesToWrite(event);
             inCall = true;
             maybeStall();
@@ -186,6 +204,17 @@ public final class GroupScenario implements Scenario {
             return states;
         }
 
+        private void enterTrap(String key) {
+            if (!key.equals(trap) || (trapped != null && trapped != this)) {
+                return;
+            }
+            trapped = this;
+            if (key.equals(REJECTED_KEY)) {
+                throw new IllegalStateException("the scenario rejects a key");
+            }
+            caller.platform().join(released);
+        }
+
         private void maybeStall() {
             if (faulty && caller.random().chance(stallProbability)) {
                 try {
@@ -195,6 +224,41 @@ public final class GroupScenario implements Scenario {
                 }
             }
         }
+    }
+
+    // ---- episodes
+
+    /** A consumer leaves while it keeps throwing for a key. Its successor must receive that key. */
+    private void handOverDuringFailure(Bucket<String, String> bucket) throws InterruptedException {
+        trapAndReplaceConsumer(bucket, REJECTED_KEY);
+        trap = null;
+    }
+
+    /** A consumer leaves during a call, and writes its old state after its successor has written a newer one. */
+    private void handOverDuringCall(Bucket<String, String> bucket) throws InterruptedException {
+        trapAndReplaceConsumer(bucket, LATE_KEY);
+        if (world.random("episodes").chance(0.5)) {
+            isDeleted.put(LATE_KEY, true);
+            bucket.delete(LATE_KEY);
+        } else {
+            bucket.put(LATE_KEY, "new");
+        }
+        awaitCurrent();
+        trap = null;
+        trapped.released.complete(null);
+        world.sleep(PAST_A_HEARTBEAT);
+    }
+
+    private void trapAndReplaceConsumer(Bucket<String, String> bucket, String key) throws InterruptedException {
+        int count = living().size();
+        trap = key;
+        trapped = null;
+        isDeleted.put(key, false);
+        bucket.put(key, "old");
+        world.await("a consumer has received key " + key, () -> trapped != null);
+        world.sleep(PAST_A_HEARTBEAT);
+        trapped.mustLeave = true;
+        world.await("the consumer has been replaced", () -> !consumers.contains(trapped) && living().size() == count);
     }
 
     // ---- the checks
