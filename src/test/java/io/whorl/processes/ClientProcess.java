@@ -55,6 +55,7 @@ public final class ClientProcess {
     private final List<String> touched = new ArrayList<>();
     private final Queue<String> violations = new ConcurrentLinkedQueue<>();
     private final AtomicLong cleanRounds = new AtomicLong();
+    private int rounds;
     private long lastToken = -1;
     private long lastRegisterValue;
     private volatile boolean stopped;
@@ -107,8 +108,8 @@ public final class ClientProcess {
 
     private void runRounds() {
         try {
-            for (int round = 0; !stopped; round++) {
-                if (runRound(name + round)) {
+            while (!stopped) {
+                if (runRound(name + rounds++)) {
                     cleanRounds.incrementAndGet();
                 }
                 LockSupport.parkNanos(PAUSE_NANOS);
@@ -134,6 +135,8 @@ public final class ClientProcess {
                 lastToken = lock.token();
             }
             sessions.scan().limit(5).page();
+            long counted = sessions.scan().prefix(name).count();
+            expect(counted >= touched.size() && counted <= rounds, counted + " keys counted in round " + rounds);
             for (ClusterMember member : client.members()) {
                 if (member.reachable()) {
                     client.node(member.nodeId()).status();

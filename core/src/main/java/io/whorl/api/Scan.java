@@ -113,7 +113,7 @@ public interface Scan<K, V> {
         return stream().map(Map.Entry::getKey);
     }
 
-    /** Counts the keys that have a value. This reads every key of the scan, but not the values. */
+    /** Counts the keys that have a value. The replicas read every key of the scan, but not the values. */
     long count();
 
     /**

@@ -108,6 +108,8 @@ public enum PlantedBug {
     ABSENT_NOT_FILLED,
     /** The page of a descending scan ends at the lowest key that any replica has returned, like an ascending page. */
     DESCENDING_PAGE_BEYOND_END,
+    /** One replica's count is returned although another replica of the quorum has seen writes that it lacks. */
+    COUNTED_BY_STALE_REPLICA,
     /** A range that scans jump over because it was empty stays in use after a record is put into it. */
     PUT_INTO_EMPTY_RANGE,
     /** A put does not add its key to the index from which scans without values take the keys. */

@@ -667,6 +667,7 @@ public sealed interface ReplicaMessage extends Message
      * @param keys the specific keys to return, in ascending order; if empty, all keys in the range
      * @param presenceOnly as in {@link Read}
      * @param descending true to start at the end of the range; requires cluster level 7
+     * @param count if not null, the replica responds with a {@link CountReport} instead of keys. An older node ignores it
      */
     record ScanKeys(
             long request,
@@ -679,7 +680,8 @@ public sealed interface ReplicaMessage extends Message
             long timeoutNanos,
             List<byte[]> keys,
             boolean presenceOnly,
-            boolean descending)
+            boolean descending,
+            CountQuery count)
             implements ReplicaRequest {
         @Override
         public long bytes() {
@@ -707,12 +709,32 @@ public sealed interface ReplicaMessage extends Message
     }
 
     /**
+     * Asks for a replica's part in a count.
+     *
+     * @param countsKeys true if the replica counts the keys, false if it only reports its seen-set
+     * @param nowMillis the time at which expiry is evaluated
+     */
+    record CountQuery(boolean countsKeys, long nowMillis) {}
+
+    /**
+     * The answer to a {@link CountQuery}.
+     *
+     * @param seen the replica's seen-set, which covers everything that the replica stores
+     * @param keys the number of examined keys that have a value, or {@link #NOT_COUNTED}
+     */
+    record CountReport(DotSet seen, int keys) {
+        public static final int NOT_COUNTED = -1;
+    }
+
+    /**
      * The response to {@link ScanKeys}: the next keys, including deleted keys that still have a context, and the bases that
      * fill their records. Everything is read at the same instant.
      *
      * @param upTo the last key that the replica examined, or null if it reached the end of the request
+     * @param count null unless the request has a {@link CountQuery} that the replica can answer
      */
-    record ScanResponse(long request, ReplicaId replica, List<KeyedRecord> entries, DotSet bases, byte[] upTo)
+    record ScanResponse(
+            long request, ReplicaId replica, List<KeyedRecord> entries, DotSet bases, byte[] upTo, CountReport count)
             implements ReplicaResponse {
         @Override
         public long bytes() {
@@ -726,7 +748,8 @@ public sealed interface ReplicaMessage extends Message
                     replica,
                     DotMapping.mapAll(entries, entry -> entry.mapDots(mapper)),
                     mapper.apply(bases),
-                    upTo);
+                    upTo,
+                    count == null ? null : new CountReport(mapper.apply(count.seen()), count.keys()));
         }
 
         @Override

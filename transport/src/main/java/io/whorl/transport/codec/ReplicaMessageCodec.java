@@ -3,6 +3,8 @@ package io.whorl.transport.codec;
 import io.whorl.core.message.AcknowledgementContent;
 import io.whorl.core.message.RejectionReason;
 import io.whorl.core.message.ReplicaMessage.Acknowledge;
+import io.whorl.core.message.ReplicaMessage.CountQuery;
+import io.whorl.core.message.ReplicaMessage.CountReport;
 import io.whorl.core.message.ReplicaMessage.Forward;
 import io.whorl.core.message.ReplicaMessage.ForwardDone;
 import io.whorl.core.message.ReplicaMessage.ForwardFailed;
@@ -172,6 +174,11 @@ final class ReplicaMessageCodec {
             scan.setTo(FieldCodec.bytes(m.to()));
         }
         m.keys().forEach(key -> scan.addKeys(FieldCodec.bytes(key)));
+        if (m.count() != null) {
+            scan.setCount(Wire.CountQuery.newBuilder()
+                    .setCountsKeys(m.count().countsKeys())
+                    .setNowMillis(m.count().nowMillis()));
+        }
         return scan;
     }
 
@@ -184,7 +191,15 @@ final class ReplicaMessageCodec {
         if (m.upTo() != null) {
             response.setUpTo(FieldCodec.bytes(m.upTo()));
         }
+        if (m.count() != null) {
+            response.setCount(encode(m.count()));
+        }
         return response;
+    }
+
+    private static Wire.CountReport.Builder encode(CountReport m) {
+        Wire.CountReport.Builder report = Wire.CountReport.newBuilder().setSeen(FieldCodec.dots(m.seen()));
+        return m.keys() == CountReport.NOT_COUNTED ? report : report.setKeys(m.keys());
     }
 
     private static Wire.StreamAnswer.Builder encode(StreamResponse m) {
@@ -264,7 +279,11 @@ final class ReplicaMessageCodec {
                 m.getTimeoutNanos(),
                 BatchMessageCodec.keys(m.getKeysList()),
                 m.getPresenceOnly(),
-                m.getDescending());
+                m.getDescending(),
+                m.hasCount()
+                        ? new CountQuery(
+                                m.getCount().getCountsKeys(), m.getCount().getNowMillis())
+                        : null);
     }
 
     private static ScanResponse decode(Wire.ScanAnswer m) {
@@ -273,7 +292,13 @@ final class ReplicaMessageCodec {
                 FieldCodec.replica(m.hasReplica(), m.getReplica()),
                 FieldCodec.decodeEntries(m.getEntriesList()),
                 FieldCodec.dots(m.getBases()),
-                m.hasUpTo() ? m.getUpTo().toByteArray() : null);
+                m.hasUpTo() ? m.getUpTo().toByteArray() : null,
+                m.hasCount() ? decode(m.getCount()) : null);
+    }
+
+    private static CountReport decode(Wire.CountReport m) {
+        int keys = m.hasKeys() ? FieldCodec.nonNegative(m.getKeys(), "a number of keys") : CountReport.NOT_COUNTED;
+        return new CountReport(FieldCodec.dots(m.getSeen()), keys);
     }
 
     private static Read decode(Wire.Read m) {

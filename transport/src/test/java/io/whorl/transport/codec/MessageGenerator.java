@@ -136,13 +136,20 @@ public final class MessageGenerator {
                     positive(),
                     keys(upTo(3)),
                     flag(),
-                    flag()),
+                    flag(),
+                    flag() ? null : new ReplicaMessage.CountQuery(flag(), number())),
             () -> new ReplicaMessage.ReplicateAll(
                     number(), replica(), number(), entriesInOrder(), dots(), positive(), flag()),
             () -> new ReplicaMessage.AcknowledgeAll(number(), replica(), entries(), dots()),
             () -> new ReplicaMessage.ForwardAll(
                     number(), replica(), number(), writes(), upTo(16), positive(), number(), upTo(3)),
-            () -> new ReplicaMessage.ScanResponse(number(), replica(), entries(), dots(), flag() ? null : bytes()),
+            () -> new ReplicaMessage.ScanResponse(
+                    number(),
+                    replica(),
+                    entries(),
+                    dots(),
+                    flag() ? null : bytes(),
+                    flag() ? null : new ReplicaMessage.CountReport(dots(), upTo(3) - 1)),
             () -> new FollowMessage.Follow(
                     number(),
                     replica(),

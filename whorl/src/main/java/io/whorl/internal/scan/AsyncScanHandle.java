@@ -51,19 +51,19 @@ record AsyncScanHandle<K, V>(ScanHandle<K, ?, V> scan) implements AsyncScan<K, V
     @Override
     public CompletableFuture<Long> count() {
         CompletableFuture<Long> total = new CompletableFuture<>();
-        count(scan, 0, total);
+        count(scan.nothingCounted(), total);
         return total;
     }
 
     /** Fetches no further page once the caller has cancelled the total. */
-    private static void count(ScanHandle<?, ?, ?> remainder, long before, CompletableFuture<Long> total) {
-        remainder.rawKeyPage().start().whenComplete((raw, failure) -> {
+    private void count(PartialCount before, CompletableFuture<Long> total) {
+        scan.countMore(before).start().whenComplete((count, failure) -> {
             if (failure != null) {
                 total.completeExceptionally(failure);
-            } else if (raw.next().isEmpty()) {
-                total.complete(before + raw.entries().size());
+            } else if (count.isComplete()) {
+                total.complete(count.keys());
             } else if (!total.isDone()) {
-                count(remainder.at(raw.next().get()), before + raw.entries().size(), total);
+                count(count, total);
             }
         });
     }

@@ -1,12 +1,9 @@
 package io.whorl.internal.scan;
 
-import io.whorl.core.coordinate.read.QuorumScan.ScanRange;
 import io.whorl.core.coordinate.read.QuorumScan.ScanResult;
 import io.whorl.core.coordinate.read.QuorumScan.ScannedKey;
-import io.whorl.core.request.KeyRequest.ScanRequest;
 import io.whorl.core.version.Sibling;
 import io.whorl.internal.request.RequestSender;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -44,15 +41,7 @@ final class BucketPageFetcher extends PageFetcher<ScannedKey, ScanResult> {
 
     @Override
     protected RequestSender<ScanResult> request(ScanPosition start, int maxKeys, long timeoutNanos) {
-        boolean descending = bounds().descending();
-        ScanBounds keys =
-                descending ? bounds().within(bounds().from(), start.from()) : bounds().within(start.from(), null);
-        ScanRange range = new ScanRange(keys.from(), keys.to(), maxKeys, withValues, List.of(), descending);
-        return (gateway, callback) -> gateway.submit(
-                source.bucket(),
-                new ScanRequest(start.partition(), range),
-                source.view().reading(timeoutNanos),
-                callback);
+        return source.request(start, source.range(bounds(), start, maxKeys, withValues), timeoutNanos);
     }
 
     @Override

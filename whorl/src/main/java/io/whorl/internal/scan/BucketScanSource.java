@@ -1,13 +1,19 @@
 package io.whorl.internal.scan;
 
 import io.whorl.core.coordinate.ReadResult;
+import io.whorl.core.coordinate.read.QuorumScan.ScanRange;
+import io.whorl.core.coordinate.read.QuorumScan.ScanResult;
 import io.whorl.core.coordinate.read.QuorumScan.ScannedKey;
+import io.whorl.core.request.KeyRequest.ScanRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.internal.bucket.BucketView;
 import io.whorl.internal.bucket.KeyList;
 import io.whorl.internal.request.Encoding;
 import io.whorl.internal.request.RequestDispatcher;
+import io.whorl.internal.request.RequestSender;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * Supplies the scans of a bucket of values, counters or sets. A position names the next key to read; in a descending
@@ -93,6 +99,24 @@ public record BucketScanSource<K, V>(BucketView<K, ?> view, int partitions, Entr
     @Override
     public PageFetcher<ScannedKey, ?> newFetcher(ScanBounds bounds, int limit, boolean withValues) {
         return new BucketPageFetcher(this, bounds, limit, withValues);
+    }
+
+    @Override
+    public Optional<RequestSender<PartialCount>> counter(ScanBounds bounds, PartialCount before) {
+        return Optional.of((gateway, callback) -> new BucketCounter(this, bounds, before).count(gateway, callback));
+    }
+
+    /** Returns the keys within the bounds that remain in a partition from a position on. */
+    ScanRange range(ScanBounds bounds, ScanPosition start, int maxKeys, boolean withValues) {
+        boolean descending = bounds.descending();
+        ScanBounds keys = descending ? bounds.within(bounds.from(), start.from()) : bounds.within(start.from(), null);
+        return new ScanRange(keys.from(), keys.to(), maxKeys, withValues, List.of(), descending);
+    }
+
+    /** Returns the request for a range in the partition of a position. */
+    RequestSender<ScanResult> request(ScanPosition start, ScanRange range, long timeoutNanos) {
+        return (gateway, callback) -> gateway.submit(
+                bucket(), new ScanRequest(start.partition(), range), view.reading(timeoutNanos), callback);
     }
 
     @Override

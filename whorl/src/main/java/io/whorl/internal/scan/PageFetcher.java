@@ -3,16 +3,13 @@ package io.whorl.internal.scan;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.Callback;
-import io.whorl.core.message.Failure;
 import io.whorl.core.request.Gateway;
 import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.RequestSender;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.stream.IntStream;
 
 /**
  * Fetches one page of a scan. It reads the partitions in order until the page is full, and doubles the number of
@@ -109,64 +106,29 @@ public abstract class PageFetcher<E, T> {
         private final ScanPosition start;
         private final Gateway gateway;
         private final Callback<RawPage<E>> callback;
-        private final AtomicReferenceArray<T> responses;
-        private final AtomicReference<Failure> failure = new AtomicReference<>();
-        private final AtomicInteger pending;
+        private final int count;
         private final int maxKeys = maxKeys(limit - entries.size());
 
         PartitionRound(ScanPosition start, int count, Gateway gateway, Callback<RawPage<E>> callback) {
             this.start = start;
             this.gateway = gateway;
             this.callback = callback;
-            this.responses = new AtomicReferenceArray<>(count);
-            this.pending = new AtomicInteger(count);
+            this.count = count;
         }
 
         void send() {
-            for (int i = 0; i < responses.length(); i++) {
-                send(i);
-            }
+            long timeoutNanos = Math.max(1, deadline - platform.nanoTime());
+            List<RequestSender<T>> requests = IntStream.range(0, count)
+                    .mapToObj(index -> request(startOf(index), maxKeys, timeoutNanos))
+                    .toList();
+            ConcurrentRequests.send(requests, gateway, callback, this::addResponses);
         }
 
         private ScanPosition startOf(int index) {
             return index == 0 ? start : source.start(bounds, start.partition() + index);
         }
 
-        private void send(int index) {
-            long timeoutNanos = Math.max(1, deadline - platform.nanoTime());
-            request(startOf(index), maxKeys, timeoutNanos).send(gateway, new Callback<>() {
-                @Override
-                public void onSuccess(T response) {
-                    responses.set(index, response);
-                    onCompletion();
-                }
-
-                @Override
-                public void onFailure(Failure cause) {
-                    failure.compareAndSet(null, cause);
-                    onCompletion();
-                }
-
-                @Override
-                public boolean isAwaited() {
-                    return callback.isAwaited();
-                }
-            });
-        }
-
-        private void onCompletion() {
-            if (pending.decrementAndGet() > 0) {
-                return;
-            }
-            if (failure.get() != null) {
-                callback.onFailure(failure.get());
-            } else {
-                addResponses();
-            }
-        }
-
-        private void addResponses() {
-            int count = responses.length();
+        private void addResponses(List<T> responses) {
             for (int i = 0; i < count; i++) {
                 Optional<ScanPosition> next = add(responses.get(i), startOf(i), maxKeys);
                 if (next.isPresent()) {

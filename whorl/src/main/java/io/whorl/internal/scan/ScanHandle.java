@@ -131,7 +131,7 @@ public record ScanHandle<K, E, V>(ScanSource<K, E, V> source, ScanBounds bounds,
         return fetch(limit, false, new PageDecoder<>(source, bounds.descending())::keys);
     }
 
-    /** Returns the fetch of the next page without values and without decoding, for counting or deleting the keys. */
+    /** Returns the fetch of the next page without values and without decoding, for deleting the keys. */
     public Op<RawPage<E>> rawKeyPage() {
         return fetch(MAX_PAGE_KEYS, false, Function.identity());
     }
@@ -147,6 +147,10 @@ public record ScanHandle<K, E, V>(ScanSource<K, E, V> source, ScanBounds bounds,
 
     private ScanPosition startPosition() {
         requireReadable();
+        return firstPosition();
+    }
+
+    private ScanPosition firstPosition() {
         return position == null ? source.start(bounds, bounds.first()) : position;
     }
 
@@ -164,14 +168,34 @@ public record ScanHandle<K, E, V>(ScanSource<K, E, V> source, ScanBounds bounds,
 
     @Override
     public long count() {
-        long count = 0;
-        Optional<ScanPosition> next = Optional.of(startPosition());
-        while (next.isPresent()) {
-            RawPage<E> raw = at(next.get()).rawKeyPage().await();
-            count += raw.entries().size();
-            next = raw.next();
+        PartialCount count = nothingCounted();
+        while (!count.isComplete()) {
+            count = countMore(count).await();
         }
-        return count;
+        return count.keys();
+    }
+
+    /** Returns the state in which a count begins. */
+    PartialCount nothingCounted() {
+        return new PartialCount(0, List.of(), Optional.of(firstPosition()));
+    }
+
+    /** Returns the next step of a count. Each step has the timeout of a page. */
+    Op<PartialCount> countMore(PartialCount before) {
+        Optional<RequestSender<PartialCount>> counter = source.counter(bounds, before);
+        if (counter.isEmpty()) {
+            return at(before.rest().orElseThrow())
+                    .fetch(
+                            MAX_PAGE_KEYS,
+                            false,
+                            page -> new PartialCount(
+                                    before.keys() + page.entries().size(), List.of(), page.next()));
+        }
+        return Op.counted(source.requests(), RequestKind.GET, () -> {
+            requireReadable();
+            return new SingleRequest<>(
+                    source.requests(), "scan", source.timeoutNanos(), counter.get(), Function.identity());
+        });
     }
 
     @Override

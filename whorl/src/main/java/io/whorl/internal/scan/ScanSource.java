@@ -4,6 +4,8 @@ import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.KeyHash;
 import io.whorl.internal.request.Encoding;
 import io.whorl.internal.request.RequestDispatcher;
+import io.whorl.internal.request.RequestSender;
+import java.util.Optional;
 
 /**
  * What a {@link ScanHandle} needs of one kind of bucket. Immutable.
@@ -51,6 +53,11 @@ public interface ScanSource<K, E, V> {
 
     /** Returns a fetcher for one page of at most {@code limit} entries. */
     PageFetcher<E, ?> newFetcher(ScanBounds bounds, int limit, boolean withValues);
+
+    /** Returns the request that continues a count, or empty if the keys can only be counted by listing them. */
+    default Optional<RequestSender<PartialCount>> counter(ScanBounds bounds, PartialCount before) {
+        return Optional.empty();
+    }
 
     /** Returns the encoded key of an entry. */
     byte[] key(E entry);

@@ -60,6 +60,9 @@ import java.util.Set;
  * fetched separately would be from a later instant, so the result could mix part of a batch with values that the batch
  * has replaced.
  *
+ * <p>A count first tries to do without the keys: one replica counts, and the others only report their seen-sets
+ * ({@link KeyCounts}). If that does not settle the count, it is repeated as an ordinary scan without values.
+ *
  * <p>A replica node that rejects the scan, disconnects or is late is replaced by the next one. The scan restarts when
  * the shard learns of an epoch in which the slots have changed, and after a backoff if it lacks a replica that is
  * overloaded or catching up ({@link CatchUpForecast}). A scan does not read hints: writes that a network
@@ -79,7 +82,7 @@ public final class QuorumScan implements InFlightRequest {
     private final RequestParameters params;
     private final ScanRange range;
     private final Callback<ScanResult> callback;
-    private final boolean allSendValues;
+    private final ScanAttempt attempt;
     private final RequestCompletion<ScanResult> completion;
     private final RetirementState retirementsAtStart;
     private final Map<NodeId, ReplicaMessage.ScanResponse> responses = new LinkedHashMap<>();
@@ -89,6 +92,9 @@ public final class QuorumScan implements InFlightRequest {
     private int required;
     private long number;
     private long hedgeDelayNanos;
+    /** The number of nodes that were asked for only their seen-sets. */
+    private int seenSetRequests;
+
     private NodeId valueSource;
     private boolean awaitsEpoch;
     /** Whether a node, or the connection to it, was overloaded. */
@@ -101,6 +107,16 @@ public final class QuorumScan implements InFlightRequest {
     private Lane.Timer timer;
     private String lastRejection = "";
 
+    /** What the replicas are asked for. If an attempt lacks something, the scan is repeated with the next one. */
+    private enum ScanAttempt {
+        /** A count from one replica, and seen-sets from all. */
+        COUNT,
+        /** Dots and contexts from all replicas, and the values, if any are needed, from one. */
+        DIGESTS,
+        /** Values from all replicas. */
+        ALL_VALUES
+    }
+
     /**
      * The keys to scan.
      *
@@ -110,9 +126,15 @@ public final class QuorumScan implements InFlightRequest {
      * @param values whether to return the values
      * @param keys the keys to read, in ascending order; empty for all keys in the range
      * @param descending whether to scan from the highest key to the lowest; {@code keys} must then be empty
+     * @param count whether only the number of keys with a value is needed. An older node ignores this, and lists the keys
      */
     public record ScanRange(
-            byte[] from, byte[] to, int maxKeys, boolean values, List<byte[]> keys, boolean descending) {
+            byte[] from, byte[] to, int maxKeys, boolean values, List<byte[]> keys, boolean descending, boolean count) {
+
+        /** Creates a range whose keys are listed. */
+        public ScanRange(byte[] from, byte[] to, int maxKeys, boolean values, List<byte[]> keys, boolean descending) {
+            this(from, to, maxKeys, values, keys, descending, false);
+        }
 
         /** Creates an ascending range. */
         public ScanRange(byte[] from, byte[] to, int maxKeys, boolean values, List<byte[]> keys) {
@@ -128,6 +150,11 @@ public final class QuorumScan implements InFlightRequest {
         public static ScanRange of(List<byte[]> keys) {
             return new ScanRange(keys.get(0), null, keys.size(), true, keys);
         }
+
+        /** Returns this range for a count. */
+        public ScanRange counting() {
+            return new ScanRange(from, to, maxKeys, false, keys, descending, true);
+        }
     }
 
     /**
@@ -137,24 +164,37 @@ public final class QuorumScan implements InFlightRequest {
      * @param history everything that the responding replicas have seen, which is the history of every key that is not
      *     among the entries
      * @param upTo the last key that was scanned; null if the whole range was scanned
+     * @param counted for a count, the number of keys with a value that are left out of the entries; the history then
+     *     says nothing about any key
      */
-    public record ScanResult(List<ScannedKey> entries, DotSet history, byte[] upTo) {}
+    public record ScanResult(List<ScannedKey> entries, DotSet history, byte[] upTo, long counted) {
+        static ScanResult ofCount(long keys, byte[] upTo) {
+            return new ScanResult(List.of(), DotSet.empty(), upTo, keys);
+        }
+
+        /** Returns the number of scanned keys that have a value. */
+        public long keysWithValue() {
+            return counted
+                    + entries.stream()
+                            .filter(entry -> !entry.result().siblings().isEmpty())
+                            .count();
+        }
+    }
 
     /** A key and the result of reading it. The bytes of the values are missing if the scan did not request them. */
     public record ScannedKey(byte[] key, ReadResult result) {}
 
-    /** @param allSendValues whether every node is asked for values */
     private QuorumScan(
             ShardContext shard,
             RequestParameters params,
             ScanRange range,
             Callback<ScanResult> callback,
-            boolean allSendValues) {
+            ScanAttempt attempt) {
         this.shard = shard;
         this.params = params;
         this.range = range;
         this.callback = callback;
-        this.allSendValues = allSendValues;
+        this.attempt = attempt;
         this.completion = new RequestCompletion<>(shard, callback);
         this.retirementsAtStart = shard.state().retirement();
     }
@@ -162,15 +202,15 @@ public final class QuorumScan implements InFlightRequest {
     /** Coordinates a scan. */
     public static void begin(
             ShardContext shard, RequestParameters params, ScanRange range, Callback<ScanResult> callback) {
-        new QuorumScan(shard, params, range, callback, false).run();
+        new QuorumScan(shard, params, range, callback, range.count() ? ScanAttempt.COUNT : ScanAttempt.DIGESTS).run();
     }
 
     /** Executes a scan on a replica, and returns the response. */
     public static ReplicaMessage.ScanResponse execute(Replica replica, ReplicaMessage.ScanKeys scan) {
-        RecordPage page = scan.keys().isEmpty()
-                ? replica.range(new RecordRange(
-                        scan.from(), scan.to(), scan.descending(), scan.maxKeys(), MAX_PAGE_BYTES, detail(scan)))
-                : replica.records(scan.keys(), MAX_LISTED_KEYS_BYTES);
+        if (scan.count() != null) {
+            return KeyCounts.respond(replica, scan, () -> readPage(replica, scan));
+        }
+        RecordPage page = readPage(replica, scan);
         List<ReplicaMessage.KeyedRecord> entries =
                 new ArrayList<>(page.entries().size());
         for (StoredRecord entry : page.entries()) {
@@ -178,7 +218,14 @@ public final class QuorumScan implements InFlightRequest {
             entries.add(new ReplicaMessage.KeyedRecord(entry.key(), record, DotSet.empty()));
         }
         return new ReplicaMessage.ScanResponse(
-                scan.request(), replica.id(), entries, replica.seen().bases(), page.upTo());
+                scan.request(), replica.id(), entries, replica.seen().bases(), page.upTo(), null);
+    }
+
+    private static RecordPage readPage(Replica replica, ReplicaMessage.ScanKeys scan) {
+        return scan.keys().isEmpty()
+                ? replica.range(new RecordRange(
+                        scan.from(), scan.to(), scan.descending(), scan.maxKeys(), MAX_PAGE_BYTES, detail(scan)))
+                : replica.records(scan.keys(), MAX_LISTED_KEYS_BYTES);
     }
 
     private static RecordDetail detail(ReplicaMessage.ScanKeys scan) {
@@ -211,6 +258,7 @@ public final class QuorumScan implements InFlightRequest {
         asked.clear();
         candidates.clear();
         valueSource = null;
+        seenSetRequests = 0;
         awaitsEpoch = false;
         overloaded = false;
         catchingUp = null;
@@ -243,23 +291,31 @@ public final class QuorumScan implements InFlightRequest {
         if (next == null) {
             return false;
         }
-        boolean values = range.values() && (allSendValues || valueSource == null);
+        boolean values = range.values() && (attempt == ScanAttempt.ALL_VALUES || valueSource == null);
+        // The last node of the quorum counts, because it reads latest and so has most likely seen what the others have.
+        // Any further node counts too, because it may stand in for that one.
+        boolean seenSetOnly = attempt == ScanAttempt.COUNT && seenSetRequests < required - 1;
         ReplicaMessage.ScanKeys scan = new ReplicaMessage.ScanKeys(
                 number,
                 params.replicaId(),
                 params.bucket().fingerprint(),
                 range.from(),
                 range.to(),
-                range.maxKeys(),
+                seenSetOnly ? 1 : range.maxKeys(), // An older node would list that many keys.
                 values,
                 params.remainingNanos(shard),
                 range.keys(),
                 !range.values(),
-                range.descending());
+                range.descending(),
+                attempt == ScanAttempt.COUNT
+                        ? new ReplicaMessage.CountQuery(
+                                !seenSetOnly, shard.clock().lower())
+                        : null);
         if (!(next.equals(shard.self()) ? scanLocally(scan) : send(next, scan))) {
             return askNext();
         }
         asked.add(next);
+        seenSetRequests += seenSetOnly ? 1 : 0;
         valueSource = values ? next : valueSource;
         return true;
     }
@@ -366,11 +422,13 @@ public final class QuorumScan implements InFlightRequest {
         if (responses.size() >= required) {
             deregister();
             if (shard.state().retirement().retired().latestNumber()
-                    == retirementsAtStart.retired().latestNumber()) {
-                merge();
-            } else {
+                    != retirementsAtStart.retired().latestNumber()) {
                 // Responses from before and after an actor retirement cannot be merged.
                 begin(shard, params, range, callback);
+            } else if (attempt == ScanAttempt.COUNT) {
+                finishCount();
+            } else {
+                merge();
             }
         } else if (asked.size() < required && candidates.isEmpty() && !awaitsEpoch && !backingOff) {
             backOffOrFail();
@@ -386,6 +444,16 @@ public final class QuorumScan implements InFlightRequest {
             timer = shard.schedule(backoffNanos, this::restart);
         } else {
             fail(RequestFailures.rejected(required, "the scan", required - asked.size(), lastRejection));
+        }
+    }
+
+    private void finishCount() {
+        Optional<ReplicaMessage.ScanResponse> counting = KeyCounts.representative(responses.values(), shard.bugs());
+        if (counting.isPresent()) {
+            completion.succeed(ScanResult.ofCount(
+                    counting.get().count().keys(), counting.get().upTo()));
+        } else {
+            new QuorumScan(shard, params, range, callback, ScanAttempt.DIGESTS).run();
         }
     }
 
@@ -409,9 +477,10 @@ public final class QuorumScan implements InFlightRequest {
             entries.add(new ScannedKey(key, result));
         }
         if (valuesMissing) {
-            new QuorumScan(shard, params, range, callback, true).run();
+            new QuorumScan(shard, params, range, callback, ScanAttempt.ALL_VALUES).run();
         } else {
-            completion.succeed(new ScanResult(entries, bases(), end));
+            ScanResult page = new ScanResult(entries, bases(), end, 0);
+            completion.succeed(range.count() ? ScanResult.ofCount(page.keysWithValue(), end) : page);
         }
     }
 

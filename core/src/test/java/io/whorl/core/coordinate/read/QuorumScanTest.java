@@ -108,6 +108,96 @@ class QuorumScanTest {
                 || (message.is(ReplicaMessage.Replicate.class) && message.to() == node);
     }
 
+    /** Counts all keys, in pages of two. */
+    private long count(WorldNode node, BucketDefinition bucket) {
+        long keys = 0;
+        int partitions = node.node.state().orElseThrow().ring().partitions();
+        for (int partition = 0; partition < partitions; partition++) {
+            byte[] from = new byte[0];
+            while (from != null) {
+                RecordingCallback<ScanResult> answer = new RecordingCallback<>();
+                ScanRange range = new ScanRange(from, null, 2, false).counting();
+                node.node.submit(bucket, new ScanRequest(partition, range), CoordinatorOptions.of(0, TIMEOUT), answer);
+                world.until(answer::isDone);
+                assertThat(answer.failure).isNull();
+                keys += answer.result.keysWithValue();
+                byte[] end = answer.result.upTo();
+                from = end == null ? null : Arrays.copyOf(end, end.length + 1);
+            }
+        }
+        return keys;
+    }
+
+    @Test
+    void a_count_of_equal_replicas_transfers_no_records_and_leaves_out_expired_keys() {
+        BucketDefinition bucket = bucket();
+        long expiry = nodes.get(0).node.clock().upper() + 2_000;
+        for (int i = 0; i < 30; i++) {
+            Mutation put = Mutation.put(WorldNode.bytes("v"), i < 10 ? expiry : 0);
+            RecordingCallback<WriteResult> written = nodes.get(i % 3).write(bucket, "k" + i, put, 0);
+            world.until(written::isDone);
+            assertThat(written.failure).isNull();
+        }
+        world.run(100);
+        List<Record> sent = recordsSentFromNowOn();
+        assertThat(count(nodes.get(0), bucket)).isEqualTo(30);
+        world.run(3_000);
+        assertThat(count(nodes.get(1), bucket)).isEqualTo(20);
+        assertThat(sent).isEmpty();
+    }
+
+    @Test
+    void a_count_of_divergent_replicas_agrees_with_the_scan() {
+        BucketDefinition bucket = bucket();
+        List<String> remaining = writeDivergentReplicas(bucket);
+        for (WorldNode node : nodes) {
+            assertThat(count(node, bucket)).as("at %s", node).isEqualTo(remaining.size());
+        }
+    }
+
+    @Test
+    void a_count_from_a_replica_that_has_seen_less_than_another_is_wrong() {
+        restartWith(PlantedBug.COUNTED_BY_STALE_REPLICA);
+        BucketDefinition bucket = bucket();
+        List<String> remaining = writeDivergentReplicas(bucket);
+        assertThat(nodes).anySatisfy(node -> assertThat(count(node, bucket)).isNotEqualTo(remaining.size()));
+    }
+
+    @Test
+    void a_count_honours_a_delete_that_a_replica_knows_only_from_read_repair() {
+        BucketDefinition bucket = bucket();
+        RecordingCallback<WriteResult> put = nodes.get(0).put(bucket, "k", "v");
+        world.run(100);
+        world.loses = message -> message.is(RepairMessage.Summary.class) || message.is(ReplicaMessage.Replicate.class);
+        RecordingCallback<WriteResult> deleted =
+                nodes.get(0).write(bucket, "k", Mutation.delete(put.result.history()), 1);
+        world.until(deleted::isDone);
+        assertThat(deleted.failure).isNull();
+        nodes.get(2).kill();
+        world.loses = message -> message.is(RepairMessage.Summary.class);
+        RecordingCallback<ReadResult> read = nodes.get(1).read(bucket, "k", 2);
+        world.until(read::isDone);
+        assertThat(read.result.siblings()).isEmpty();
+        world.run(100);
+        nodes.get(0).kill();
+        nodes.get(2).start();
+        world.until(() -> nodes.get(2).ready);
+        world.loses = message -> message.is(RepairMessage.Summary.class) || message.is(RepairMessage.Push.class);
+
+        assertThat(count(nodes.get(1), bucket)).isZero();
+    }
+
+    @Test
+    void a_count_is_taken_by_the_next_replica_if_the_counting_one_is_silent() {
+        BucketDefinition bucket = bucket();
+        for (int i = 0; i < 30; i++) {
+            assertThat(nodes.get(0).put(bucket, "k" + i, "v").failure).isNull();
+        }
+        world.run(100);
+        world.loses = message -> message.is(ReplicaMessage.ScanKeys.class) && message.to() == nodes.get(1);
+        assertThat(count(nodes.get(0), bucket)).isEqualTo(30);
+    }
+
     @Test
     void a_scan_finds_what_was_acknowledged_and_nothing_that_was_deleted() {
         BucketDefinition bucket = bucket();

@@ -20,6 +20,7 @@ import io.whorl.testkit.simulation.Checker;
 import io.whorl.testkit.simulation.SimulationOptions;
 import io.whorl.testkit.simulation.checks.ClientRequest;
 import io.whorl.testkit.simulation.checks.ClientRequest.ClientRequestType;
+import io.whorl.testkit.simulation.checks.CountCheck;
 import io.whorl.testkit.simulation.checks.History;
 import io.whorl.testkit.simulation.checks.KeyHistory;
 import io.whorl.testkit.simulation.checks.OutcomeCheck;
@@ -36,7 +37,7 @@ import java.util.Optional;
 /**
  * Clients that scan partitions in small pages, in either direction, with or without values. A page is checked as a set of strict reads that began when the page was
  * requested. There is one read for each workload key in the page's range, including keys that the page does not
- * contain.
+ * contain. Some of the clients count the keys instead, which {@link CountCheck} checks.
  */
 public final class ScanningClients {
     /** The think time of these clients, as a multiple of the usual one. */
@@ -48,6 +49,7 @@ public final class ScanningClients {
     private final SimulationOptions options;
     private final History history;
     private final OutcomeCheck outcomes;
+    private final CountCheck counts;
     private final ViolationLog violations;
     private final List<BucketDefinition> buckets;
     private final ClientScheduler clients;
@@ -66,6 +68,7 @@ public final class ScanningClients {
         this.violations = violations;
         this.options = options;
         this.outcomes = outcomes;
+        this.counts = new CountCheck(history, outcomes.regularity(), violations);
         this.buckets = buckets;
         this.clients =
                 new ClientScheduler(kernel, history.hostRegistry(), THINK_TIME_FACTOR * options.thinkTime(), random);
@@ -78,11 +81,8 @@ public final class ScanningClients {
             int pageSize = (int) own.between(1, MAX_PAGE_SIZE);
             boolean values = own.chance(0.7);
             boolean descending = own.chance(0.4);
-            scanPage(
-                    host,
-                    own.pick(buckets),
-                    partition,
-                    new ScanRange(new byte[0], null, pageSize, values, List.of(), descending));
+            ScanRange range = new ScanRange(new byte[0], null, pageSize, values, List.of(), descending);
+            scanPage(host, own.pick(buckets), partition, own.chance(0.25) ? range.counting() : range);
         });
     }
 
@@ -124,7 +124,11 @@ public final class ScanningClients {
                 () -> host.node().submit(bucket, new ScanRequest(partition, range), requestOptions, new Callback<>() {
                     @Override
                     public void onSuccess(ScanResult scan) {
-                        reads.forEach(read -> check(read, range, scan));
+                        if (range.count()) {
+                            checkCount(new ReplicaId(bucket.number(), partition), reads, range, scan);
+                        } else {
+                            reads.forEach(read -> check(read, range, scan));
+                        }
                         if (scan.upTo() != null && host.isReady()) {
                             scanPage(host, bucket, partition, beyond(range, scan.upTo()));
                         }
@@ -148,11 +152,29 @@ public final class ScanningClients {
     private static ScanRange beyond(ScanRange range, byte[] key) {
         byte[] from = range.descending() ? range.from() : Arrays.copyOf(key, key.length + 1);
         byte[] to = range.descending() ? key : range.to();
-        return new ScanRange(from, to, range.maxKeys(), range.values(), List.of(), range.descending());
+        return new ScanRange(from, to, range.maxKeys(), range.values(), List.of(), range.descending(), range.count());
+    }
+
+    private static boolean isBeyondPage(byte[] key, ScanRange range, ScanResult scan) {
+        return scan.upTo() != null && contains(beyond(range, scan.upTo()), key);
+    }
+
+    private void checkCount(ReplicaId replica, List<ClientRequest> reads, ScanRange range, ScanResult scan) {
+        List<ClientRequest> counted = new ArrayList<>();
+        for (ClientRequest read : reads) {
+            if (isBeyondPage(read.key, range, scan)) {
+                outcomes.discard(read);
+            } else {
+                outcomes.onSuccess(read, scan);
+                counted.add(read);
+            }
+        }
+        counts.onCounted(
+                replica, key -> contains(range, key) && !isBeyondPage(key, range, scan), counted, scan.keysWithValue());
     }
 
     private void check(ClientRequest read, ScanRange range, ScanResult scan) {
-        if (scan.upTo() != null && contains(beyond(range, scan.upTo()), read.key)) {
+        if (isBeyondPage(read.key, range, scan)) {
             outcomes.discard(read);
             return;
         }

@@ -1,0 +1,92 @@
+package io.whorl.core.coordinate.read;
+
+import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.coordinate.ReadResult;
+import io.whorl.core.message.ReplicaMessage.CountQuery;
+import io.whorl.core.message.ReplicaMessage.CountReport;
+import io.whorl.core.message.ReplicaMessage.ScanKeys;
+import io.whorl.core.message.ReplicaMessage.ScanResponse;
+import io.whorl.core.replica.Replica;
+import io.whorl.core.replica.ReplicaRepair;
+import io.whorl.core.store.index.UnseenContextPage;
+import io.whorl.core.store.records.RecordPage;
+import io.whorl.core.store.records.RecordPage.StoredRecord;
+import io.whorl.core.version.DotSet;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Lets one replica count the keys of a page for a whole read quorum, so that no keys are sent or merged.
+ *
+ * <p>A dot enters a seen-set only with the record that carries its effect. If one replica's seen-set contains those of
+ * the others, it therefore has the effect of every write that they have, and merging their records with its own would
+ * change nothing. This holds only if their seen-sets describe their records completely, so a replica reports nothing
+ * while it stores a value or a context that is beyond its seen-set.
+ *
+ * <p>The counting replica evaluates expiry at the coordinator's time, as the coordinator does for a merged page.
+ */
+final class KeyCounts {
+    private KeyCounts() {}
+
+    /**
+     * Returns a replica's response to a scan with a {@link CountQuery}.
+     *
+     * @param page reads the requested records
+     */
+    static ScanResponse respond(Replica replica, ScanKeys scan, Supplier<RecordPage> page) {
+        DotSet seen = replica.seen();
+        if (!isDescribedBySeenSet(replica)) {
+            return response(replica, scan, null, null);
+        }
+        if (!scan.count().countsKeys()) {
+            return response(replica, scan, null, new CountReport(seen, CountReport.NOT_COUNTED));
+        }
+        RecordPage records = page.get();
+        LongSupplier now = scan.count()::nowMillis;
+        int keys = 0;
+        for (StoredRecord entry : records.entries()) {
+            ReadResult result = ReadResult.of(entry.record(), replica.bucket().options(), now);
+            keys += result.siblings().isEmpty() ? 0 : 1;
+        }
+        return response(replica, scan, records.upTo(), new CountReport(seen, keys));
+    }
+
+    private static ScanResponse response(Replica replica, ScanKeys scan, byte[] upTo, CountReport report) {
+        return new ScanResponse(scan.request(), replica.id(), List.of(), DotSet.empty(), upTo, report);
+    }
+
+    /** Also returns false if the replica has too many records with their own context to examine them in one step. */
+    private static boolean isDescribedBySeenSet(Replica replica) {
+        ReplicaRepair repair = replica.repair();
+        if (repair.hasUnfinishedStream()) {
+            return false;
+        }
+        long last = repair.lastOwnContext();
+        UnseenContextPage unseen = repair.unseenContexts(0, last, 1);
+        return unseen.entries().isEmpty() && unseen.upTo() == last;
+    }
+
+    /**
+     * Returns a response whose count holds for all the responding replicas, or empty if their keys must be compared. An
+     * older node ignores the query and reports nothing, so its keys are always compared.
+     */
+    static Optional<ScanResponse> representative(Collection<ScanResponse> responses, PlantedBugs bugs) {
+        if (responses.stream().anyMatch(response -> response.count() == null)) {
+            return Optional.empty();
+        }
+        return responses.stream()
+                .filter(response -> response.count().keys() != CountReport.NOT_COUNTED)
+                .filter(response -> hasSeenAll(response, responses) || bugs.has(PlantedBug.COUNTED_BY_STALE_REPLICA))
+                .findFirst();
+    }
+
+    private static boolean hasSeenAll(ScanResponse counting, Collection<ScanResponse> responses) {
+        DotSet seen = counting.count().seen();
+        return responses.stream()
+                .allMatch(other -> seen.containsAll(other.count().seen()));
+    }
+}

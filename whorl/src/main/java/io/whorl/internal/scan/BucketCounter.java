@@ -1,0 +1,93 @@
+package io.whorl.internal.scan;
+
+import io.whorl.core.coordinate.read.QuorumScan.ScanResult;
+import io.whorl.core.message.Callback;
+import io.whorl.core.request.Gateway;
+import io.whorl.internal.platform.Platform;
+import io.whorl.internal.request.RequestSender;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Continues the count of a bucket of values, counters or sets, by about as much work as one page of a scan.
+ *
+ * <p>A count needs no order, so it proceeds in several partitions at once. It asks many partitions in a round while they
+ * have few keys, and only a few while they have more than one response covers, because such a response keeps a lane busy
+ * for milliseconds. The rounds run one at a time, on whichever thread delivers a response.
+ */
+final class BucketCounter {
+    private static final int MAX_KEYS_PER_REQUEST = 2_000;
+    private static final int MAX_SMALL_PARTITIONS = 16;
+    private static final int MAX_LARGE_PARTITIONS = 4;
+
+    private final BucketScanSource<?, ?> source;
+    private final ScanBounds bounds;
+    private final Platform platform;
+    private final long deadline;
+    private final long halfTime;
+    private final List<ScanPosition> unfinished;
+    private Optional<ScanPosition> rest;
+    private long keys;
+
+    /** The timeout starts now. */
+    BucketCounter(BucketScanSource<?, ?> source, ScanBounds bounds, PartialCount before) {
+        this.source = source;
+        this.bounds = bounds;
+        this.platform = source.requests().platform();
+        long now = platform.nanoTime();
+        this.deadline = now + source.timeoutNanos();
+        this.halfTime = now + source.timeoutNanos() / 2;
+        this.unfinished = new ArrayList<>(before.unfinished());
+        this.rest = before.rest().filter(this::isWithinBounds);
+        this.keys = before.keys();
+    }
+
+    private boolean isWithinBounds(ScanPosition position) {
+        return position.partition() < bounds.end();
+    }
+
+    /** Runs rounds until a partition turns out to be large, all are counted, or half of the timeout has passed. */
+    void count(Gateway gateway, Callback<PartialCount> callback) {
+        List<ScanPosition> starts = nextRound();
+        long timeoutNanos = Math.max(1, deadline - platform.nanoTime());
+        List<RequestSender<ScanResult>> requests = starts.stream()
+                .map(start -> source.request(
+                        start,
+                        source.range(bounds, start, MAX_KEYS_PER_REQUEST, false).counting(),
+                        timeoutNanos))
+                .toList();
+        ConcurrentRequests.send(requests, gateway, callback, responses -> {
+            for (int i = 0; i < starts.size(); i++) {
+                add(starts.get(i), responses.get(i));
+            }
+            if (unfinished.isEmpty() && rest.isPresent() && halfTime - platform.nanoTime() >= 0) {
+                count(gateway, callback);
+            } else {
+                callback.onSuccess(new PartialCount(keys, List.copyOf(unfinished), rest));
+            }
+        });
+    }
+
+    /** Removes the positions of the next round from the remaining work, and returns them. */
+    private List<ScanPosition> nextRound() {
+        int size = unfinished.isEmpty() ? MAX_SMALL_PARTITIONS : MAX_LARGE_PARTITIONS;
+        List<ScanPosition> starts = new ArrayList<>();
+        while (starts.size() < size && !unfinished.isEmpty()) {
+            starts.add(unfinished.remove(0));
+        }
+        while (starts.size() < size && rest.isPresent()) {
+            ScanPosition start = rest.get();
+            starts.add(start);
+            rest = Optional.of(source.start(bounds, start.partition() + 1)).filter(this::isWithinBounds);
+        }
+        return starts;
+    }
+
+    private void add(ScanPosition start, ScanResult response) {
+        keys += response.keysWithValue();
+        if (response.upTo() != null) {
+            unfinished.add(source.behind(start.partition(), response.upTo(), bounds.descending()));
+        }
+    }
+}
