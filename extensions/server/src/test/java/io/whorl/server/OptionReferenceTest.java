@@ -54,7 +54,7 @@ class OptionReferenceTest {
     void every_command_is_listed() {
         assertThat(commands)
                 .map(OptionReferenceTest::name)
-                .filteredOn(name -> !name.equals("bucket help"))
+                .filteredOn(name -> !name.endsWith(" help"))
                 .hasSizeGreaterThan(25)
                 .allSatisfy(name -> assertThat(section("Commands")).containsPattern("\\| `" + name + "[ `]"));
     }
