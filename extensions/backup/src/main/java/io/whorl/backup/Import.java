@@ -3,6 +3,7 @@ package io.whorl.backup;
 import io.whorl.BucketOperations;
 import io.whorl.api.BucketOptions;
 import io.whorl.backup.bucket.RequestRetrier;
+import io.whorl.backup.csv.CsvParser.Dialect;
 import io.whorl.backup.text.ColumnChoice;
 import io.whorl.backup.text.InvalidTextException;
 import io.whorl.backup.text.TextFile;
@@ -44,7 +45,7 @@ public final class Import {
             Optional<InputStream> stream,
             Optional<Charset> charset,
             Optional<TextFormat> format,
-            char separator) {}
+            Dialect dialect) {}
 
     private Import(ImportInput input, ColumnChoice columns, boolean keepsExisting, Consumer<Progress> listener) {
         this.input = input;
@@ -71,12 +72,14 @@ public final class Import {
 
     private static Import from(String name, Optional<Path> file, Optional<InputStream> stream) {
         char separator = file.map(TextFormat::separatorOf).orElse(",").charAt(0);
-        ImportInput input = new ImportInput(name, file, stream, Optional.empty(), Optional.empty(), separator);
+        ImportInput input = new ImportInput(
+                name, file, stream, Optional.empty(), Optional.empty(), new Dialect(separator, false, false));
         return new Import(input, ColumnChoice.NONE, false, progress -> {});
     }
 
     /**
-     * Returns a copy of this import that takes each key from the given column, or top-level field of a JSON object.
+     * Returns a copy of this import that takes each key from the given column, or field of a JSON object. A path
+     * such as {@code _id.$oid} selects a nested field, here and in the other methods that choose a column.
      * Unless {@link #value} is chosen, the value is the whole row as a JSON object, in which CSV cells are strings.
      * Names are matched regardless of case and padding. A column named {@code expires} sets the expiry.
      *
@@ -117,6 +120,18 @@ public final class Import {
         return with(columns.withElement(column));
     }
 
+    /**
+     * Returns a copy of this import that reads the objects in an array inside an enclosing JSON object, and skips its
+     * other fields. With {@link #key}, an import finds that array by itself if the file is one object that lacks the
+     * key's field and has only one array of objects.
+     *
+     * @param path the name of the field with the array, or a path such as {@code data.users}
+     * @throws IllegalArgumentException if the path is blank
+     */
+    public Import array(String path) {
+        return with(columns.withArray(path));
+    }
+
     /** Returns a copy of this import in which a column named {@code expires} does not set the expiry. */
     public Import ignoreExpires() {
         return with(columns.ignoringExpires());
@@ -128,12 +143,12 @@ public final class Import {
 
     /** Returns a copy of this import that reads the given encoding, such as {@code windows-1252}. */
     public Import charset(Charset encoding) {
-        return with(Optional.of(encoding), input.format(), input.separator());
+        return with(Optional.of(encoding), input.format(), input.dialect());
     }
 
     /** Returns a copy of this import that uses the given format, regardless of the file's extension. */
     public Import format(TextFormat textFormat) {
-        return with(input.charset(), Optional.of(textFormat), input.separator());
+        return with(input.charset(), Optional.of(textFormat), input.dialect());
     }
 
     /**
@@ -148,12 +163,24 @@ public final class Import {
             throw new IllegalArgumentException(
                     "the separator must be a comma, a semicolon, a tab or |, but was '" + separator + "'");
         }
-        return with(input.charset(), input.format(), separator);
+        return with(
+                input.charset(),
+                input.format(),
+                new Dialect(separator, false, input.dialect().backslashEscapes()));
     }
 
-    private Import with(Optional<Charset> charset, Optional<TextFormat> format, char separator) {
+    /**
+     * Returns a copy of this import in which a backslash in a table escapes a following quote, backslash, separator or
+     * line feed. Any other backslash is text. An import does this by itself if the table is invalid otherwise, and has
+     * backslashes only before quotes.
+     */
+    public Import backslashEscapes() {
+        return with(input.charset(), input.format(), new Dialect(input.dialect().separator(), false, true));
+    }
+
+    private Import with(Optional<Charset> charset, Optional<TextFormat> format, Dialect dialect) {
         return new Import(
-                new ImportInput(input.name(), input.file(), input.stream(), charset, format, separator),
+                new ImportInput(input.name(), input.file(), input.stream(), charset, format, dialect),
                 columns,
                 keepsExisting,
                 listener);
@@ -194,12 +221,22 @@ public final class Import {
                         ? TextFile.of(input.stream().orElse(pipe), input.charset())
                         : TextFile.of(input.file().orElseThrow(), input.charset())) {
             boolean isJson = format.isPresent() ? format.get() == TextFormat.JSON_LINES : text.looksLikeJson();
-            return new ImportJob(input.name(), text, isJson, input.separator(), options, columns)
+            requireSuitableFormat(isJson);
+            return new ImportJob(input.name(), text, isJson, input.dialect(), options, columns)
                     .run(cluster, bucket, keepsExisting, listener);
         } catch (InvalidTextException e) {
             throw new BackupException(input.name() + ", " + e.getMessage(), e);
         } catch (IOException e) {
             throw new UncheckedIOException("the import of " + input.name() + " failed: " + e, e);
+        }
+    }
+
+    private void requireSuitableFormat(boolean isJson) {
+        if (!isJson && columns.array().isPresent()) {
+            throw new BackupException(input.name() + " is a table, not JSON; leave out array(…), or --array");
+        } else if (isJson && input.dialect().backslashEscapes()) {
+            throw new BackupException(
+                    input.name() + " is JSON, not a table; leave out backslashEscapes(), or --backslash-escapes");
         }
     }
 

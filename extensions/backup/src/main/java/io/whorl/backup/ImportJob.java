@@ -7,6 +7,8 @@ import io.whorl.backup.bucket.BackupEntry;
 import io.whorl.backup.bucket.BucketWriter;
 import io.whorl.backup.bucket.EntryBatcher;
 import io.whorl.backup.bucket.ValueLimit;
+import io.whorl.backup.csv.CsvParser.Dialect;
+import io.whorl.backup.text.BackslashUse;
 import io.whorl.backup.text.ColumnChoice;
 import io.whorl.backup.text.EntryReader;
 import io.whorl.backup.text.EntryReader.ParsedEntry;
@@ -36,9 +38,11 @@ final class ImportJob {
     private final String name;
     private final TextFile file;
     private final boolean isJson;
-    private final char separator;
     private final BucketOptions options;
     private final ColumnChoice columns;
+
+    /** The first pass may find that the table has escapes. */
+    private Dialect dialect;
 
     // The results of the first pass. A line number is 0 if there is no such line.
     private long keys;
@@ -61,18 +65,19 @@ final class ImportJob {
     /** Identifies a key by two unrelated hashes, because the keys themselves may not fit in the heap. */
     private record KeyFingerprint(long hash, int secondHash) {}
 
-    ImportJob(String name, TextFile file, boolean isJson, char separator, BucketOptions options, ColumnChoice columns) {
+    ImportJob(
+            String name, TextFile file, boolean isJson, Dialect dialect, BucketOptions options, ColumnChoice columns) {
         this.name = name;
         this.file = file;
         this.isJson = isJson;
-        this.separator = separator;
+        this.dialect = dialect;
         this.options = options;
         this.columns = columns;
     }
 
     ImportReport run(BucketOperations cluster, String bucket, boolean keepsExisting, Consumer<Progress> listener)
             throws IOException {
-        Set<Long> repeatedHashes = validate(ValueLimit.of(cluster, options));
+        Set<Long> repeatedHashes = validateInAnyDialect(ValueLimit.of(cluster, options));
         if (!repeatedHashes.isEmpty()) {
             rejectRepeatedKey(repeatedHashes);
         }
@@ -97,8 +102,37 @@ final class ImportJob {
         return new ImportReport(written, expired, kept, titleRows);
     }
 
+    /** A valid table is read as in RFC 4180. Another one is read with escapes, if that has only one meaning. */
+    private Set<Long> validateInAnyDialect(ValueLimit limit) throws IOException {
+        try {
+            return validate(limit);
+        } catch (InvalidTextException withoutEscapes) {
+            if (isJson
+                    || dialect.backslashEscapes()
+                    || !BackslashUse.throughRow(file, withoutEscapes.line()).beforeQuote()) {
+                throw withoutEscapes;
+            }
+            dialect = new Dialect(dialect.separator(), dialect.padded(), true);
+            Set<Long> repeatedHashes;
+            try {
+                repeatedHashes = validate(limit);
+            } catch (InvalidTextException withEscapes) {
+                throw withEscapes.line() > withoutEscapes.line() ? withEscapes : withoutEscapes;
+            }
+            if (BackslashUse.in(file).elsewhere()) {
+                throw withoutEscapes.withAdvice("If a backslash escapes quotes and backslashes in this file, use"
+                        + " backslashEscapes(), or --backslash-escapes");
+            }
+            LOG.warn("{} is not quoted as in RFC 4180, so the import reads \\\" as a quote", name);
+            return repeatedHashes;
+        }
+    }
+
     /** Validates each entry, and returns the hashes that several keys have. */
     private Set<Long> validate(ValueLimit limit) throws IOException {
+        batches = 0;
+        firstExpiredLine = 0;
+        firstCounterExpiryLine = 0;
         EntryBatcher batcher = new EntryBatcher(entries -> batches++);
         try (RepeatedHashFinder hashes = new RepeatedHashFinder()) {
             keys = read(parsed -> {
@@ -176,7 +210,7 @@ final class ImportJob {
         long count = 0;
         try (EntryReader entries = isJson
                 ? EntryReader.ofJson(file, options, columns)
-                : EntryReader.ofCsv(file, separator, options, columns)) {
+                : EntryReader.ofCsv(file, dialect, options, columns)) {
             for (ParsedEntry next = entries.next(); next != null; next = entries.next()) {
                 visitor.visit(next);
                 count++;

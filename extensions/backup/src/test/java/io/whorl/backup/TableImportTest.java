@@ -94,6 +94,9 @@ class TableImportTest {
                 "\"id\", \"name\"\n1,   Zoë\n02, \"Bo, Jr.\"\n",
                 " id ,,name \n1,,Zoë\n02,,\"Bo, Jr.\"\n",
                 "Users, as of Monday\n" + CLEAN,
+                ",id,name\n0,1,Zoë\n1,02,\"Bo, Jr.\"\n",
+                "{\"ids\": [1], \"data\": {\"id\": 0, \"users\": [{\"id\": \"1\", \"name\": \"Zoë\"},\n"
+                        + "{\"id\": \"02\", \"name\": \"Bo, Jr.\"}]}, \"total\": 2}",
                 "[{\"id\": \"1\", \"name\": \"Zo\\u00eb\"},\n {\"id\": \"02\",\n \"name\": \"Bo, Jr.\"}]"
             })
     void every_dialect_gives_the_same_objects(String text) {
@@ -143,6 +146,63 @@ class TableImportTest {
     }
 
     @Test
+    void a_path_selects_a_nested_field_unless_a_field_has_that_name() {
+        String mongo = "{\"_id\":{\"$oid\":\"65a1\"},\"home\":{\"tags\":[{}],\"city\":{\"name\":\"Oslo\"}}}";
+        assertRejected(of(mongo).key("_id"), "'_id' is an object", "'_id.$oid'", "single quotes");
+        assertRejected(of(mongo).key("_id."), "no field '_id.'", "'_id.$oid'", "single quotes");
+        assertRejected(of(mongo).key("home.tags.id"), "no field 'home.tags.id'", "'home.tags', 'home.city'");
+        assertRejected(of("{\"a\":{\"b\":1,\"b\":2}}").key("a.b"), "two fields named 'b'");
+
+        of(mongo).key("_id.$oid").into(node, name);
+        of(mongo).key("Home.City.Name").value("home.city").into(node, name);
+        of("{\"a\":{\"b\":1},\"a.b\":2}").key("a.b").value("a").into(node, name);
+
+        assertThat(contents()).isEqualTo(Map.of("65a1", mongo, "Oslo", "{\"name\":\"Oslo\"}", "2", "{\"b\":1}"));
+    }
+
+    @Test
+    void an_array_inside_an_object_must_be_chosen_if_another_reading_is_possible() {
+        String page = "{\"users\":[{\"id\":1}],\"groups\":[{\"id\":2}]}\n";
+        String nextPage = "{\"id\":9,\"users\":[{\"id\":3}]}\n";
+        assertRejected(of(page).key("id"), "several arrays of objects: 'users', 'groups'", "--array");
+        assertRejected(of("{\"users\":[{\"id\":1}]}\n".repeat(2)).key("id"), "line 1: the object has no field 'id'");
+        assertRejected(of(page + nextPage).key("id").array("groups"), "line 2: expected an object with an array");
+        assertRejected(of("{\"users\":[{\"id\":1},\n{\"id\"").key("id"), "line 2: invalid JSON");
+        assertRejected(of(CLEAN).key("id").array("users"), "is a table, not JSON");
+
+        of(page + nextPage).key("id").array("users").into(node, name);
+        assertThat(contents()).containsOnlyKeys("1", "3");
+        of(nextPage).key("id").into(node, name);
+        assertThat(contents()).containsOnlyKeys("1", "3", "9");
+    }
+
+    @Test
+    void a_backslash_escapes_a_quote_only_if_the_table_is_invalid_otherwise_or_on_request() {
+        String quotes = "id,text\n1,\"a \\\"b\\\", c\"\n";
+        String mixed = quotes + "2,\"C:\\\\tmp\\\\\"\n3,x\\,y\\N\n";
+        assertRejected(of(mixed).key("id"), "line 2: ", "--backslash-escapes");
+        assertRejected(of(quotes + "2\n").key("id"), "line 3: the row has no cell");
+
+        of(quotes).key("id").value("text").into(node, name);
+        of("id,text\n4,\"C:\\\"\n").key("id").value("text").into(node, name);
+        assertThat(contents()).isEqualTo(Map.of("1", "a \"b\", c", "4", "C:\\"));
+
+        of(mixed).key("id").value("text").backslashEscapes().into(node, name);
+        assertThat(contents()).containsEntry("2", "C:\\tmp\\").containsEntry("3", "x,y\\N");
+    }
+
+    @Test
+    void a_first_column_without_a_name_has_row_numbers_or_the_keys() {
+        String rowNames = "\"\",\"mpg\"\n\"Mazda\",21\n";
+        assertRejected(of(rowNames).key("mpg"), "line 2: column 1 has text, but no name", "'Unnamed: 0'");
+
+        of(rowNames).key("Unnamed: 0").into(node, name);
+        of(",key,value\n0,alice,tea\n").into(node, name);
+
+        assertThat(contents()).isEqualTo(Map.of("Mazda", "{\"mpg\":\"21\"}", "alice", "tea"));
+    }
+
+    @Test
     void rows_that_could_be_misread_are_rejected_with_their_line() {
         Map.of(
                         CLEAN + "3\n",
@@ -161,7 +221,7 @@ class TableImportTest {
                         "line 2: this row looks like data",
                         "id,name,name\n1,a,b\n",
                         "line 1: two columns are named 'name'",
-                        ",id\n0,1\n",
+                        ",id\nx,1\n",
                         "line 2: column 1 has text, but no name",
                         "id,expires\n1,12/27\n",
                         "--ignore-expires")
@@ -191,7 +251,14 @@ class TableImportTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"id,a\n1,|x", "id,a\n1,\"|x\n", "id,a\n1|,", "\n{\"id\":1,\"a\":[|1,", "\n{\"id\":1,\"a\":\"|x"})
+            strings = {
+                "\n{\"list\":[|1,",
+                "id,a\n1,|x",
+                "id,a\n1,\"|x\n",
+                "id,a\n1|,",
+                "\n{\"id\":1,\"a\":[|1,",
+                "\n{\"id\":1,\"a\":\"|x"
+            })
     void an_endless_row_is_rejected(String startAndRepetition) {
         String[] parts = startAndRepetition.split("\\|");
         InputStream endless = new InputStream() {

@@ -14,6 +14,7 @@ public final class CsvParser {
     public static final int MAX_CELLS = 20_000;
 
     private static final int QUOTE = '"';
+    private static final int BACKSLASH = '\\';
     private static final int END = -1;
 
     private final InputStream in;
@@ -33,8 +34,10 @@ public final class CsvParser {
      * How the cells of a row are separated.
      *
      * @param padded true if spaces after a separator are part of the separator
+     * @param backslashEscapes true if a backslash makes a following quote, backslash, separator or line break ordinary
+     *     text. Before any other character, it is an ordinary character itself
      */
-    public record Dialect(char separator, boolean padded) {}
+    public record Dialect(char separator, boolean padded, boolean backslashEscapes) {}
 
     /** Thrown if a row is not valid CSV, or is too large. */
     public static final class MalformedRowException extends IOException {
@@ -96,10 +99,28 @@ public final class CsvParser {
                         "the row has more than " + maxRowBytes + " bytes, which exceeds the limit;"
                                 + " check that the file has line breaks, or split the value");
             }
+            if (!skipEscape()) {
+                cell.append(BACKSLASH);
+                continue;
+            }
+            line += next == '\n' ? 1 : 0;
             cell.append(next);
             advance();
         }
         return cell.take();
+    }
+
+    /**
+     * Skips a backslash if the dialect has escapes.
+     *
+     * @return false if the skipped backslash does not escape anything, and so is text
+     */
+    private boolean skipEscape() throws IOException {
+        if (next != BACKSLASH || !dialect.backslashEscapes()) {
+            return true;
+        }
+        advance();
+        return next == QUOTE || next == BACKSLASH || next == separator || next == '\n';
     }
 
     private byte[] readQuoted() throws IOException {
@@ -121,6 +142,11 @@ public final class CsvParser {
                         first,
                         "a quote is opened here and not closed within " + maxRowBytes
                                 + " bytes. Either the quote is stray, or the row exceeds the maximum value size");
+            }
+            if (!skipEscape()) {
+                cell.append(BACKSLASH);
+                previous = BACKSLASH;
+                continue;
             }
             line += next == '\r' || next == '\n' && previous != '\r' ? 1 : 0;
             cell.append(next);

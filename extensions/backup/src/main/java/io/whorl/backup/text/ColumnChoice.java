@@ -11,6 +11,7 @@ import java.util.Optional;
  *
  * @param element the column with the elements of sets. The column {@code key} then names the set, so it supplies the
  *     partition key of the stored key, and the element supplies the sort key
+ * @param array the path of the field that has the objects, if they are in an array inside an enclosing object
  * @param ignoresExpires true if a column {@code expires} does not set the expiry
  */
 public record ColumnChoice(
@@ -18,9 +19,10 @@ public record ColumnChoice(
         Optional<String> key,
         Optional<String> value,
         Optional<String> element,
+        Optional<String> array,
         boolean ignoresExpires) {
-    public static final ColumnChoice NONE =
-            new ColumnChoice(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false);
+    public static final ColumnChoice NONE = new ColumnChoice(
+            Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false);
 
     /** The advice for a file that is not in the export layout. */
     static final String ADVICE = "To import your own columns, choose the key with key(…), or --key, which stores each"
@@ -31,23 +33,27 @@ public record ColumnChoice(
             + " and the element's with element(…), or --element";
 
     public ColumnChoice withPart(String name) {
-        return new ColumnChoice(column(name), key, value, element, ignoresExpires);
+        return new ColumnChoice(column(name), key, value, element, array, ignoresExpires);
     }
 
     public ColumnChoice withKey(String name) {
-        return new ColumnChoice(part, column(name), value, element, ignoresExpires);
+        return new ColumnChoice(part, column(name), value, element, array, ignoresExpires);
     }
 
     public ColumnChoice withValue(String name) {
-        return new ColumnChoice(part, key, column(name), element, ignoresExpires);
+        return new ColumnChoice(part, key, column(name), element, array, ignoresExpires);
     }
 
     public ColumnChoice withElement(String name) {
-        return new ColumnChoice(part, key, value, column(name), ignoresExpires);
+        return new ColumnChoice(part, key, value, column(name), array, ignoresExpires);
+    }
+
+    public ColumnChoice withArray(String path) {
+        return new ColumnChoice(part, key, value, element, column(path), ignoresExpires);
     }
 
     public ColumnChoice ignoringExpires() {
-        return new ColumnChoice(part, key, value, element, true);
+        return new ColumnChoice(part, key, value, element, array, true);
     }
 
     private static Optional<String> column(String name) {
@@ -94,6 +100,11 @@ public record ColumnChoice(
     /** Returns the form in which names are compared: spreadsheets and people pad them and change their case. */
     static String normalize(String name) {
         return strip(name).toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns true if a path such as {@code _id.$oid} leads through the field, such as {@code _id}. */
+    static boolean leadsThrough(String path, String field) {
+        return normalize(path).startsWith(normalize(field) + ".");
     }
 
     /** Removes padding, including no-break spaces and the byte-order marks of concatenated files. */

@@ -92,7 +92,8 @@ final class CsvExportReader extends CsvReader {
     private CsvRow nextCheckedRow() throws IOException {
         CsvRow row = nextRow();
         for (int i = 0; row != null && i < row.size(); i++) {
-            if (i != part && i != key && i != value && i != expires && !row.isBlank(i)) {
+            boolean isUsed = i == part || i == key || i == value || i == expires;
+            if (!isUsed && !row.isBlank(i) && !(i == 0 && IndexColumn.hasRowNumber(row))) {
                 throw tooManyCells(row);
             }
         }

@@ -39,7 +39,7 @@ record CsvHeader(Dialect dialect, List<CsvRow> above, CsvRow row) {
      *
      * @throws InvalidTextException if there is none; the message lists the columns that the file seems to have
      */
-    static CsvHeader find(TextFile file, char expected, BucketOptions options, ColumnChoice columns)
+    static CsvHeader find(TextFile file, Dialect expected, BucketOptions options, ColumnChoice columns)
             throws IOException {
         byte[] sample;
         try (InputStream in = file.open()) {
@@ -50,12 +50,12 @@ record CsvHeader(Dialect dialect, List<CsvRow> above, CsvRow row) {
         List<CsvHeader> matches = new ArrayList<>();
         List<CsvHeader> guesses = new ArrayList<>();
         List<MalformedRowException> failures = new ArrayList<>();
-        String separators = expected + SEPARATORS.replace(String.valueOf(expected), "");
+        String separators = expected.separator() + SEPARATORS.replace(String.valueOf(expected.separator()), "");
         for (char separator : (isDeclared ? declared.group(1) : separators).toCharArray()) {
             // The padded dialect comes first, because only it recognizes a quote after a space.
             for (boolean padded : new boolean[] {true, false}) {
-                Dialect dialect = new Dialect(separator, padded);
-                if (padded && !hasPaddedHeader(sample, separator, options, columns)) {
+                Dialect dialect = new Dialect(separator, padded, expected.backslashEscapes());
+                if (padded && !hasPaddedHeader(sample, dialect, options, columns)) {
                     continue;
                 }
                 List<CsvRow> rows = firstRows(sample, dialect, failures);
@@ -86,9 +86,9 @@ record CsvHeader(Dialect dialect, List<CsvRow> above, CsvRow row) {
     }
 
     /** Returns true if a space follows every separator of the header. */
-    private static boolean hasPaddedHeader(byte[] sample, char separator, BucketOptions options, ColumnChoice columns)
+    private static boolean hasPaddedHeader(byte[] sample, Dialect dialect, BucketOptions options, ColumnChoice columns)
             throws IOException {
-        List<CsvRow> padded = firstRows(sample, new Dialect(separator, true), new ArrayList<>());
+        List<CsvRow> padded = firstRows(sample, dialect, new ArrayList<>());
         return padded.stream()
                 .filter(row -> isHeader(row, options, columns))
                 .findFirst()
@@ -97,7 +97,7 @@ record CsvHeader(Dialect dialect, List<CsvRow> above, CsvRow row) {
                         .lines()
                         .skip(row.line() - 1)
                         .findFirst()
-                        .map(line -> line.split(Pattern.quote(separator + " "), -1).length >= row.width()))
+                        .map(line -> line.split(Pattern.quote(dialect.separator() + " "), -1).length >= row.width()))
                 .orElse(false);
     }
 
@@ -111,7 +111,8 @@ record CsvHeader(Dialect dialect, List<CsvRow> above, CsvRow row) {
     private static boolean isHeader(CsvRow row, BucketOptions options, ColumnChoice columns) {
         List<String> names = names(row).stream().map(ColumnChoice::normalize).toList();
         if (columns.isTable()) {
-            return names.contains(ColumnChoice.normalize(columns.keyName()));
+            return names.contains(ColumnChoice.normalize(columns.keyName()))
+                    || IndexColumn.isSelected(names, columns.keyName());
         }
         String value = options.counters() ? TextLayout.COUNT : TextLayout.VALUE;
         return (names.contains(TextLayout.KEY) || names.contains(TextLayout.KEY + TextLayout.BASE64))

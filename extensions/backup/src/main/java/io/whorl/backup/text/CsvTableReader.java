@@ -59,7 +59,9 @@ final class CsvTableReader extends CsvReader {
 
     private int require(String name, ColumnChoice columns) {
         int index = ColumnChoice.indexOf(names, name);
-        if (index < 0) {
+        if (index < 0 && IndexColumn.isSelected(names, name)) {
+            return 0;
+        } else if (index < 0) {
             throw CsvHeader.missingColumn(header.row().line(), name, names, columns);
         }
         return index;
@@ -125,9 +127,10 @@ final class CsvTableReader extends CsvReader {
                 object.write(':');
                 object.writeJsonString(row.cells().get(i));
                 before = ',';
-            } else if (!row.isBlank(i)) {
+            } else if (!row.isBlank(i) && !(i == 0 && (key == 0 || part == 0 || IndexColumn.hasRowNumber(row)))) {
                 throw new IllegalArgumentException("column " + (i + 1) + " has text, but no name in the header on line "
-                        + header.row().line() + ". Name the column, or delete it");
+                        + header.row().line() + ". Name the column, or delete it"
+                        + (i == 0 ? "; to use it as the key, choose '" + IndexColumn.NAME + "'" : ""));
             }
         }
         object.write('}');

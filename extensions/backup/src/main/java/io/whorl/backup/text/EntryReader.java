@@ -2,6 +2,7 @@ package io.whorl.backup.text;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.backup.bucket.BackupEntry;
+import io.whorl.backup.csv.CsvParser.Dialect;
 import java.io.IOException;
 
 /** Reads the entries of a text file sequentially. */
@@ -14,9 +15,9 @@ public interface EntryReader extends AutoCloseable {
     record ParsedEntry(BackupEntry entry, long line) {}
 
     /** Returns a reader of CSV with any separator. The expected one applies if the header fits several. */
-    static EntryReader ofCsv(TextFile file, char expectedSeparator, BucketOptions options, ColumnChoice columns)
+    static EntryReader ofCsv(TextFile file, Dialect expected, BucketOptions options, ColumnChoice columns)
             throws IOException {
-        CsvHeader header = CsvHeader.find(file, expectedSeparator, options, columns);
+        CsvHeader header = CsvHeader.find(file, expected, options, columns);
         return columns.isTable()
                 ? new CsvTableReader(file, header, options, columns)
                 : new CsvExportReader(file, header, options, columns);

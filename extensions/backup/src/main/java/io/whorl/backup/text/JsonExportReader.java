@@ -13,7 +13,7 @@ final class JsonExportReader extends JsonReader {
     private final ColumnChoice columns;
 
     JsonExportReader(TextFile file, BucketOptions options, ColumnChoice columns) throws IOException {
-        super(file);
+        super(file, columns);
         this.options = options;
         this.columns = columns;
     }

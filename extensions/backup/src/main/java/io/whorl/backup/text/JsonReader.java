@@ -12,6 +12,7 @@ import io.whorl.api.Codec;
 import io.whorl.backup.bucket.BackupEntry;
 import io.whorl.backup.csv.CsvParser;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.OutputStreamWriter;
 import java.io.Writer;
@@ -19,6 +20,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** The base of the readers of JSON. It finds the objects, and reads their fields within the limits of a value. */
@@ -50,8 +52,21 @@ abstract class JsonReader implements EntryReader {
     private final ValueBuffer json = new ValueBuffer(TextLayout.MAX_VALUE_BYTES);
     private int totalNameLength;
 
-    JsonReader(TextFile file) throws IOException {
-        parser = FACTORY.createParser(new InputStreamReader(file.open(), StandardCharsets.UTF_8));
+    /** Null if the objects are at the top level, or in an array there. */
+    private final NestedArray array;
+
+    JsonReader(TextFile file, ColumnChoice columns) throws IOException {
+        Optional<String> arrayPath = columns.array();
+        if (arrayPath.isEmpty() && columns.isTable()) {
+            arrayPath = NestedArray.detect(file, columns.keyName());
+        }
+        parser = open(file.open());
+        array = arrayPath.isPresent() ? new NestedArray(parser, arrayPath.get()) : null;
+    }
+
+    /** Returns a parser of JSON in UTF-8. Closing it closes the stream. */
+    static JsonParser open(InputStream in) throws IOException {
+        return FACTORY.createParser(new InputStreamReader(in, StandardCharsets.UTF_8));
     }
 
     /**
@@ -65,12 +80,7 @@ abstract class JsonReader implements EntryReader {
     public final ParsedEntry next() throws IOException {
         long line = 0;
         try {
-            JsonToken token = parser.nextToken();
-            while (token == JsonToken.START_ARRAY
-                            && parser.getParsingContext().getParent().inRoot()
-                    || token == JsonToken.END_ARRAY) {
-                token = parser.nextToken();
-            }
+            JsonToken token = array != null ? array.nextElement() : nextAtTopLevel();
             if (token == null) {
                 return null;
             }
@@ -90,6 +100,16 @@ abstract class JsonReader implements EntryReader {
         } catch (IllegalArgumentException e) {
             throw new InvalidTextException(line, e.getMessage());
         }
+    }
+
+    private JsonToken nextAtTopLevel() throws IOException {
+        JsonToken token = parser.nextToken();
+        while (token == JsonToken.START_ARRAY
+                        && parser.getParsingContext().getParent().inRoot()
+                || token == JsonToken.END_ARRAY) {
+            token = parser.nextToken();
+        }
+        return token;
     }
 
     final long tokenLine() {
@@ -113,28 +133,33 @@ abstract class JsonReader implements EntryReader {
 
     /** Returns the text of the current string in UTF-8, or the JSON of any other value. Numbers keep their digits. */
     final byte[] readValue() throws IOException {
-        if (parser.currentToken() == JsonToken.VALUE_STRING) {
-            return readString();
+        return readValue(parser);
+    }
+
+    /** Like {@link #readValue()}, from another parser. */
+    final byte[] readValue(JsonParser source) throws IOException {
+        if (source.currentToken() == JsonToken.VALUE_STRING) {
+            return readString(source);
         }
-        copyValue(json);
+        copyValue(source, json);
         return json.take();
     }
 
     /** Copies the current value with all its children, without white space. */
-    final void copyValue(ValueBuffer target) throws IOException {
+    final void copyValue(JsonParser source, ValueBuffer target) throws IOException {
         int depth = 0;
         boolean followsValue = false;
-        for (JsonToken token = parser.currentToken(); ; token = parser.nextToken()) {
+        for (JsonToken token = source.currentToken(); ; token = source.nextToken()) {
             if (followsValue && !token.isStructEnd()) {
                 target.write(',');
             }
             switch (token) {
                 case FIELD_NAME -> {
-                    target.writeJsonString(encode(parser.currentName()));
+                    target.writeJsonString(encode(source.currentName()));
                     target.write(':');
                 }
-                case VALUE_STRING -> target.writeJsonString(readString());
-                default -> target.write(parser.getText().getBytes(StandardCharsets.UTF_8));
+                case VALUE_STRING -> target.writeJsonString(readString(source));
+                default -> target.write(source.getText().getBytes(StandardCharsets.UTF_8));
             }
             followsValue = token.isScalarValue() || token.isStructEnd();
             depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
@@ -144,12 +169,12 @@ abstract class JsonReader implements EntryReader {
         }
     }
 
-    private byte[] readString() throws IOException {
-        if (parser.getTextLength() <= MAX_SHORT_STRING_LENGTH) {
-            return encode(parser.getText());
+    private byte[] readString(JsonParser source) throws IOException {
+        if (source.getTextLength() <= MAX_SHORT_STRING_LENGTH) {
+            return encode(source.getText());
         }
         try (Writer out = new OutputStreamWriter(longString, StandardCharsets.UTF_8.newEncoder())) {
-            parser.getText(out);
+            source.getText(out);
         } catch (CharacterCodingException e) {
             throw unpairedSurrogate(e);
         }

@@ -1,11 +1,15 @@
 package io.whorl.backup.text;
 
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.whorl.api.BucketOptions;
 import io.whorl.backup.bucket.BackupEntry;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,6 +17,9 @@ import java.util.Set;
 
 /** Reads JSON objects with any fields, one entry per object. The value is one field, or the whole object. */
 final class JsonTableReader extends JsonReader {
+    /** How many names of a nested object are kept for an error message. */
+    private static final int MAX_LISTED_FIELDS = 100;
+
     private final ValueBuffer object = new ValueBuffer(TextLayout.MAX_VALUE_BYTES);
     private final TextLayout layout;
     private final ColumnChoice columns;
@@ -25,7 +32,7 @@ final class JsonTableReader extends JsonReader {
     private record ChosenField(JsonToken token, byte[] text) {}
 
     JsonTableReader(TextFile file, BucketOptions options, ColumnChoice columns) throws IOException {
-        super(file);
+        super(file, columns);
         this.layout = TextLayout.of(options, false);
         this.columns = columns;
         this.valueName = columns.valueName(layout.counters());
@@ -33,6 +40,7 @@ final class JsonTableReader extends JsonReader {
         for (String name : List.of(
                 columns.keyName(), columns.partName(), valueName.orElse(columns.keyName()), TextLayout.EXPIRES)) {
             normalizedChosenNames.add(ColumnChoice.normalize(name));
+            normalizedChosenNames.add(ColumnChoice.normalize(name.split("\\.", -1)[0]));
         }
     }
 
@@ -46,7 +54,7 @@ final class JsonTableReader extends JsonReader {
         }
         byte[] value = storesRow
                 ? object.take()
-                : valueName.map(name -> valueText(fields, name)).orElse(TextLayout.NO_VALUE);
+                : valueName.isPresent() ? valueText(fields, valueName.get()) : TextLayout.NO_VALUE;
         storesOnlyKeys = storesOnlyKeys && columns.storesOnlyKeys(names, layout);
         int expires = columns.ignoresExpires() ? -1 : ColumnChoice.indexOf(names, TextLayout.EXPIRES);
         return new BackupEntry(
@@ -68,9 +76,7 @@ final class JsonTableReader extends JsonReader {
         long chosenBytes = 0;
         for (String name = nextField(); name != null; name = nextField()) {
             if (fields.containsKey(name)) {
-                throw new InvalidTextException(
-                        tokenLine(),
-                        "the object has two fields named " + Excerpt.quoted(name) + "; delete one of them");
+                throw new InvalidTextException(tokenLine(), twoFields(name));
             }
             ChosenField field = normalizedChosenNames.contains(ColumnChoice.normalize(name))
                     ? new ChosenField(parser.currentToken(), readValue())
@@ -97,7 +103,7 @@ final class JsonTableReader extends JsonReader {
         object.writeJsonString(encode(name));
         object.write(':');
         if (alreadyRead == null) {
-            copyValue(object);
+            copyValue(parser, object);
         } else if (alreadyRead.token() == JsonToken.VALUE_STRING) {
             object.writeJsonString(alreadyRead.text());
         } else {
@@ -105,29 +111,90 @@ final class JsonTableReader extends JsonReader {
         }
     }
 
-    private byte[] keyText(Map<String, ChosenField> fields, String name) {
-        ChosenField field = require(fields, name);
-        requireKeyToken(field.token(), name);
+    private byte[] keyText(Map<String, ChosenField> fields, String path) throws IOException {
+        ChosenField field = require(fields, path);
+        if (field.token() == JsonToken.START_OBJECT) {
+            List<String> inner = paths(path, readNested(field, "").keySet());
+            if (!inner.isEmpty()) {
+                throw new IllegalArgumentException(Excerpt.quoted(path)
+                        + " is an object, but the key must be a JSON string or a number; its fields are "
+                        + Excerpt.list(inner) + ". " + columns.adviceFor(path) + shellAdvice(inner));
+            }
+        }
+        requireKeyToken(field.token(), path);
         return field.text();
     }
 
-    private byte[] valueText(Map<String, ChosenField> fields, String name) {
-        ChosenField field = require(fields, name);
+    private byte[] valueText(Map<String, ChosenField> fields, String path) throws IOException {
+        ChosenField field = require(fields, path);
         if (field.token() == JsonToken.VALUE_NULL) {
             throw new IllegalArgumentException(
-                    Excerpt.quoted(name) + " is null, which a bucket cannot store. Add a value, or delete the object");
+                    Excerpt.quoted(path) + " is null, which a bucket cannot store. Add a value, or delete the object");
         }
         return field.text();
     }
 
-    private ChosenField require(Map<String, ChosenField> fields, String name) {
-        int index = ColumnChoice.indexOf(names, name);
-        if (index < 0) {
-            throw new IllegalArgumentException("the object has no field " + Excerpt.quoted(name)
-                    + (names.isEmpty()
-                            ? ", because it is empty"
-                            : "; its fields are " + Excerpt.list(names) + ". " + columns.adviceFor(name)));
+    /** Follows a path such as {@code _id.$oid}. A field whose own name has the dots takes precedence. */
+    private ChosenField require(Map<String, ChosenField> topLevel, String path) throws IOException {
+        Map<String, ChosenField> fields = topLevel;
+        List<String> available = names;
+        int start = 0;
+        while (true) {
+            String rest = path.substring(start);
+            int index = ColumnChoice.indexOf(available, rest);
+            if (index >= 0) {
+                return fields.get(available.get(index));
+            }
+            int dot = rest.indexOf('.');
+            index = dot < 0 ? -1 : ColumnChoice.indexOf(available, rest.substring(0, dot));
+            ChosenField parent = index < 0 ? null : fields.get(available.get(index));
+            if (parent == null || parent.token() != JsonToken.START_OBJECT) {
+                throw missing(path, start == 0 ? available : paths(path.substring(0, start - 1), available));
+            }
+            start += dot + 1;
+            fields = readNested(parent, path.substring(start));
+            available = List.copyOf(fields.keySet());
         }
-        return fields.get(names.get(index));
+    }
+
+    /** Returns the fields of a nested object in their order. Those that are not on the path map to null. */
+    private Map<String, ChosenField> readNested(ChosenField parent, String path) throws IOException {
+        Map<String, ChosenField> fields = new LinkedHashMap<>();
+        try (JsonParser nested = open(new ByteArrayInputStream(parent.text()))) {
+            nested.nextToken();
+            while (nested.nextToken() == JsonToken.FIELD_NAME) {
+                String name = nested.currentName();
+                JsonToken token = nested.nextToken();
+                boolean isOnPath = ColumnChoice.leadsThrough(path + ".", name);
+                if (isOnPath && fields.put(name, new ChosenField(token, readValue(nested))) != null) {
+                    throw new IllegalArgumentException(twoFields(name));
+                } else if (!isOnPath && fields.size() < MAX_LISTED_FIELDS) {
+                    fields.put(name, null);
+                }
+                nested.skipChildren();
+            }
+        }
+        return fields;
+    }
+
+    private static String twoFields(String name) {
+        return "the object has two fields named " + Excerpt.quoted(name) + "; delete one of them";
+    }
+
+    private static List<String> paths(String parent, Collection<String> children) {
+        return children.stream().map(name -> parent + "." + name).toList();
+    }
+
+    private IllegalArgumentException missing(String path, List<String> available) {
+        return new IllegalArgumentException("the object has no field " + Excerpt.quoted(path)
+                + (available.isEmpty()
+                        ? ", because it is empty"
+                        : "; its fields are " + Excerpt.list(available) + ". " + columns.adviceFor(path)
+                                + shellAdvice(available)));
+    }
+
+    /** A shell reads {@code _id.$oid} as {@code _id.} and a variable. */
+    private static String shellAdvice(List<String> paths) {
+        return paths.stream().anyMatch(path -> path.contains("$")) ? ". In a shell, put the name in single quotes" : "";
     }
 }

@@ -24,6 +24,7 @@ import picocli.CommandLine.Parameters;
             "  whorl import carts carts.csv",
             "  whorl import users users.csv --key id",
             "  whorl import emails users.jsonl.gz --key id --value email",
+            "  whorl import users mongo.json --key '_id.$oid'",
             "  whorl import tags tags.csv --key user --element tag",
             "  cat users.tsv | whorl import users - --key id",
             "  whorl import carts old.csv --charset windows-1252"
@@ -74,6 +75,15 @@ public final class ImportCommand extends ClusterCommand {
             description = "Add this column or field to the set that --key names.")
     private String element;
 
+    @Option(
+            names = "--array",
+            paramLabel = "FIELD",
+            description = "Read the objects in this array of an enclosing object. Default: its only array of objects.")
+    private String array;
+
+    @Option(names = "--backslash-escapes", description = "In a table, a backslash escapes quotes and backslashes.")
+    private boolean backslashEscapes;
+
     @Option(names = "--ignore-expires", description = "Do not take the expiry from a column named expires.")
     private boolean ignoreExpires;
 
@@ -120,6 +130,8 @@ public final class ImportCommand extends ClusterCommand {
         source = value != null ? source.value(value) : source;
         source = part != null ? source.part(part) : source;
         source = element != null ? source.element(element) : source;
+        source = array != null ? source.array(array) : source;
+        source = backslashEscapes ? source.backslashEscapes() : source;
         source = ignoreExpires ? source.ignoreExpires() : source;
         source = keepExisting ? source.keepExisting() : source;
         source = charset != null ? source.charset(charset) : source;

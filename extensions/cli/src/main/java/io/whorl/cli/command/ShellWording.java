@@ -48,6 +48,8 @@ public final class ShellWording {
             Map.entry("value(…), or --value", "--value"),
             Map.entry("part(…), or --part", "--part"),
             Map.entry("element(…), or --element", "--element"),
+            Map.entry("array(…), or --array", "--array"),
+            Map.entry("backslashEscapes(), or --backslash-escapes", "--backslash-escapes"),
             Map.entry("withRegisters(), or --registers", "--registers"),
             Map.entry("Create it first, or", "Create it with 'whorl bucket create', or"),
             Map.entry("ignoreExpires(), or --ignore-expires", "--ignore-expires"),
