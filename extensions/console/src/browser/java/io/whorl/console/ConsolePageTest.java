@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.openqa.selenium.By;
+import org.openqa.selenium.Keys;
 import org.openqa.selenium.NoSuchElementException;
 import org.openqa.selenium.OutputType;
 import org.openqa.selenium.StaleElementReferenceException;
@@ -170,6 +172,67 @@ class ConsolePageTest {
             soon.untilAsserted(() -> assertThat(texts("#error").get(0)).contains("another cluster", "restart the"));
             awaitTexts("#health", "No status");
             screenshot("rebuilt");
+        }
+    }
+
+    @Test
+    void filters_and_sorts_buckets_and_keeps_the_focus_while_they_change() {
+        Bucket<String, String> first = cluster.node(0).bucket("carts-2", Codec.utf8(), Codec.utf8());
+        cluster.node(0).bucket("carts-10", Codec.utf8(), Codec.utf8()).put("alice", "book");
+        cluster.node(0).counters("visits", Codec.utf8());
+        click("Buckets");
+        awaitTexts(".name", "carts-2", "carts-10", "visits");
+
+        browser.findElement(By.id("filter")).sendKeys("COUNT");
+        awaitTexts(".name", "visits");
+        browser.findElement(By.id("filter")).sendKeys(Keys.BACK_SPACE.toString().repeat(5), "cart");
+        browser.findElement(By.cssSelector("button[value=Keys]")).sendKeys(Keys.ENTER);
+        awaitTexts(".name", "carts-10", "carts-2");
+        assertThat(browser.switchTo().activeElement().getText()).isEqualTo("Keys");
+        WebElement focused = browser.findElement(By.linkText("carts-10"));
+        focused.sendKeys(Keys.SHIFT);
+
+        List.of("a", "b", "c").forEach(key -> first.put(key, "pen"));
+        awaitTexts(".name", "carts-2", "carts-10");
+        assertThat(browser.switchTo().activeElement()).isEqualTo(focused);
+
+        focused.sendKeys(Keys.ENTER);
+        awaitTexts("#keys .key", "alice");
+        browser.findElement(By.id("prefix")).sendKeys("b\n");
+        awaitTexts("#keys p", "No key matches.");
+        assertThat(browser.switchTo().activeElement().getDomAttribute("id")).isEqualTo("prefix");
+        browser.navigate().back();
+        browser.navigate().back();
+        awaitTexts(".name", "carts-2", "carts-10");
+    }
+
+    @Test
+    void every_view_fits_a_phone_and_follows_the_theme() throws IOException {
+        String key = "session:0f8fad5b-d9cb-469f-a165-70867728950e";
+        cluster.node(0).bucket("sessions", Codec.utf8(), Codec.utf8()).put(key, "x".repeat(500));
+        browser.executeCdpCommand(
+                "Emulation.setDeviceMetricsOverride",
+                Map.of("width", 390, "height", 844, "deviceScaleFactor", 1, "mobile", false));
+        Map<String, String> backgrounds = Map.of("light", "rgba(243, 245, 249, 1)", "dark", "rgba(12, 17, 27, 1)");
+        String[][] views = {
+            {"Cluster", ".member"}, {"Traffic", ".axis"}, {"Buckets", ".name"}, {"sessions", "#keys a"}, {key, "pre"}
+        };
+        for (String theme : backgrounds.keySet()) {
+            browser.executeCdpCommand(
+                    "Emulation.setEmulatedMedia",
+                    Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", theme))));
+            for (int i = 0; i < views.length; i++) {
+                String content = views[i][1];
+                click(views[i][0]);
+                soon.untilAsserted(() -> assertThat(texts(content)).isNotEmpty());
+                assertThat(browser.executeScript("return [document.documentElement, ...document.querySelectorAll("
+                                + "'.scroll')].some(element => element.scrollWidth > element.clientWidth)"))
+                        .as("%s scrolls sideways", views[i][0])
+                        .isEqualTo(false);
+                screenshot("phone-" + theme + "-" + i);
+            }
+            assertThat(browser.findElement(By.tagName("body")).getCssValue("background-color"))
+                    .isEqualTo(backgrounds.get(theme));
         }
     }
 

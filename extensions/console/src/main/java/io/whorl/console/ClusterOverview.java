@@ -4,6 +4,7 @@ import io.whorl.NodeOperations;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Liveness;
 import io.whorl.api.MemberStatus;
+import io.whorl.api.MoveProgress;
 import io.whorl.api.MoveStatus;
 import io.whorl.api.NodeStatus;
 import io.whorl.api.RingStatus;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
@@ -39,6 +41,8 @@ final class ClusterOverview {
     /**
      * @param observer the address of the node on which the console runs; empty on a client
      * @param ring the first ranks of each partition's preference list, as indexes into {@code members}
+     * @param progress the progress of the moves to the observable members
+     * @param moveBandwidth the lowest limit among these members, in bytes per second
      */
     record ClusterReport(
             String name,
@@ -48,6 +52,8 @@ final class ClusterOverview {
             List<List<Integer>> ring,
             Collection<MoveStatus> moves,
             int slotsLeft,
+            Optional<MoveProgress> progress,
+            OptionalLong moveBandwidth,
             List<ClusterWarning> warnings) {}
 
     /** @param hints the hints that wait for the member on the observable members */
@@ -86,6 +92,10 @@ final class ClusterOverview {
                 ranks(current.ring(), members),
                 moves(newest, all),
                 newest.slotsLeft(),
+                source.isNode() ? newest.incoming() : MoveProgress.ofCluster(all),
+                all.stream()
+                        .flatMapToLong(status -> status.moveBandwidth().stream())
+                        .min(),
                 ClusterWarning.of(quorumLosses, members, all, traffic.latest()));
     }
 

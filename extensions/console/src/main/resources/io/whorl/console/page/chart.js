@@ -14,22 +14,22 @@ const MAX_GAP_MILLIS = 10_000;
  * @param series the lines, each with a label, a color, and a function from a sample to its value or null
  */
 export function lineChart(samples, series, format) {
-  const [width, height, left, top, bottom] = [600, 190, 58, 10, 24];
+  const [width, height] = [600, 160];
   const max = roundUp(maximum(samples, series));
   const window = timeWindow(samples);
-  const x = at => left + (width - left) * (1 - (window.end - at) / window.length);
-  const y = value => top + (height - top - bottom) * (1 - value / max);
-  const minutes = window.length / 60_000;
+  const x = at => width * (1 - (window.end - at) / window.length);
+  const y = value => height * (1 - value / max);
+  const ticks = [max, max / 2, 0];
   const latest = samples.at(-1);
   return [
-    svg('svg.chart', { viewBox: `0 0 ${width} ${height}`, role: 'img',
-      'aria-label': series.map(line => line.label).join(', ') },
-    [0, max / 2, max].map(value => [
-      svg('line.grid', { x1: left, x2: width, y1: y(value), y2: y(value) }),
-      svg('text.axis.end', { x: left - 8, y: y(value) + 4 }, format(value))]),
-    svg('text.axis', { x: left, y: height - 4 }, `${minutes} min ago`),
-    svg('text.axis.end', { x: width, y: height - 4 }, 'now'),
-    series.map(line => drawLine(samples.filter(sample => x(sample.at) >= left), line, x, y))),
+    // Only the plot stretches with the page. The labels are outside it, so that they keep their size.
+    h('div.chart', {},
+      h('div.axis.values', {}, ticks.map(value => h('span', {}, format(value)))),
+      svg('svg.plot', { viewBox: `0 0 ${width} ${height}`, preserveAspectRatio: 'none', role: 'img',
+        'aria-label': series.map(line => line.label).join(', ') },
+      ticks.map(value => svg('line.grid', { x1: 0, x2: width, y1: y(value), y2: y(value) })),
+      series.map(line => drawLine(samples.filter(sample => x(sample.at) >= 0), line, x, y))),
+      h('div.axis.times', {}, h('span', {}, `${window.length / 60_000} min ago`), h('span', {}, 'now'))),
     h('div.legend', {}, series.map(line => h('span', { style: { '--color': line.color } },
       h('i.swatch', {}), line.label, h('b', {}, format(latest ? line.value(latest) : null))))),
   ];
@@ -57,9 +57,9 @@ function drawLine(samples, line, x, y) {
     previous = sample;
   }
   return runs.map(points => [
-    svg('path.area', { fill: line.color, d: `M${points[0][0]},${y(0)}L${points.join('L')}V${y(0)}Z` }),
+    svg('path.area', { style: { fill: line.color }, d: `M${points[0][0]},${y(0)}L${points.join('L')}V${y(0)}Z` }),
     // "h0" makes a single point visible.
-    svg('path.line', { stroke: line.color, d: `M${points.join('L')}h0` })]);
+    svg('path.line', { style: { stroke: line.color }, d: `M${points.join('L')}h0` })]);
 }
 
 /** The window grows in whole minutes, so that a young console's lines fill the chart. */

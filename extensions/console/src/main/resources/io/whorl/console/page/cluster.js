@@ -40,7 +40,8 @@ export function clusterView() {
       moves: cluster.moves.map(({ partition, to }) => ({ partition, to })),
     }, drawRing);
     show(members, [cluster.members, cluster.epoch], () => membersCard(cluster));
-    show(moves, [cluster.moves, cluster.slotsLeft], () => movesCard(cluster, mostSlotsLeft));
+    show(moves, [cluster.moves, cluster.slotsLeft, cluster.progress, cluster.moveBandwidth],
+      () => movesCard(cluster, mostSlotsLeft));
   }
 
   return { element, refresh };
@@ -106,9 +107,22 @@ function movesCard(cluster, mostSlotsLeft) {
     String(move.partition),
     member(move.from),
     member(move.to),
-    bytes(move.local ? move.bytes : null),
-    duration(move.left)]);
+    bytes(move.local ? move.bytes : null)]);
   return card('Moves', `${count(cluster.moves.length)} in progress, ${plural(cluster.slotsLeft, 'replica')} to go`,
-    bar(1 - cluster.slotsLeft / Math.max(1, mostSlotsLeft)),
-    rows.length > 0 && table(['Partition', 'From', 'To', '>Copied', '>Left'], rows));
+    progressSummary(cluster, mostSlotsLeft),
+    rows.length > 0 && table(['Partition', 'From', 'To', '>Copied'], rows));
+}
+
+/** Until the members have estimated the bytes, the bar counts the slots that have moved since the page was opened. */
+function progressSummary({ progress, moveBandwidth, slotsLeft, observer }, mostSlotsLeft) {
+  const total = progress === null || progress.bytesLeft === null ? 0 : progress.bytesMoved + progress.bytesLeft;
+  const figure = (value, note) => h('div', {}, h('b', {}, value), h('span.note', {}, note));
+  return [
+    bar(total > 0 ? progress.bytesMoved / total : 1 - slotsLeft / Math.max(1, mostSlotsLeft)),
+    progress !== null && h('div.progress', {},
+      figure(bytes(progress.bytesMoved),
+        [total > 0 ? `of about ${bytes(total)}` : 'moved', observer !== null && ' to this node']),
+      figure(`${bytes(progress.bytesPerSecond)}/s`, moveBandwidth !== null && `limit ${bytes(moveBandwidth)}/s per node`),
+      figure(duration(progress.left), 'left')),
+  ];
 }

@@ -1,10 +1,11 @@
 // Assigns colours to members and versions.
 
-const PALETTE = ['#4cc9b0', '#6ea8fe', '#f2b65a', '#c792ea', '#f78c9b', '#a3d977', '#5ad1ee', '#f09a62'];
+/** The style sheet defines this many colours for each theme. */
+const PALETTE_SIZE = 8;
 
 export function color(index) {
   // The golden angle keeps any number of further hues apart.
-  return PALETTE[index] ?? `hsl(${(index * 137.5) % 360} 62% 68%)`;
+  return index < PALETTE_SIZE ? `var(--series-${index})` : `hsl(${(index * 137.5) % 360} 62% var(--series-lightness))`;
 }
 
 const members = new Map();

@@ -1,5 +1,7 @@
 // Builds the page's elements. A string always becomes a text node, so no key, value or name is ever parsed as markup.
 
+import { patchChildren } from './patch.js';
+
 const SVG_NAMESPACE = 'http://www.w3.org/2000/svg';
 
 /** Creates an HTML element. A name such as "div.card.wide" also sets its classes. */
@@ -34,12 +36,12 @@ function flatten(children) {
 
 const shown = new WeakMap();
 
-/** Fills a container, unless it already shows this data. A selection or a focused link thus survives a refresh. */
+/** Updates the content of a container, unless it already shows this data. */
 export function show(container, data, render) {
   const json = JSON.stringify(data);
   if (shown.get(container) !== json) {
     shown.set(container, json);
-    container.replaceChildren(...flatten([render(data)]));
+    patchChildren(container, [...h('div', {}, render(data)).childNodes]);
   }
 }
 
@@ -48,12 +50,20 @@ export function card(title, note, ...children) {
   return h('section.card', {}, h('div.card-head', {}, h('h2', {}, title), h('span.note', {}, note)), children);
 }
 
-/** Creates a table. A heading that starts with ">" aligns its column to the right. */
-export function table(headings, rows) {
-  const cell = (name, column, content) => h(headings[column].startsWith('>') ? `${name}.number` : name, {}, content);
+/**
+ * Creates a table. On a narrow screen, each row becomes a block in which the cells carry their headings.
+ *
+ * @param headings a heading that starts with ">" aligns its column to the right
+ * @param keys the identity of each row, if rows can change their order
+ * @param heading creates the attributes and the content of a heading's cell
+ */
+export function table(headings, rows, { keys = [], heading = label => [{}, label] } = {}) {
+  const labels = headings.map(text => text.replace(/^>/, ''));
+  const name = (tag, column) => headings[column].startsWith('>') ? `${tag}.number` : tag;
   return h('div.scroll', {}, h('table', {},
-    h('thead', {}, h('tr', {}, headings.map((heading, column) => cell('th', column, heading.replace(/^>/, ''))))),
-    h('tbody', {}, rows.map(row => h('tr', {}, row.map((content, column) => cell('td', column, content)))))));
+    h('thead', {}, h('tr', {}, labels.map((label, column) => h(name('th', column), ...heading(label))))),
+    h('tbody', {}, rows.map((row, index) => h('tr', { 'data-key': keys[index] ?? '' },
+      row.map((content, column) => h(name('td', column), { 'data-label': labels[column] }, content)))))));
 }
 
 /** Creates a small label. The tone is "good", "warn", "bad", or empty. */

@@ -7,12 +7,13 @@ import { bytes, instant, plural } from './format.js';
 import { inlineBytes, keyText } from './values.js';
 
 export function keysView({ bucket = '', prefix = '', after = '' }) {
-  const input = h('input', { type: 'search', value: prefix, 'aria-label': 'Prefix', placeholder: 'Keys that start with…' });
+  const input = h('input', { id: 'prefix', type: 'search', value: prefix, 'aria-label': 'Prefix',
+    placeholder: 'Keys that start with…' });
   const kind = h('span.note', {});
   const content = h('div', { id: 'keys' }, h('p.note', {}, 'Loading…'));
   const element = h('div', {},
     h('h1', {}, h('a', { href: route('buckets') }, 'Buckets'), h('span.note', {}, '/'), bucket, kind),
-    h('section.card', {}, h('form', { onsubmit: search }, input, h('button', {}, 'Search')), content));
+    h('section.card', {}, h('form', { onsubmit: search }, input, h('button', { id: 'search' }, 'Search')), content));
   let loaded = false;
 
   function search(event) {

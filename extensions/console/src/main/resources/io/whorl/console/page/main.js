@@ -32,8 +32,20 @@ function navigate() {
     link.setAttribute('aria-current', link.dataset.section === section ? 'page' : 'false');
   }
   currentView = create(Object.fromEntries(new URLSearchParams(query)));
-  document.getElementById('view').replaceChildren(currentView.element);
+  replaceView(currentView.element);
   refreshWhileShown(currentView);
+}
+
+/** If the focus was in the old view, it goes to the same control of the new one, or else to the start of the view. */
+function replaceView(element) {
+  const main = document.getElementById('view');
+  const focused = main.contains(document.activeElement) ? document.activeElement : null;
+  main.replaceChildren(element);
+  if (focused !== null) {
+    const successor = document.getElementById(focused.id) ?? main;
+    successor.focus({ preventScroll: true });
+    successor.setSelectionRange?.(focused.selectionStart, focused.selectionEnd);
+  }
 }
 
 async function refreshWhileShown(view) {

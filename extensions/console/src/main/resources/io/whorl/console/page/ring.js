@@ -24,7 +24,8 @@ export function drawRing({ ring, members, moves }) {
   return svg('svg.ring', { viewBox: `${-RADIUS} ${-RADIUS} ${2 * RADIUS} ${2 * RADIUS}`, role: 'img',
     'aria-label': `A ring of ${ring.length} partitions on ${members.length} members` },
   members.map((member, index) => svg(`path.spokes.${member.liveness.toLowerCase()}`,
-    { d: paths[index].join(''), stroke: memberColor(member.id), 'stroke-width': width, 'data-member': member.id },
+    { d: paths[index].join(''), 'stroke-width': width, 'data-member': member.id,
+      style: { stroke: memberColor(member.id) } },
     svg('title', {}, member.address))),
   moves.map(move => drawMove(move, spokes, members)),
   svg('circle.hub', { r: 58 }),
@@ -61,7 +62,7 @@ function drawMove(move, spokes, members) {
   }
   const arc = spokes.filter(spoke => spoke.owners[0] === receiver);
   const target = arc[Math.floor(arc.length / 2)]?.angle ?? 0;
-  return svg('path.move', { stroke: memberColor(move.to),
+  return svg('path.move', { style: { stroke: memberColor(move.to) },
     d: `M${point(source.angle, MOVE_RADIUS)}Q0 0 ${point(target, MOVE_RADIUS)}` });
 }
 
