@@ -156,6 +156,7 @@ final class RepairExchange {
                 peer,
                 dotsBehind(),
                 seen.minus(marks.peerSeen()).size(),
+                !marks.peerSeen().isEmpty(),
                 catchUp.nanosSinceResponse(now),
                 catchUp.isCaughtUp(),
                 receiver.isOpen(),

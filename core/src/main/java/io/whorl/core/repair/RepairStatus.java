@@ -11,6 +11,7 @@ import io.whorl.core.ring.ReplicaId;
  * @param behind the number of dots that the peer is known to have seen and this replica has not
  * @param ahead the number of dots that this replica has seen and the peer is not known to have; all of them until the
  *     peer has reported
+ * @param peerReported whether the peer's current incarnation has reported any dot of this replica
  * @param nanosSinceExchange the nanoseconds since the peer's last response for this replica, or -1 if there was none
  * @param caughtUp whether this replica has received everything that the peer was known to have, within the current
  *     incarnations of both nodes
@@ -23,6 +24,7 @@ public record RepairStatus(
         NodeId peer,
         long behind,
         long ahead,
+        boolean peerReported,
         long nanosSinceExchange,
         boolean caughtUp,
         boolean streaming,

@@ -39,13 +39,14 @@ public record LaneStatus(
 
     /**
      * Returns the number of replicas that are not healthy yet, or that lack data which a peer already had when this
-     * node connected to it.
+     * node connected to it. A replica also counts until its peers have reported, because nothing seems to be missing
+     * before that.
      */
     public int unreadyReplicas() {
         TreeSet<ReplicaId> lacking = new TreeSet<>();
         for (RepairStatus status : repair) {
-            boolean noContact = status.ahead() > 0 && !nanosSinceContact.containsKey(status.peer());
-            if (status.streaming() || noContact || status.behind() > 0 && !status.caughtUp()) {
+            boolean unknown = status.ahead() > 0 && !status.peerReported();
+            if (status.streaming() || unknown || status.behind() > 0 && !status.caughtUp()) {
                 lacking.add(status.replica());
             }
         }
