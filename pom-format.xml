@@ -64,4 +64,32 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Formatting all sources takes a minute of CPU time. So in a Git clone, only -Dtests=all checks the files that
+         have not changed since the last commit. -->
+    <profile>
+      <id>uncommitted</id>
+      <activation>
+        <property>
+          <name>tests</name>
+          <value>!all</value>
+        </property>
+        <file>
+          <exists>${basedir}/.git/HEAD</exists>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <configuration>
+              <ratchetFrom>HEAD</ratchetFrom>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -100,6 +100,8 @@
     <argLine/>
     <!-- RocksDB and Netty load native libraries, which JDK 24 and newer warn about unless native access is enabled. -->
     <whorl.jvm>-XX:+UseSerialGC --enable-native-access=ALL-UNNAMED</whorl.jvm>
+    <!-- For the JVMs of the tests and the simulator. Set by the profile "linux". -->
+    <whorl.jvm.pages/>
     <!-- Most tests finish before the optimizing JIT compiler (C2) pays off. -->
     <whorl.test.jit>-XX:TieredStopAtLevel=1</whorl.test.jit>
     <!-- For long computations: C2 with less inlining. With default inlining, JIT compilation takes half of the CPU time
@@ -107,14 +109,20 @@
     <whorl.jit.frugal>-XX:FreqInlineSize=50 -XX:InlineSmallCode=400 -XX:MaxInlineLevel=5</whorl.jit.frugal>
     <!-- For the modules whose slow tests are CPU-bound. The profile "release" switches them to C2. -->
     <whorl.test.jit.computing>-XX:TieredStopAtLevel=1</whorl.test.jit.computing>
+    <!-- For the modules whose CPU-bound tests are all tagged "background". -->
+    <whorl.test.jit.background>${whorl.test.jit.computing}</whorl.test.jit.background>
     <!-- mvn verify -Djacoco.skip=false measures coverage. -->
     <jacoco.skip>true</jacoco.skip>
     <whorl.test.heap>1g</whorl.test.heap>
+    <!-- The limit of every wait, in seconds. Waits has the same default. -->
+    <whorl.test.wait>180</whorl.test.wait>
     <!-- JUnit interrupts a test, or its set-up, after this time. -->
     <whorl.test.limit>10m</whorl.test.limit>
     <!-- Maven builds three modules at a time (.mvn/maven.config), and each further JVM repeats class loading and JIT
          compilation. So only the modules that most others wait for use two. -->
     <whorl.test.forks>1</whorl.test.forks>
+    <!-- For src/test. -->
+    <whorl.test.forks.suites>1</whorl.test.forks.suites>
     <!-- Tests tagged "slow" are skipped. With -Dtests=all the expression is "slow & all", which matches no test. -->
     <tests>any()</tests>
     <excludedGroups>slow &amp; ${tests}</excludedGroups>
@@ -363,7 +371,7 @@
           <version>3.5.4</version>
           <configuration>
             <!-- With the default MetaspaceSize, loading the classes of the tests causes several full collections. -->
-            <argLine>@{argLine} ${whorl.jvm} ${whorl.test.jit} -XX:MetaspaceSize=128m -Xmx${whorl.test.heap}</argLine>
+            <argLine>@{argLine} ${whorl.jvm} ${whorl.jvm.pages} ${whorl.test.jit} -XX:MetaspaceSize=128m -Xmx${whorl.test.heap}</argLine>
             <forkCount>${whorl.test.forks}</forkCount>
             <!-- The console shows failures and totals. Logs and stack traces are in target/surefire-reports. -->
             <statelessTestsetInfoReporter>
@@ -376,7 +384,8 @@
               <junit.jupiter.execution.timeout.default>${whorl.test.limit}</junit.jupiter.execution.timeout.default>
               <junit.jupiter.execution.timeout.mode>disabled_on_debug</junit.jupiter.execution.timeout.mode>
               <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
-              <!-- A stall of the machine must not fail the requests of a TestCluster or a Spring context. -->
+              <!-- A stall of the machine must not fail the waits and requests of a TestCluster or a Spring context. -->
+              <whorl.testkit.waitSeconds>${whorl.test.wait}</whorl.testkit.waitSeconds>
               <whorl.testkit.requestTimeoutSeconds>60</whorl.testkit.requestTimeoutSeconds>
               <whorl.request-timeout>60s</whorl.request-timeout>
               <!-- The developer's own files and connection settings must not reach a test. -->
@@ -958,6 +967,37 @@
       </activation>
       <properties>
         <whorl.test.limit>1h</whorl.test.limit>
+        <!-- The largest models keep millions of states. -->
+        <whorl.test.heap>2g</whorl.test.heap>
+      </properties>
+    </profile>
+
+    <!-- The other tests, which .ci/run starts at normal priority. -->
+    <profile>
+      <id>foreground</id>
+      <activation>
+        <property>
+          <name>excludedGroups</name>
+          <value>background</value>
+        </property>
+      </activation>
+      <properties>
+        <whorl.test.jit.background>-XX:TieredStopAtLevel=1</whorl.test.jit.background>
+        <!-- src/test is the last module, and its slow tests wait for other processes much of the time. -->
+        <whorl.test.forks.suites>2</whorl.test.forks.suites>
+      </properties>
+    </profile>
+
+    <!-- Huge pages save about 5 % of the CPU time. The JVM runs without them, silently, if the kernel provides none. -->
+    <profile>
+      <id>linux</id>
+      <activation>
+        <os>
+          <name>linux</name>
+        </os>
+      </activation>
+      <properties>
+        <whorl.jvm.pages>-XX:+UseTransparentHugePages -Xlog:pagesize=off</whorl.jvm.pages>
       </properties>
     </profile>
 

@@ -18,7 +18,7 @@
   <properties>
     <whorl.module.name>io.whorl.testkit</whorl.module.name>
     <whorl.test.forks>2</whorl.test.forks>
-    <whorl.test.jit>${whorl.test.jit.computing}</whorl.test.jit>
+    <whorl.test.jit>${whorl.test.jit.background}</whorl.test.jit>
   </properties>
 
   <dependencies>

@@ -21,7 +21,8 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.source.skip>true</maven.source.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
-    <whorl.test.jit>${whorl.test.jit.computing}</whorl.test.jit>
+    <whorl.test.jit>${whorl.test.jit.background}</whorl.test.jit>
+    <whorl.test.forks>${whorl.test.forks.suites}</whorl.test.forks>
 
     <!-- The options of -Psimulate, which SimulationMain describes. An empty value selects the default. -->
     <seeds>200</seeds>
@@ -162,10 +163,6 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- One JVM: these tests start many processes. -->
-          <forkCount>1</forkCount>
-        </configuration>
         <executions>
           <execution>
             <!-- After packaging, because some tests start nodes in separate processes from the jars. -->
@@ -263,7 +260,7 @@
               <inheritIo>true</inheritIo>
               <classpathScope>test</classpathScope>
               <!-- Logging is off, because the injected faults would fill the output with warnings. -->
-              <commandlineArgs>${whorl.jvm} ${whorl.jit.frugal} -Dorg.slf4j.simpleLogger.defaultLogLevel=off -Dfailed=${simulate.failed} -Dseed=${seed} -Dfirst=${first} -Dscenario=${scenario} -Dminutes=${minutes} -Dfaults=${faults} -Dbug=${bug} -classpath %classpath io.whorl.testkit.simulation.SimulationMain ${seeds}</commandlineArgs>
+              <commandlineArgs>${whorl.jvm} ${whorl.jvm.pages} ${whorl.jit.frugal} -Dorg.slf4j.simpleLogger.defaultLogLevel=off -Dfailed=${simulate.failed} -Dseed=${seed} -Dfirst=${first} -Dscenario=${scenario} -Dminutes=${minutes} -Dfaults=${faults} -Dbug=${bug} -classpath %classpath io.whorl.testkit.simulation.SimulationMain ${seeds}</commandlineArgs>
             </configuration>
           </execution>
         </executions>
