@@ -9,15 +9,21 @@ import io.whorl.api.Codec;
 import io.whorl.api.Counters;
 import io.whorl.api.Locks;
 import io.whorl.api.NodeClosedException;
+import io.whorl.api.Outcome;
 import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.Registers;
+import io.whorl.api.ReplicasFailedException;
 import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.Sets;
+import io.whorl.api.Transaction;
+import io.whorl.api.WhorlException;
 import io.whorl.internal.HostOptions;
 import io.whorl.internal.platform.Platform;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.SortedMap;
+import java.util.function.Function;
 
 /**
  * Opens, creates and lists the buckets of a cluster. Both a node ({@link Whorl}) and a client ({@link WhorlClient})
@@ -87,6 +93,40 @@ public interface BucketOperations {
     default Locks locks(String name) {
         throw new UnsupportedOperationException(
                 getClass().getName() + " does not support locks; use a node of the cluster");
+    }
+
+    /**
+     * Runs a transaction on registers, with the request timeout; see {@link #transact(Duration, Function)}.
+     */
+    default <R> R transact(Function<? super Transaction, ? extends R> body) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not support transactions");
+    }
+
+    /**
+     * Runs a transaction on registers of any buckets. Its writes take effect completely or not at all, whichever process
+     * dies. Transactions and plain operations on registers have one serial order, which respects real time.
+     *
+     * <p>The body runs on the calling thread. If another caller changes a register that it has used, the body runs again,
+     * so it must have no effects outside the transaction. At most one run is committed. A run that will be repeated may see
+     * values that never existed together. If the body throws an exception, nothing is written, and the exception reaches
+     * the caller only if the values that the run has read did exist together.
+     *
+     * <p>The outcome of a {@link WhorlException} is {@link Outcome#UNKNOWN} only if the commit was sent and its result could
+     * not be learned. To retry safely in that case, let the body read and write a register that is named after the request.
+     *
+     * @param timeout the time for all runs together, capped at one hour
+     * @return the result of the committed run, which may be null
+     * @throws ReplicasFailedException with the outcome {@link Outcome#NOT_APPLIED} if the timeout has passed before a run
+     *     could be committed
+     * @throws QuorumUnavailableException if a majority of some register's replicas is unreachable
+     * @throws ChangeRefusedException if this is the cluster's first transaction that writes and uses several registers, and
+     *     a member is disconnected or runs a version without transactions
+     * @throws AccessDeniedException if this client lacks the right {@code read} for one of the buckets, or {@code write} for
+     *     one that the body has written to
+     * @throws IllegalArgumentException if the timeout is not positive
+     */
+    default <R> R transact(Duration timeout, Function<? super Transaction, ? extends R> body) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not support transactions");
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.whorl.api;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +41,11 @@ public interface AsyncRegisters<K, V> {
     /** Asynchronous form of {@link Registers#scan}. */
     default AsyncScan<K, Held<V>> scan() {
         throw new UnsupportedOperationException("this implementation of AsyncRegisters does not support scans");
+    }
+
+    /** See {@link Registers#expireAfter}. */
+    default AsyncRegisters<K, V> expireAfter(Duration timeToLive) {
+        return sync().expireAfter(timeToLive).async();
     }
 
     /** Returns the blocking form of this handle. */

@@ -155,6 +155,24 @@ public interface Registers<K, V> {
      */
     Registers<K, V> with(Duration timeout);
 
+    /**
+     * Returns a handle on the same registers whose changes, also in transactions, give the value a time to live. Every
+     * change sets the expiry anew, so a change through a handle without one makes the value permanent. A {@link #compute}
+     * with an equal result writes nothing, and leaves the expiry as it is.
+     *
+     * <p>The cluster removes an expired value by a change like any other, before any caller sees the register empty. Clocks
+     * therefore decide when a value expires, but cannot break linearizability.
+     *
+     * <p>The cluster's first change with an expiry throws {@link ChangeRefusedException} if a member is disconnected or runs
+     * a version whose registers cannot expire.
+     *
+     * @param timeToLive 1 millisecond to 100 years, counted from each change
+     * @throws IllegalArgumentException if the time to live is out of range
+     */
+    default Registers<K, V> expireAfter(Duration timeToLive) {
+        throw new UnsupportedOperationException("this implementation of Registers does not support expireAfter");
+    }
+
     /** Returns the asynchronous form of this handle. */
     AsyncRegisters<K, V> async();
 }

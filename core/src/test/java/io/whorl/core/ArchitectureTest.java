@@ -58,6 +58,7 @@ class ArchitectureTest {
             List.of("transfer"),
             List.of("coordinate"),
             List.of("changes", "register", "eviction"),
+            List.of("transaction"),
             List.of("config"),
             List.of("runtime"),
             List.of("admission"),

@@ -285,4 +285,38 @@ public enum PlantedBug {
     OVERLOAD_QUEUED_LIKE_BURST,
     /** A client sends every request at once, however long its earlier ones wait in the connection. */
     CLIENT_SENDS_WITHOUT_LIMIT,
+    /** A transaction validates its reads before it stores its intents. */
+    VALIDATED_BEFORE_INTENTS,
+    /** A register that holds another transaction's intent counts as unchanged. */
+    INTENT_PASSES_VALIDATION,
+    /** A transaction without writes does not validate its reads. */
+    READ_ONLY_UNVALIDATED,
+    /** A register that is absent again counts as unchanged, although it has had a value in between. */
+    ABSENCE_UNVERSIONED,
+    /** An intent is rolled back while the record of its transaction is still pending. */
+    ROLLED_BACK_UNDECIDED,
+    /** An abort overwrites a transaction record that has been committed meanwhile. */
+    ABORT_UNCONDITIONAL,
+    /** The outcome of an intent is written even if the register has changed meanwhile. */
+    RESOLVE_UNCONDITIONAL,
+    /** A coordinator that has lost the result of its commit takes a missing record for an abort. */
+    MISSING_RECORD_REPORTED_ABORTED,
+    /** A coordinator stores its intents before the transaction record. */
+    INTENT_BEFORE_RECORD,
+    /** A transaction record is removed before its intents are replaced. */
+    RECORD_REMOVED_FIRST,
+    /** An aborted transaction is finished although one of its prepares can still take effect. */
+    LATE_INTENT_UNFENCED,
+    /** A read returns the old value of an intent whose transaction is pending. */
+    READ_THROUGH_PENDING,
+    /** A {@code putIfAbsent} takes an intent for an absent value. */
+    PUT_OVER_INTENT,
+    /** A coordinator reads the backup's gate before it stores its intents. */
+    GATE_READ_BEFORE_INTENTS,
+    /** A backup does not notice that its gate was opened while it was listing the registers. */
+    BROKEN_GATE_UNNOTICED,
+    /** A scan of keys lists a register that holds an intent, without resolving it. */
+    INTENT_LISTED_AS_VALUE,
+    /** A client sends a commit to another member after it has lost the connection on which it sent the commit. */
+    COMMIT_RESENT,
 }

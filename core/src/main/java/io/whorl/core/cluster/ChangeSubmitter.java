@@ -7,14 +7,17 @@ import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.membership.BucketCreation;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
+import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.TransactionBucket;
 import io.whorl.core.runtime.NodeContext;
 import io.whorl.core.state.ClusterChange;
 import io.whorl.core.state.ClusterChange.ChangeBucket;
 import io.whorl.core.state.ClusterState;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
@@ -79,6 +82,48 @@ public final class ChangeSubmitter {
                 options.timeoutNanos(),
                 callback,
                 remainingNanos -> next.accept(options.withTimeout(remainingNanos)));
+    }
+
+    /**
+     * Raises the cluster to the level of transactions and creates the bucket of their records, with the most replicas that
+     * any bucket of registers has. Then continues a commit with its remaining timeout.
+     *
+     * @param callback receives the failure, as that of a commit that has not begun
+     */
+    public void createTransactionBucket(
+            CoordinatorOptions options, Callback<?> callback, Consumer<CoordinatorOptions> next) {
+        long deadline = context.ports().cluster().nanoTime() + options.timeoutNanos();
+        Callback<BucketDefinition> created = new Callback<>() {
+            @Override
+            public void onSuccess(BucketDefinition bucket) {
+                next.accept(options.withTimeout(
+                        Math.max(1, deadline - context.ports().cluster().nanoTime())));
+            }
+
+            @Override
+            public void onFailure(Failure failure) {
+                Optional<BucketDefinition> existing = context.newestState().transactionBucket();
+                if (existing.isPresent()) {
+                    onSuccess(existing.get());
+                } else if (failure.outcome() == Outcome.NOT_APPLIED) {
+                    callback.onFailure(failure);
+                } else {
+                    String detail = "the first transaction could not prepare the cluster; nothing was done: "
+                            + failure.detail();
+                    callback.onFailure(Failure.of(FailureType.REPLICAS_FAILED, Outcome.NOT_APPLIED, detail));
+                }
+            }
+        };
+        ensureLevel(ClusterLevel.TRANSACTIONS, options.timeoutNanos(), created, remainingNanos -> {
+            int replicas = context.newestState().buckets().stream()
+                    .filter(bucket -> bucket.options().linearizable())
+                    .mapToInt(bucket -> bucket.options().replicas())
+                    .max()
+                    .orElse(BucketOptions.defaults().replicas());
+            BucketOptions records =
+                    BucketOptions.builder().linearizable().replicas(replicas).build();
+            createBucket(TransactionBucket.NAME, records, remainingNanos, created);
+        });
     }
 
     /** Asks the voters for a change. The callback receives the state that contains the change, on the cluster lane. */

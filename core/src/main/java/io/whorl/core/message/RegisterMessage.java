@@ -1,6 +1,7 @@
 package io.whorl.core.message;
 
 import io.whorl.core.message.consensus.RegisterAge;
+import io.whorl.core.message.consensus.RegisterAttributes;
 import io.whorl.core.message.consensus.RegisterRecord;
 import io.whorl.core.message.consensus.Term;
 import io.whorl.core.ring.ReplicaId;
@@ -123,7 +124,7 @@ public sealed interface RegisterMessage extends Message {
     }
 
     /** A register in a listing: its key, and its record without the value. */
-    record ListedRegister(byte[] key, Term term, long version, boolean removed) {}
+    record ListedRegister(byte[] key, Term term, long version, boolean removed, RegisterAttributes attributes) {}
 
     /** The operations that a caller can perform on a register. */
     enum RegisterOperationType {
@@ -139,18 +140,38 @@ public sealed interface RegisterMessage extends Message {
          * Applies to the whole partition: ensures that its new replica nodes have all registers, and that a majority
          * has promised a term of the newest epoch.
          */
-        SETTLE
+        SETTLE,
+        /**
+         * Replaces or removes a value or an intent if it has the expected version. Only transactions use this type and
+         * the next; the conditions of the other types never hold on an intent.
+         */
+        SWAP,
+        /**
+         * Stores a value, an intent or a new tombstone if the register has had no value since the expected version.
+         * Unlike {@link #PUT_IF_ABSENT}, it is never retried with a higher version, so a new tombstone defeats it.
+         */
+        SWAP_ABSENT;
+
+        /** Returns true if an operation of this type may carry a value, or none, as given. */
+        public boolean allows(boolean hasValue) {
+            return switch (this) {
+                case PUT_IF_ABSENT, REPLACE -> hasValue;
+                case GET, REMOVE, SETTLE -> !hasValue;
+                case SWAP, SWAP_ABSENT -> true;
+            };
+        }
     }
 
     /**
      * A caller's operation, for the partition's writer to execute. The writer executes each request id of a sender's
      * incarnation at most once. The sender may retry the operation under a new request id.
      *
-     * @param expected the version to replace or remove; for {@code PUT_IF_ABSENT}, the highest version that the key's
-     *     last change may have; for {@code SETTLE}, the epoch in which the slots last changed
+     * @param expected the version to replace or remove; for {@code PUT_IF_ABSENT} and {@code SWAP_ABSENT}, the highest
+     *     version that the key's last change may have; for {@code SETTLE}, the epoch in which the slots last changed
      * @param operation the caller's id for the operation, which is the same in every retry
-     * @param value the new value for {@code PUT_IF_ABSENT} and {@code REPLACE}, otherwise null
+     * @param value the new value; null for none
      * @param timeoutNanos the caller's remaining time
+     * @param attributes the attributes of the new value
      */
     record RegisterWriterRequest(
             long request,
@@ -160,8 +181,22 @@ public sealed interface RegisterMessage extends Message {
             long expected,
             long operation,
             byte[] value,
-            long timeoutNanos)
+            long timeoutNanos,
+            RegisterAttributes attributes)
             implements RegisterMessage {
+        /** Creates a request whose value, if it has one, never expires. */
+        public RegisterWriterRequest(
+                long request,
+                ReplicaId replica,
+                RegisterOperationType type,
+                byte[] key,
+                long expected,
+                long operation,
+                byte[] value,
+                long timeoutNanos) {
+            this(request, replica, type, key, expected, operation, value, timeoutNanos, RegisterAttributes.NONE);
+        }
+
         @Override
         public long bytes() {
             return MessageSizes.MESSAGE + key.length + (value == null ? 0 : value.length);
@@ -199,6 +234,7 @@ public sealed interface RegisterMessage extends Message {
      * @param age how long the register has had the value
      * @param unappliedAfter for {@code STANDS}, a version after which no change of the register was made by this
      *     operation. It equals {@code version} if the writer knows nothing about the earlier changes
+     * @param attributes the attributes of {@code value}
      */
     record RegisterWriterResponse(
             long request,
@@ -208,7 +244,8 @@ public sealed interface RegisterMessage extends Message {
             byte[] value,
             String detail,
             RegisterAge age,
-            long unappliedAfter)
+            long unappliedAfter,
+            RegisterAttributes attributes)
             implements RegisterMessage {
         /** Creates a response that says nothing about the register's earlier changes. */
         public RegisterWriterResponse(
@@ -219,7 +256,7 @@ public sealed interface RegisterMessage extends Message {
                 byte[] value,
                 String detail,
                 RegisterAge age) {
-            this(request, replica, reply, version, value, detail, age, version);
+            this(request, replica, reply, version, value, detail, age, version, RegisterAttributes.NONE);
         }
 
         /** Creates a response without a value. */

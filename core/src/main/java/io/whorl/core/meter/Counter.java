@@ -168,4 +168,14 @@ public enum Counter {
     REFUSED_NOT_CAUGHT_UP,
     /** Requests from other nodes that were rejected because the disk is too full. */
     REFUSED_STORAGE_FULL,
+    /** Transactions that this node has coordinated and committed: those that use several registers and write. */
+    TRANSACTIONS_COMMITTED,
+    /** Attempts to commit a transaction that met a conflict or a backup, after which the body runs again. */
+    TRANSACTION_CONFLICTS,
+    /** Times that an operation on a register found a transaction changing it, and waited for the outcome. */
+    TRANSACTION_WAITS,
+    /** Transactions that this node aborted because they had kept an operation waiting for a second. */
+    TRANSACTIONS_STALLED,
+    /** Transactions that this node set out to finish because their coordinator had not done so within a minute. */
+    TRANSACTIONS_RECOVERED,
 }

@@ -13,6 +13,7 @@ import io.whorl.core.request.KeyRequest.RequestType;
 import io.whorl.core.request.PendingRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterLevel;
+import io.whorl.core.ring.TransactionBucket;
 import io.whorl.core.runtime.NodeContext;
 import io.whorl.core.shard.Shard;
 import io.whorl.core.shard.ShardGroup;
@@ -35,7 +36,12 @@ final class RequestRouter {
     /** See {@link io.whorl.core.request.Gateway#submit}. */
     <R> void submit(BucketDefinition bucket, KeyRequest<R> request, CoordinatorOptions options, Callback<R> callback) {
         ClusterState state = context.newestState();
-        if (state == null || state.level() >= request.requiredLevel()) {
+        if (state != null
+                && request instanceof KeyRequest.CommitRequest
+                && state.bucket(TransactionBucket.NAME).isEmpty()) {
+            changes.createTransactionBucket(
+                    options, callback, remaining -> route(context.newestState(), bucket, request, remaining, callback));
+        } else if (state == null || state.level() >= request.requiredLevel()) {
             route(state, bucket, request, options, callback);
         } else {
             changes.ensureLevel(

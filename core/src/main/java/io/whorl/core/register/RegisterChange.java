@@ -12,6 +12,7 @@ import io.whorl.core.message.RegisterMessage;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.message.RegisterMessage.RegisterWriterRequest;
 import io.whorl.core.message.RegisterMessage.RegisterWriterResponse;
+import io.whorl.core.message.consensus.RegisterAge;
 import io.whorl.core.ring.NodeId;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -125,7 +126,8 @@ final class RegisterChange implements RegisterRequestTable.ResponseListener {
                         command.expected(),
                         command.operationId(),
                         command.value(),
-                        Math.max(1, command.deadlineNanos() - sentAt)));
+                        Math.max(1, command.deadlineNanos() - sentAt),
+                        command.attributes()));
     }
 
     /** Returns the preferred nodes, or all if none is preferred. */
@@ -177,8 +179,13 @@ final class RegisterChange implements RegisterRequestTable.ResponseListener {
     }
 
     private void onApplied(RegisterWriterResponse response) {
+        boolean isOwnValue = response.value() == null;
         succeed(new RegisterResult(
-                true, response.version(), response.value() == null ? command.value() : response.value()));
+                true,
+                response.version(),
+                isOwnValue ? command.value() : response.value(),
+                RegisterAge.UNKNOWN,
+                isOwnValue ? command.attributes() : response.attributes()));
     }
 
     /**
@@ -238,7 +245,8 @@ final class RegisterChange implements RegisterRequestTable.ResponseListener {
             command = command.withExpected(response.version());
             send();
         } else {
-            succeed(new RegisterResult(false, response.version(), response.value(), response.age()));
+            succeed(new RegisterResult(
+                    false, response.version(), response.value(), response.age(), response.attributes()));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.whorl.core.register;
 
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
+import io.whorl.core.message.consensus.RegisterAttributes;
 import io.whorl.core.ring.ReplicaId;
 
 /**
@@ -16,6 +17,7 @@ import io.whorl.core.ring.ReplicaId;
  *     that the operation never took effect
  * @param after see {@link RegisterOperation}
  * @param deadlineNanos the deadline, in the lane's monotonic time
+ * @param attributes the attributes of the new value
  */
 public record RegisterCommand(
         ReplicaId replicaId,
@@ -26,7 +28,8 @@ public record RegisterCommand(
         byte[] value,
         boolean maybeSent,
         long after,
-        long deadlineNanos) {
+        long deadlineNanos,
+        RegisterAttributes attributes) {
 
     /** Creates a command about whose earlier attempts only {@code expected} is known. */
     public RegisterCommand(
@@ -38,7 +41,7 @@ public record RegisterCommand(
             byte[] value,
             boolean maybeSent,
             long deadlineNanos) {
-        this(replicaId, key, type, expected, operationId, value, maybeSent, 0, deadlineNanos);
+        this(replicaId, key, type, expected, operationId, value, maybeSent, 0, deadlineNanos, RegisterAttributes.NONE);
     }
 
     /** Returns a version that is lower than that of any change which an attempt of this operation can make. */
@@ -47,6 +50,14 @@ public record RegisterCommand(
     }
 
     RegisterCommand withExpected(long version) {
-        return new RegisterCommand(replicaId, key, type, version, operationId, value, maybeSent, after, deadlineNanos);
+        return new RegisterCommand(
+                replicaId, key, type, version, operationId, value, maybeSent, after, deadlineNanos, attributes);
+    }
+
+    /** Returns this command, given that none of its attempts has made a change up to the given version. */
+    RegisterCommand unappliedUpTo(long version) {
+        long bound = Math.max(after, version);
+        return new RegisterCommand(
+                replicaId, key, type, expected, operationId, value, maybeSent, bound, deadlineNanos, attributes);
     }
 }

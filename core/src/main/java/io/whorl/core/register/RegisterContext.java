@@ -1,7 +1,9 @@
 package io.whorl.core.register;
 
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.message.Callback;
 import io.whorl.core.message.RegisterMessage;
+import io.whorl.core.message.consensus.RegisterAttributes;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Lane;
@@ -26,6 +28,24 @@ public interface RegisterContext {
     default SkippedTime skippedTime() {
         return SkippedTime.NONE;
     }
+
+    /**
+     * Returns the time to compare an expiry with, in milliseconds since 1970. Returns 0 while this node knows too few of the
+     * members' clocks, so that its own wrong clock cannot remove a value.
+     */
+    long clusterMillis();
+
+    /** Returns true if a value with these attributes has expired. Reads no clock for a value that never expires. */
+    default boolean isExpired(RegisterAttributes attributes) {
+        return attributes.expiresAt() != 0 && attributes.isExpiredAt(clusterMillis());
+    }
+
+    /**
+     * Replaces an intent that a command has found with the outcome of its transaction.
+     *
+     * @param callback receives a later state of the register, which may be another intent, by the command's deadline
+     */
+    void resolveIntent(RegisterCommand command, RegisterResult intent, Callback<RegisterResult> callback);
 
     /** Runs the task on the lane after the given delay. */
     Lane.Timer schedule(long delayNanos, Runnable task);

@@ -7,6 +7,7 @@ import io.whorl.core.message.RegisterMessage.RegisterReplicaAction;
 import io.whorl.core.message.RegisterMessage.RegisterWriterRequest;
 import io.whorl.core.message.RegisterMessage.RegisterWriterStatus;
 import io.whorl.core.message.consensus.RegisterAge;
+import io.whorl.core.message.consensus.RegisterAttributes;
 import io.whorl.core.message.consensus.RegisterRecord;
 import io.whorl.core.register.RecentChanges.CommittedChange;
 import io.whorl.core.version.ByteKey;
@@ -21,6 +22,9 @@ import java.util.Optional;
  * condition does not hold, the writer responds with the current record, but only once a majority has that record. A
  * record that only a minority has may or may not have been acknowledged, so the writer stores it again before it
  * returns it.
+ *
+ * <p>If the value has expired, the writer first removes it with a change of its own. Expiry is thus one step in the
+ * register's history, whatever the clocks show.
  */
 final class RegisterExecution implements WriterTask {
     private final RegisterContext context;
@@ -31,6 +35,7 @@ final class RegisterExecution implements WriterTask {
     private final ExecutionListener listener;
     private boolean changing;
     private RegisterAge age = RegisterAge.UNKNOWN;
+    private RegisterAttributes attributes = RegisterAttributes.NONE;
 
     /** Receives the outcome of the execution. */
     interface ExecutionListener {
@@ -40,8 +45,15 @@ final class RegisterExecution implements WriterTask {
          * @param value the register's current value; null if it has none, or if the change was applied
          * @param age how long the register has had that value
          * @param unappliedAfter a version after which no change of the register was made by this operation
+         * @param attributes the attributes of that value
          */
-        void onCompleted(RegisterWriterStatus reply, long version, byte[] value, RegisterAge age, long unappliedAfter);
+        void onCompleted(
+                RegisterWriterStatus reply,
+                long version,
+                byte[] value,
+                RegisterAge age,
+                long unappliedAfter,
+                RegisterAttributes attributes);
     }
 
     /** @param deadline the lane's time after which the execution does not start */
@@ -70,7 +82,8 @@ final class RegisterExecution implements WriterTask {
             end(RegisterWriterStatus.REFUSED, 0, null);
             return;
         }
-        if (request.type() == RegisterOperationType.PUT_IF_ABSENT) {
+        if (request.type() == RegisterOperationType.PUT_IF_ABSENT
+                || request.type() == RegisterOperationType.SWAP_ABSENT) {
             writer.skipVersionsUpTo(request.expected());
         }
         TermWriter.KnownVersion known = writer.cachedVersion(key);
@@ -84,7 +97,7 @@ final class RegisterExecution implements WriterTask {
                 return;
             }
         }
-        if (known != null && conditionHolds(known)) {
+        if (known != null && !context.isExpired(known.attributes()) && conditionHolds(known)) {
             change(known);
         } else {
             writer.poll(RegisterReplicaAction.READ, request.key(), null, this::onRead);
@@ -104,7 +117,9 @@ final class RegisterExecution implements WriterTask {
         writer.cache(key, newest);
         age = poll.age(newest);
         TermWriter.KnownVersion known = TermWriter.KnownVersion.of(newest);
-        if (conditionHolds(known)) {
+        if (context.isExpired(known.attributes()) && !isOwnChange(newest)) {
+            removeExpired(known);
+        } else if (conditionHolds(known)) {
             change(known);
         } else if (poll.isMajority(newest)) {
             respondWith(newest);
@@ -119,9 +134,18 @@ final class RegisterExecution implements WriterTask {
      * request is sent.
      */
     private boolean conditionHolds(TermWriter.KnownVersion known) {
+        boolean isExpectedValue = !known.removed() && known.version() == request.expected();
+        PlantedBugs bugs = context.bugs();
+        if (bugs.has(PlantedBug.PUT_OVER_INTENT)) {
+            if (request.type() == RegisterOperationType.PUT_IF_ABSENT
+                    && known.attributes().intent()) {
+                return true;
+            }
+        }
         return switch (request.type()) {
-            case PUT_IF_ABSENT -> known.removed() && isWithinBound(known);
-            case REPLACE, REMOVE -> !known.removed() && known.version() == request.expected();
+            case PUT_IF_ABSENT, SWAP_ABSENT -> known.removed() && isWithinBound(known);
+            case REPLACE, REMOVE -> isExpectedValue && !known.attributes().intent();
+            case SWAP -> isExpectedValue;
             case GET, SETTLE -> false;
         };
     }
@@ -140,17 +164,35 @@ final class RegisterExecution implements WriterTask {
 
     private void change(TermWriter.KnownVersion previous) {
         changing = true;
+        RegisterRecord record = new RegisterRecord(
+                writer.term(), writer.nextVersion(), request.operation(), request.value(), request.attributes());
+        commit(previous, record, () -> end(RegisterWriterStatus.APPLIED, record.version(), null));
+    }
+
+    /** The tombstone is newer than anything that the caller has seen, so the operation's condition cannot hold on it. */
+    private void removeExpired(TermWriter.KnownVersion expired) {
+        RegisterRecord tombstone = new RegisterRecord(
+                writer.term(), writer.nextVersion(), context.random().nextIdentity(), null);
+        commit(expired, tombstone, () -> respondWith(tombstone));
+    }
+
+    /** Returns true if the record comes from an earlier attempt of this operation. */
+    private boolean isOwnChange(RegisterRecord record) {
+        return request.type() != RegisterOperationType.GET
+                && record != null
+                && record.operation() == request.operation();
+    }
+
+    private void commit(TermWriter.KnownVersion previous, RegisterRecord record, Runnable onCommitted) {
         long previousVersion = writer.lastChange(previous);
-        RegisterRecord record =
-                new RegisterRecord(writer.term(), writer.nextVersion(), request.operation(), request.value());
         writer.poll(RegisterReplicaAction.STORE, request.key(), record, poll -> {
             if (!poll.isMajority()) {
                 return false;
             }
             writer.cache(key, record);
             writer.recentChanges()
-                    .add(request.key(), request.operation(), previousVersion, !previous.removed(), record.version());
-            end(RegisterWriterStatus.APPLIED, record.version(), null);
+                    .add(request.key(), record.operation(), previousVersion, !previous.removed(), record.version());
+            onCommitted.run();
             return true;
         });
     }
@@ -178,11 +220,12 @@ final class RegisterExecution implements WriterTask {
     private void respondWith(RegisterRecord current) {
         long version = current == null ? writer.purgedVersion() : current.version();
         byte[] value = current == null ? null : current.value();
+        attributes = current == null ? RegisterAttributes.NONE : current.attributes();
         if (request.type() == RegisterOperationType.GET) {
             end(RegisterWriterStatus.STANDS, version, value);
             return;
         }
-        if (current != null && current.operation() == request.operation()) {
+        if (isOwnChange(current)) {
             // Each attempt of an update computes a value of its own, and the caller must get the one that was stored.
             boolean isOtherValue = request.value() != null && !Arrays.equals(value, request.value());
             end(RegisterWriterStatus.APPLIED, version, isOtherValue ? value : null);
@@ -205,7 +248,7 @@ final class RegisterExecution implements WriterTask {
         return switch (request.type()) {
             case PUT_IF_ABSENT -> !change.replacedValue();
             case REPLACE -> change.replacedValue() && change.previousVersion() == request.expected();
-            case REMOVE, GET, SETTLE -> true;
+            case REMOVE, SWAP, SWAP_ABSENT, GET, SETTLE -> true;
         };
     }
 
@@ -214,7 +257,13 @@ final class RegisterExecution implements WriterTask {
     }
 
     private void end(RegisterWriterStatus reply, long version, byte[] value, long unappliedAfter) {
-        listener.onCompleted(reply, version, value, value == null ? RegisterAge.UNKNOWN : age, unappliedAfter);
+        listener.onCompleted(
+                reply,
+                version,
+                value,
+                value == null ? RegisterAge.UNKNOWN : age,
+                unappliedAfter,
+                value == null ? RegisterAttributes.NONE : attributes);
         writer.onTaskDone(this);
     }
 
@@ -222,6 +271,12 @@ final class RegisterExecution implements WriterTask {
     public void abandon() {
         RegisterWriterStatus notApplied =
                 writer.isMajorityLost() ? RegisterWriterStatus.UNABLE : RegisterWriterStatus.REFUSED;
-        listener.onCompleted(changing ? RegisterWriterStatus.LOST : notApplied, 0, null, RegisterAge.UNKNOWN, 0);
+        listener.onCompleted(
+                changing ? RegisterWriterStatus.LOST : notApplied,
+                0,
+                null,
+                RegisterAge.UNKNOWN,
+                0,
+                RegisterAttributes.NONE);
     }
 }

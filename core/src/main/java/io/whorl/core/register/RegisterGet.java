@@ -11,6 +11,9 @@ import io.whorl.core.message.consensus.Term;
  * Coordinates a read of a register, on any node. If a majority of the replicas has the same record, that record is the
  * result. Otherwise a change is in flight or has failed, and the read is passed to the partition's writer, which makes
  * a majority agree. The read does not wait for a replica that is known to be down.
+ *
+ * <p>An expired value is passed to the writer too, which removes it. If readers merely hid it, one with a slower clock
+ * could return it afterwards.
  */
 final class RegisterGet {
     private final RegisterContext context;
@@ -45,6 +48,10 @@ final class RegisterGet {
         for (RegisterReplicaResponse response : poll.responses().values()) {
             RegisterRecord record = response.record();
             if (poll.isMajority(record)) {
+                if (record != null && context.isExpired(record.attributes())) {
+                    askWriter();
+                    return true;
+                }
                 if (awaitsAge(poll, record)) {
                     return false;
                 }
@@ -62,7 +69,7 @@ final class RegisterGet {
 
     private RegisterResult result(RegisterPoll poll, RegisterRecord record) {
         if (record != null && !record.isRemoved()) {
-            return new RegisterResult(false, record.version(), record.value(), poll.age(record));
+            return new RegisterResult(false, record.version(), record.value(), poll.age(record), record.attributes());
         }
         long lastChange = record == null ? poll.purgedVersion() : record.version();
         boolean needsBound = command.expected() == RegisterOperation.NEEDS_BOUND;

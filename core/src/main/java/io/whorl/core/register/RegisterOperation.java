@@ -1,6 +1,7 @@
 package io.whorl.core.register;
 
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
+import io.whorl.core.message.consensus.RegisterAttributes;
 import io.whorl.core.ring.ReplicaId;
 
 /**
@@ -14,6 +15,8 @@ import io.whorl.core.ring.ReplicaId;
  * @param value the new value; null for none
  * @param maybeSent whether the operation may have been sent before
  * @param after a version that is lower than that of any change which an attempt of this operation can make; 0 if unknown
+ * @param timeToLiveMillis the time to live of the new value; 0 if it never expires. It is relative, so that a client's
+ *     clock does not matter
  */
 public record RegisterOperation(
         byte[] key,
@@ -22,7 +25,8 @@ public record RegisterOperation(
         long operationId,
         byte[] value,
         boolean maybeSent,
-        long after) {
+        long after,
+        long timeToLiveMillis) {
     /** The {@code expected} of a get that needs the register's age. Older releases ignore it. */
     public static final long NEEDS_AGE = 1;
 
@@ -36,7 +40,7 @@ public record RegisterOperation(
     /** Creates an operation about whose earlier attempts only {@code expected} is known. */
     public RegisterOperation(
             byte[] key, RegisterOperationType type, long expected, long operationId, byte[] value, boolean maybeSent) {
-        this(key, type, expected, operationId, value, maybeSent, 0);
+        this(key, type, expected, operationId, value, maybeSent, 0, 0);
     }
 
     /** Returns this get, marked to ask further nodes if the first ones run a release that reports no age. */
@@ -51,11 +55,16 @@ public record RegisterOperation(
 
     /** Returns this operation, marked as one that may have been sent before. */
     public RegisterOperation asRetry() {
-        return new RegisterOperation(key, type, expected, operationId, value, true, after);
+        return new RegisterOperation(key, type, expected, operationId, value, true, after, timeToLiveMillis);
     }
 
-    /** Returns the command that executes this operation in the given partition. */
-    public RegisterCommand toCommand(ReplicaId id, long deadlineNanos) {
-        return new RegisterCommand(id, key, type, expected, operationId, value, maybeSent, after, deadlineNanos);
+    /**
+     * Returns the command that executes this operation in the given partition.
+     *
+     * @param attributes the attributes of the new value, with the expiry that results from the time to live
+     */
+    public RegisterCommand toCommand(ReplicaId id, long deadlineNanos, RegisterAttributes attributes) {
+        return new RegisterCommand(
+                id, key, type, expected, operationId, value, maybeSent, after, deadlineNanos, attributes);
     }
 }

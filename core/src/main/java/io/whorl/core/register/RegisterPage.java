@@ -14,6 +14,11 @@ public record RegisterPage(List<ScannedRegister> registers, byte[] upTo) {
         registers = List.copyOf(registers);
     }
 
-    /** A register that has a value. {@code value} is null if the scan did not request values. */
-    public record ScannedRegister(byte[] key, long version, byte[] value) {}
+    /**
+     * A register that has a value.
+     *
+     * @param value null if the scan did not request values
+     * @param expiresAt the cluster's time at which the value expires, in milliseconds since 1970; 0 for never
+     */
+    public record ScannedRegister(byte[] key, long version, byte[] value, long expiresAt) {}
 }

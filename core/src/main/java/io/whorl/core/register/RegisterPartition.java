@@ -62,6 +62,9 @@ final class RegisterPartition {
     private boolean backingOff;
     private boolean maintenanceScheduled;
 
+    /** True while new operations wait for the next term, so that the writer can finish its tasks and end this one. */
+    private boolean endingTerm;
+
     /** True from the end of a term that reached no majority until this node hears from a majority again. */
     private boolean cutOff;
 
@@ -299,7 +302,7 @@ final class RegisterPartition {
             respond(operation, RegisterWriterStatus.UNABLE, noMajorityMessage());
         } else if (awaitingTerm.size() + (writer == null ? 0 : writer.pendingTasks()) >= MAX_WAITING_OPERATIONS) {
             reject(operation, MAX_WAITING_OPERATIONS + " operations on registers of this partition are in flight");
-        } else if (writer != null) {
+        } else if (writer != null && !endingTerm) {
             execute(operation);
         } else {
             awaitingTerm.add(operation);
@@ -342,7 +345,7 @@ final class RegisterPartition {
                 writer,
                 request,
                 operation.deadline(),
-                (reply, version, value, age, unappliedAfter) -> context.respond(
+                (reply, version, value, age, unappliedAfter, attributes) -> context.respond(
                         operation.from(),
                         operation.incarnation(),
                         new RegisterWriterResponse(
@@ -357,7 +360,8 @@ final class RegisterPartition {
                                     default -> "";
                                 },
                                 age,
-                                unappliedAfter))));
+                                unappliedAfter,
+                                attributes))));
     }
 
     static String majorityLostMessage(ReplicaId id) {
@@ -461,6 +465,10 @@ final class RegisterPartition {
                 endedWriter.isMajorityLost() ? RegisterWriterStatus.STANDS : RegisterWriterStatus.REFUSED;
         unsettled.forEach(
                 operation -> respond(operation, reply, "another writer has taken over, or the slots have changed"));
+        if (endingTerm) {
+            endingTerm = false;
+            rejectAwaitingTerm("the term has ended");
+        }
         if (endedWriter.wasSuperseded() && !backingOff) {
             backOff();
         }
@@ -534,9 +542,9 @@ final class RegisterPartition {
 
     private void runMaintenance() {
         maintenanceRuns++;
-        if (maintenanceRuns >= MAINTENANCE_RUNS_PER_TERM && writer.hasTombstones() && writer.pendingTasks() == 0) {
-            writer.close();
-            beginTerm();
+        // A new term would start the sweep again, so that one which outlasts a term could never end.
+        if (maintenanceRuns >= MAINTENANCE_RUNS_PER_TERM && writer.hasTombstones() && sweep == null) {
+            renewTermWhenIdle(writer);
             return;
         }
         if (sweep == null && writer.takeSweepRequest()) {
@@ -545,6 +553,23 @@ final class RegisterPartition {
         }
         if (writer != null && (writer.hasOpenPolls() || writer.hasTombstones())) {
             scheduleMaintenance();
+        }
+    }
+
+    /**
+     * Begins the next term without abandoning a task, whose outcome its caller might then never learn. A busy writer is
+     * never idle by itself, so new operations are held back until the next term.
+     */
+    private void renewTermWhenIdle(TermWriter ending) {
+        if (writer != ending) {
+            return;
+        }
+        endingTerm = writer.pendingTasks() > 0;
+        if (endingTerm) {
+            writer.whenIdle(() -> renewTermWhenIdle(ending));
+        } else {
+            writer.close();
+            beginTerm();
         }
     }
 }

@@ -228,7 +228,8 @@ final class RegisterReplica {
             more[0] = page.size() == MAX_PAGE_ENTRIES || bytes[0] >= MAX_PAGE_BYTES;
             if (!more[0]) {
                 bytes[0] += key.length;
-                page.add(new ListedRegister(key, record.term(), record.version(), record.isRemoved()));
+                page.add(new ListedRegister(
+                        key, record.term(), record.version(), record.isRemoved(), record.attributes()));
             }
             return !more[0];
         });

@@ -1,6 +1,7 @@
 package io.whorl.core.register;
 
 import io.whorl.core.message.consensus.RegisterAge;
+import io.whorl.core.message.consensus.RegisterAttributes;
 
 /**
  * The result of an operation on a register.
@@ -10,15 +11,18 @@ import io.whorl.core.message.consensus.RegisterAge;
  *     the version of the register's last change
  * @param value the value that the applied change wrote, or else the current value; null if there is none
  * @param age how long the register has had that value
+ * @param attributes the attributes of that value. Only a transaction receives an intent
  */
-public record RegisterResult(boolean applied, long version, byte[] value, RegisterAge age) {
-    /** Replaces a missing age, which a client gets when it decodes the result from a node of an older release. */
+public record RegisterResult(
+        boolean applied, long version, byte[] value, RegisterAge age, RegisterAttributes attributes) {
+    /** Replaces the components that are missing when a client decodes the result from a node of an older release. */
     public RegisterResult {
         age = age == null ? RegisterAge.UNKNOWN : age;
+        attributes = attributes == null ? RegisterAttributes.NONE : attributes;
     }
 
-    /** Creates a result whose age is unknown. */
+    /** Creates a result whose age is unknown, and whose value has no attributes. */
     public RegisterResult(boolean applied, long version, byte[] value) {
-        this(applied, version, value, RegisterAge.UNKNOWN);
+        this(applied, version, value, RegisterAge.UNKNOWN, RegisterAttributes.NONE);
     }
 }

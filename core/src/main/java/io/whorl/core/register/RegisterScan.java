@@ -185,12 +185,22 @@ final class RegisterScan implements RegisterRequestTable.ResponseListener {
                 continue;
             }
             ScanCandidate candidate = new ScanCandidate(key);
-            if (committed && !range.values()) {
-                candidate.decide(new ScannedRegister(key, newest.version(), null));
+            if (committed && !range.values() && isVisible(newest)) {
+                candidate.decide(new ScannedRegister(
+                        key, newest.version(), null, newest.attributes().expiresAt()));
             }
             candidates.add(candidate);
         }
         listedUpTo = merged.end() == null ? null : merged.end().bytes();
+    }
+
+    /** Returns false for an intent and for an expired value, which a read has to replace first. */
+    private boolean isVisible(ListedRegister record) {
+        PlantedBugs bugs = context.bugs();
+        if (bugs.has(PlantedBug.INTENT_LISTED_AS_VALUE)) {
+            return !context.isExpired(record.attributes());
+        }
+        return !record.attributes().intent() && !context.isExpired(record.attributes());
     }
 
     private boolean isCommitted(ListedRegister record, RegisterCopies copies) {
@@ -243,12 +253,18 @@ final class RegisterScan implements RegisterRequestTable.ResponseListener {
     private void read(ScanCandidate candidate) {
         RegisterCommand get =
                 new RegisterCommand(id, candidate.key, RegisterOperationType.GET, 0, 1, null, false, deadline);
-        RegisterGet.begin(context, get, new Callback<>() {
+        ResolvingOperation.begin(context, get, new Callback<>() {
             @Override
             public void onSuccess(RegisterResult result) {
                 byte[] value = range.values() ? result.value() : null;
                 candidate.decide(
-                        result.value() == null ? null : new ScannedRegister(candidate.key, result.version(), value));
+                        result.value() == null
+                                ? null
+                                : new ScannedRegister(
+                                        candidate.key,
+                                        result.version(),
+                                        value,
+                                        result.attributes().expiresAt()));
                 if (--pendingReads == 0 && !ended) {
                     collect();
                 }

@@ -40,6 +40,7 @@ public final class RegisterService {
     private static final long RETRY_DELAY_NANOS = 1_000_000_000L;
 
     private final RegisterContext context;
+    private final ExpiredRegisterSweeper expiry;
     private final Map<ReplicaId, RegisterPartition> partitions = new TreeMap<>();
     private final ForwardWindow receivedRequests = new ForwardWindow();
     /**
@@ -61,6 +62,7 @@ public final class RegisterService {
     /** @param context the services of the shard */
     public RegisterService(RegisterContext context) {
         this.context = context;
+        this.expiry = new ExpiredRegisterSweeper(context);
         this.unopened = new TreeSet<>(StoredRegisters.all(context.storage()));
     }
 
@@ -121,6 +123,11 @@ public final class RegisterService {
         if (message instanceof RegisterReplicaRequest replicaRequest) {
             if (partition != null) {
                 partition.onReplicaRequest(from, incarnation, replicaRequest);
+                if (replicaRequest.record() != null) {
+                    expiry.add(
+                            message.replica(),
+                            replicaRequest.record().attributes().expiresAt());
+                }
             }
         } else if (message instanceof RegisterWriterRequest request) {
             boolean isNew = receivedRequests.record(incarnation, request.request()) == ForwardStatus.NEW;
@@ -150,16 +157,22 @@ public final class RegisterService {
         }
     }
 
-    /** Starts a caller's operation. */
+    /** Starts a caller's operation, and resolves any intent that it meets. */
     public void begin(RegisterCommand command, Callback<RegisterResult> callback) {
         boolean isRead = command.type() == RegisterOperationType.GET;
         WaitingOperation<RegisterResult> waiting = new WaitingOperation<>(isRead, callback);
         inFlight.add(waiting);
-        if (isRead) {
-            RegisterGet.begin(context, command, waiting);
-        } else {
-            RegisterChange.begin(context, command, waiting);
-        }
+        ResolvingOperation.begin(context, command, waiting);
+    }
+
+    /** Starts a step of a transaction, whose result may be an intent. The callback is not called if the node stops. */
+    public void beginUnresolved(RegisterCommand command, Callback<RegisterResult> callback) {
+        ResolvingOperation.beginUnresolved(context, command, callback);
+    }
+
+    /** Looks for expiring values in the replicas that an earlier incarnation has stored. */
+    public void findStoredExpiries() {
+        partitions.keySet().forEach(expiry::addUnknown);
     }
 
     /**

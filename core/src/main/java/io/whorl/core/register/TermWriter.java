@@ -4,6 +4,7 @@ import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.RegisterMessage.RegisterReplicaAction;
 import io.whorl.core.message.RegisterMessage.RegisterReplicaResponse;
+import io.whorl.core.message.consensus.RegisterAttributes;
 import io.whorl.core.message.consensus.RegisterRecord;
 import io.whorl.core.message.consensus.Term;
 import io.whorl.core.ring.ReplicaId;
@@ -62,16 +63,19 @@ final class TermWriter {
     private boolean open = true;
     private boolean needsSweep = true;
     private boolean hasTombstones;
+    private Runnable onIdle;
 
     /**
      * The state of a register without its value. {@code version} is 0 if the register never existed, or if its
      * tombstone was purged.
      */
-    record KnownVersion(long version, boolean removed) {
-        private static final KnownVersion NOTHING = new KnownVersion(0, true);
+    record KnownVersion(long version, boolean removed, RegisterAttributes attributes) {
+        private static final KnownVersion NOTHING = new KnownVersion(0, true, RegisterAttributes.NONE);
 
         static KnownVersion of(RegisterRecord record) {
-            return record == null ? NOTHING : new KnownVersion(record.version(), record.isRemoved());
+            return record == null
+                    ? NOTHING
+                    : new KnownVersion(record.version(), record.isRemoved(), record.attributes());
         }
     }
 
@@ -145,6 +149,16 @@ final class TermWriter {
         } else {
             beginNext(queue.element());
         }
+        if (pendingTasks == 0 && onIdle != null) {
+            // Not at once, because the caller is still handling a poll of this term.
+            context.schedule(0, onIdle);
+            onIdle = null;
+        }
+    }
+
+    /** Runs the task after the last pending task is done, unless the term ends first. */
+    void whenIdle(Runnable task) {
+        onIdle = task;
     }
 
     /**

@@ -12,6 +12,7 @@ import io.whorl.core.coordinate.read.QuorumScan.ScanResult;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.KeyedMutation;
 import io.whorl.core.message.Mutation;
+import io.whorl.core.message.consensus.RegisterAttributes;
 import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.register.RegisterPage;
 import io.whorl.core.register.RegisterRange;
@@ -21,6 +22,8 @@ import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.KeyHash;
 import io.whorl.core.ring.Ring;
 import io.whorl.core.state.ClusterState;
+import io.whorl.core.transaction.CommitResult;
+import io.whorl.core.transaction.TransactionEntry;
 import io.whorl.core.version.Sibling;
 import java.util.List;
 
@@ -110,6 +113,8 @@ public sealed interface KeyRequest<R> {
         T register(RegisterRequest request);
 
         T registerScan(RegisterScanRequest request);
+
+        T commit(CommitRequest request);
     }
 
     /**
@@ -380,7 +385,7 @@ public sealed interface KeyRequest<R> {
 
         @Override
         public int requiredLevel() {
-            return ClusterLevel.FIRST;
+            return operation.timeToLiveMillis() == 0 ? ClusterLevel.FIRST : ClusterLevel.TRANSACTIONS;
         }
 
         @Override
@@ -390,7 +395,8 @@ public sealed interface KeyRequest<R> {
 
         @Override
         public void start(ShardRequests shard, PendingRequest<RegisterResult> pending) {
-            shard.registers().begin(operation.toCommand(pending.replicaId(), pending.deadline()), pending);
+            RegisterAttributes attributes = shard.registers().attributesFor(operation.timeToLiveMillis());
+            shard.registers().begin(operation.toCommand(pending.replicaId(), pending.deadline(), attributes), pending);
         }
 
         @Override
@@ -440,6 +446,51 @@ public sealed interface KeyRequest<R> {
         @Override
         public <T> T accept(KeyRequestVisitor<T> visitor) {
             return visitor.registerScan(this);
+        }
+    }
+
+    /**
+     * Makes one attempt to commit a transaction. The request is submitted for the bucket of its last entry, which is the
+     * newest of its buckets: a node that knows that bucket knows them all. Of the request's options, only the timeout
+     * applies.
+     *
+     * @param entries the transaction's registers in ascending order, of which at least one is written
+     * @param isRetry true if an earlier attempt has met a conflict
+     */
+    record CommitRequest(List<TransactionEntry> entries, boolean isRetry) implements KeyRequest<CommitResult> {
+        @Override
+        public int partition(BucketDefinition bucket, Ring ring) {
+            return partitionOf(entries.get(entries.size() - 1).key(), bucket, ring);
+        }
+
+        @Override
+        public long bytes() {
+            return entries.stream().mapToLong(TransactionEntry::bytes).sum();
+        }
+
+        @Override
+        public int requiredLevel() {
+            return ClusterLevel.TRANSACTIONS;
+        }
+
+        @Override
+        public RequestType type() {
+            return RequestType.REGISTER;
+        }
+
+        @Override
+        public void start(ShardRequests shard, PendingRequest<CommitResult> pending) {
+            shard.registers().transactions().commit(this, pending.deadline(), pending);
+        }
+
+        @Override
+        public long newestTimestamp(CommitResult result) {
+            return 0;
+        }
+
+        @Override
+        public <T> T accept(KeyRequestVisitor<T> visitor) {
+            return visitor.commit(this);
         }
     }
 

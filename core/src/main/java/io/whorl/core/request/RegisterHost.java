@@ -8,6 +8,7 @@ import io.whorl.core.message.Delivery;
 import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.RegisterMessage;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
+import io.whorl.core.message.consensus.RegisterAttributes;
 import io.whorl.core.register.RegisterCommand;
 import io.whorl.core.register.RegisterContext;
 import io.whorl.core.register.RegisterPage;
@@ -17,9 +18,11 @@ import io.whorl.core.register.RegisterResult;
 import io.whorl.core.register.RegisterService;
 import io.whorl.core.register.RegisterSlots;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.Move;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.ring.TransactionBucket;
 import io.whorl.core.runtime.NodeContext;
 import io.whorl.core.runtime.Outbox;
 import io.whorl.core.spi.Lane;
@@ -29,18 +32,26 @@ import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.state.ClusterState;
+import io.whorl.core.transaction.IntentResolver;
+import io.whorl.core.transaction.RegisterAddress;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Hosts the linearizable registers of one lane's partitions, according to the newest cluster state. Used only on the
  * lane.
  */
 public final class RegisterHost implements RegisterContext {
+    private static final Logger LOG = LoggerFactory.getLogger(RegisterHost.class);
+
     /**
      * A register may be replaced with a value up to this size while only the engine's reserve is left. The renewal of a
      * lock is such a change: it needs no space, and rejecting it would take the lock from its owner.
@@ -54,16 +65,27 @@ public final class RegisterHost implements RegisterContext {
     private final RegisterRequestTable requestTable;
     private final RegisterService registers;
     private final Map<ReplicaId, RegisterSlots> slots = new TreeMap<>();
+    private final TransactionHost transactions;
+    private boolean valuesMayExpire;
 
-    /** @param ownsPartition tests whether a partition belongs to this lane */
+    /**
+     * @param ownsPartition tests whether a partition belongs to this lane
+     * @param hostOfPartition returns the host on the lane of any partition
+     */
     public RegisterHost(
-            NodeContext context, Outbox outbox, ShardContext shard, IntPredicate ownsPartition, RandomSource random) {
+            NodeContext context,
+            Outbox outbox,
+            ShardContext shard,
+            IntPredicate ownsPartition,
+            IntFunction<RegisterHost> hostOfPartition,
+            RandomSource random) {
         this.context = context;
         this.shard = shard;
         this.ownsPartition = ownsPartition;
         this.random = random;
         this.requestTable = new RegisterRequestTable(shard.lane(), outbox::nextForwardNumber);
         this.registers = new RegisterService(this);
+        this.transactions = new TransactionHost(context, shard, this, hostOfPartition);
     }
 
     /** Adopts a newer cluster state. */
@@ -87,6 +109,11 @@ public final class RegisterHost implements RegisterContext {
                 registers.drop(id);
             }
         }
+        if (!valuesMayExpire && newer.level() >= ClusterLevel.TRANSACTIONS) {
+            valuesMayExpire = true;
+            registers.findStoredExpiries();
+        }
+        transactions.adopt(newer);
     }
 
     private void adopt(ClusterState newer, BucketDefinition bucket, int partition) {
@@ -135,6 +162,36 @@ public final class RegisterHost implements RegisterContext {
                         || command.value().length > SMALL_VALUE_BYTES);
     }
 
+    TransactionHost transactions() {
+        return transactions;
+    }
+
+    /**
+     * Queues a step of a transaction on this lane. Callable on any lane.
+     *
+     * @param resolves false if the step may return an intent
+     */
+    void submitStep(RegisterCommand command, boolean resolves, Callback<RegisterResult> callback) {
+        shard.execute(() -> {
+            if (resolves) {
+                registers.begin(command, callback);
+            } else {
+                registers.beginUnresolved(command, callback);
+            }
+        });
+    }
+
+    /** Returns the attributes of a value that is written now, with the given time to live, or 0 for none. */
+    RegisterAttributes attributesFor(long timeToLiveMillis) {
+        return RegisterAttributes.of(
+                false, timeToLiveMillis == 0 ? 0 : shard.clock().upper() + timeToLiveMillis);
+    }
+
+    /** Returns the replicas of a bucket that this lane stores. */
+    List<ReplicaId> storedReplicas(long bucket) {
+        return registers.stored().stream().filter(id -> id.bucket() == bucket).toList();
+    }
+
     void scan(ReplicaId id, RegisterRange range, long deadlineNanos, Callback<RegisterPage> callback) {
         registers.scan(id, range, deadlineNanos, callback);
     }
@@ -153,12 +210,20 @@ public final class RegisterHost implements RegisterContext {
      * number of affected replicas.
      */
     public int acceptLoss(BucketDefinition bucket, OptionalInt partition) {
-        return registers.acceptLoss(id ->
+        int replicas = registers.acceptLoss(id ->
                 id.bucket() == bucket.number() && (partition.isEmpty() || partition.getAsInt() == id.partition()));
+        if (replicas > 0 && TransactionBucket.is(bucket, context.newestState().level())) {
+            LOG.warn(
+                    "Node {}: the lost registers were the records of transactions, so transactions that were in flight"
+                            + " may remain partly applied. Check the data that they were changing",
+                    self());
+        }
+        return replicas;
     }
 
     /** Fails all requests in flight, because the node stops. */
     public void abort(FailureType kind, String detail) {
+        transactions.abort(kind, detail);
         registers.abort(kind, detail);
     }
 
@@ -175,6 +240,17 @@ public final class RegisterHost implements RegisterContext {
     @Override
     public long now() {
         return shard.now();
+    }
+
+    @Override
+    public long clusterMillis() {
+        return shard.clock().isKnown() ? shard.clock().lower() : 0;
+    }
+
+    @Override
+    public void resolveIntent(RegisterCommand command, RegisterResult intent, Callback<RegisterResult> callback) {
+        RegisterAddress register = RegisterAddress.of(command.replicaId().bucket(), command.key());
+        IntentResolver.begin(transactions, register, intent, command.deadlineNanos(), callback);
     }
 
     @Override

@@ -63,6 +63,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 
@@ -81,6 +82,7 @@ public final class Shard {
     public final Inbox<PendingRequest<?>> inbox;
     public final DirectReader directReads;
     public final FollowRouter followers;
+    final RegisterHost registers;
 
     // Usable only on the lane.
     final ReplicaRegistry replicas;
@@ -103,7 +105,6 @@ public final class Shard {
     private final HintService hintService;
     private final HintDispatcher handover;
     private final SlotMover transfers;
-    private final RegisterHost registers;
     private final ReplicaRoster roster;
     private final Evictor evictor;
 
@@ -126,6 +127,7 @@ public final class Shard {
             NodeContext nodeContext,
             ShardServices services,
             FollowedBuckets followedBuckets,
+            IntFunction<RegisterHost> registersOfPartition,
             Lane unguardedLane,
             int index) {
         Outbox outbox = services.outbox();
@@ -205,7 +207,8 @@ public final class Shard {
                 .orElse(null);
         replicas.observe(evictor);
         statusReporter = new LaneStatusReporter(index, replicas, antiEntropy, gauges);
-        registers = new RegisterHost(nodeContext, outbox, context, ownsPartition, random.fork("registers"));
+        registers = new RegisterHost(
+                nodeContext, outbox, context, ownsPartition, registersOfPartition, random.fork("registers"));
         SlotMover.TransferServices transferServices = new SlotMover.TransferServices(
                 replicas, antiEntropy, stops, roster::erase, registers::areSettled, cluster.moves());
         transfers = new SlotMover(context, transferServices, ownsPartition, options.nanos(NodeOptions.EXCLUDE_AFTER));

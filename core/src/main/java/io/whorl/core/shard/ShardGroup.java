@@ -22,7 +22,8 @@ public final class ShardGroup {
     /** Creates the shards from what is stored. Called once, when the node starts. */
     public void open(ShardServices services) {
         for (Lane lane : context.ports().lanes()) {
-            Shard shard = new Shard(context, services, followedBuckets, lane, shards.size());
+            Shard shard = new Shard(
+                    context, services, followedBuckets, partition -> owning(partition).registers, lane, shards.size());
             shards.add(shard);
             context.lifecycle()
                     .register((kind, detail, stopped) -> shard.runEvenIfStopped(() -> {

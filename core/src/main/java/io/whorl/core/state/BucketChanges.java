@@ -6,6 +6,7 @@ import io.whorl.core.ring.BucketResize;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.NameRules;
 import io.whorl.core.ring.OptionDifferences;
+import io.whorl.core.ring.TransactionBucket;
 import io.whorl.core.state.ClusterChange.ChangeBucket;
 import io.whorl.core.state.ClusterChange.ChangeVerdict;
 import java.util.Arrays;
@@ -128,6 +129,13 @@ final class BucketChanges {
     }
 
     ChangeVerdict drop(ClusterChange.DropBucket drop) {
+        if (draft.buckets.stream()
+                .anyMatch(bucket -> bucket.number() == drop.number() && TransactionBucket.is(bucket, draft.level))) {
+            return ClusterStateDraft.rejected(
+                    ClusterChange.RejectionCategory.NOT_POSSIBLE,
+                    "bucket '" + TransactionBucket.NAME
+                            + "' cannot be dropped, because it decides the transactions in flight");
+        }
         if (!draft.buckets.removeIf(bucket -> bucket.number() == drop.number())) {
             return ClusterChange.ALREADY_APPLIED;
         }

@@ -13,6 +13,7 @@ import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaSlots;
 import io.whorl.core.ring.RetirementState;
 import io.whorl.core.ring.Ring;
+import io.whorl.core.ring.TransactionBucket;
 import io.whorl.core.ring.VoterSelection;
 import io.whorl.core.state.ClusterChange.ChangeApplication;
 import io.whorl.core.state.ClusterChange.ChangeVerdict;
@@ -302,6 +303,24 @@ public record ClusterState(
         return buckets.stream()
                 .filter(bucket -> bucket.name().equals(bucketName))
                 .findFirst();
+    }
+
+    /** Returns the bucket of transaction records; empty before the first transaction. */
+    public Optional<BucketDefinition> transactionBucket() {
+        return bucket(TransactionBucket.NAME).filter(bucket -> TransactionBucket.is(bucket, level));
+    }
+
+    /** Returns true if an application may neither create nor open a bucket of this name. */
+    public boolean isReserved(String bucketName) {
+        return bucketName.equals(TransactionBucket.NAME)
+                && (bucket(bucketName).isEmpty() || transactionBucket().isPresent());
+    }
+
+    /** Returns all buckets except that of the transaction records. */
+    public List<BucketDefinition> applicationBuckets() {
+        return buckets.stream()
+                .filter(bucket -> !TransactionBucket.is(bucket, level))
+                .toList();
     }
 
     /** Returns the bucket with this number, or empty if there is none. */

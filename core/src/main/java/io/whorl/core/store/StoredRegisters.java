@@ -1,5 +1,6 @@
 package io.whorl.core.store;
 
+import io.whorl.core.message.consensus.RegisterAttributes;
 import io.whorl.core.message.consensus.RegisterRecord;
 import io.whorl.core.message.consensus.Term;
 import io.whorl.core.ring.ReplicaId;
@@ -25,14 +26,22 @@ import java.util.function.BiPredicate;
  *         | varint highest version of a forgotten removal | varint highest version it has had
  *         | u8 1 if the replica is complete, 0 while it is being filled
  * record  = term | varint version | i64 operation | u8 (0 removed, 1 a value) | the value's bytes, up to the end
+ *         in format 2, u8 (1 a value, 2 an intent) | varint expiry, or 0 | the value's bytes, up to the end
  * term    = varint epoch | varint round | i64 writer; three zeros for none
  * </pre>
+ *
+ * <p>Only a record with attributes has format 2, which a version without them cannot mistake for a plain value.
  *
  * <p>Unreadable data causes a {@link QuarantinedException} and is never treated as absent: a lost promise could let two
  * callers win.
  */
 public final class StoredRegisters {
     private static final byte FORMAT = 1;
+    private static final byte FORMAT_WITH_ATTRIBUTES = 2;
+
+    private static final int KIND_REMOVED = 0;
+    private static final int KIND_VALUE = 1;
+    private static final int KIND_INTENT = 2;
 
     private final StorageEngine storage;
     private final ReplicaId id;
@@ -65,7 +74,7 @@ public final class StoredRegisters {
         byte[] stored = get(ReplicaKeys.promise(id));
         return stored == null
                 ? null
-                : decode(stored, in -> {
+                : decode(FORMAT, stored, in -> {
                     long since = in.varint(Long.MAX_VALUE, "an epoch");
                     return new StoredPromise(
                             since,
@@ -79,7 +88,7 @@ public final class StoredRegisters {
     /** Returns a register's record, or null if there is none. */
     public RegisterRecord record(byte[] key) {
         byte[] stored = get(ReplicaKeys.register(id, key));
-        return stored == null ? null : decode(stored, StoredRegisters::record);
+        return stored == null ? null : decodeRecord(stored);
     }
 
     /**
@@ -93,8 +102,7 @@ public final class StoredRegisters {
                 storage.scan(Space.META, key.length == 0 ? first : ReplicaKeys.after(first), end)) {
             boolean more = true;
             while (more && cursor.next()) {
-                more = visitor.test(
-                        ReplicaKeys.keyOfRegister(cursor.key()), decode(cursor.value(), StoredRegisters::record));
+                more = visitor.test(ReplicaKeys.keyOfRegister(cursor.key()), decodeRecord(cursor.value()));
             }
         } catch (StorageException e) {
             throw quarantined(StorageFailure.requireCorruption(e));
@@ -106,15 +114,27 @@ public final class StoredRegisters {
         WriteBatch batch = new WriteBatch();
         put(batch, promise);
         if (record != null) {
-            ByteWriter out = ChecksumEnvelope.begin(FORMAT, 40 + (record.isRemoved() ? 0 : record.value().length));
-            write(out, record.term());
-            out.varint(record.version()).i64(record.operation()).u8(record.isRemoved() ? 0 : 1);
-            if (!record.isRemoved()) {
-                out.raw(record.value());
-            }
-            batch.put(Space.META, ReplicaKeys.register(id, key), ChecksumEnvelope.finish(out));
+            batch.put(Space.META, ReplicaKeys.register(id, key), encode(record));
         }
         storage.apply(batch);
+    }
+
+    private static byte[] encode(RegisterRecord record) {
+        RegisterAttributes attributes = record.attributes();
+        boolean isPlain = attributes.equals(RegisterAttributes.NONE);
+        ByteWriter out = ChecksumEnvelope.begin(
+                isPlain ? FORMAT : FORMAT_WITH_ATTRIBUTES, 40 + (record.isRemoved() ? 0 : record.value().length));
+        write(out, record.term());
+        out.varint(record.version()).i64(record.operation());
+        if (isPlain) {
+            out.u8(record.isRemoved() ? KIND_REMOVED : KIND_VALUE);
+        } else {
+            out.u8(attributes.intent() ? KIND_INTENT : KIND_VALUE).varint(attributes.expiresAt());
+        }
+        if (!record.isRemoved()) {
+            out.raw(record.value());
+        }
+        return ChecksumEnvelope.finish(out);
     }
 
     /** Stores a promise and deletes a register in one batch. */
@@ -147,20 +167,31 @@ public final class StoredRegisters {
                 in.varint(Long.MAX_VALUE, "an epoch"), in.varint(Term.MAX_ROUND, "a round of a term"), in.i64());
     }
 
-    private static RegisterRecord record(ByteReader in) {
+    private RegisterRecord decodeRecord(byte[] stored) {
+        return stored.length > 0 && stored[0] == FORMAT_WITH_ATTRIBUTES
+                ? decode(FORMAT_WITH_ATTRIBUTES, stored, in -> record(in, true))
+                : decode(FORMAT, stored, in -> record(in, false));
+    }
+
+    private static RegisterRecord record(ByteReader in, boolean hasAttributes) {
         Term term = term(in);
         long version = in.varint(Long.MAX_VALUE, "a version");
         long operation = in.i64();
-        return new RegisterRecord(term, version, operation, in.u8() == 0 ? null : in.raw(in.remaining()));
+        int kind = in.u8();
+        RegisterAttributes attributes = hasAttributes
+                ? RegisterAttributes.of(kind == KIND_INTENT, in.varint(Long.MAX_VALUE, "an expiry"))
+                : RegisterAttributes.NONE;
+        byte[] value = kind == KIND_REMOVED ? null : in.raw(in.remaining());
+        return new RegisterRecord(term, version, operation, value, attributes);
     }
 
     private interface ValueDecoder<T> {
         T read(ByteReader in);
     }
 
-    private <T> T decode(byte[] stored, ValueDecoder<T> decoder) {
+    private <T> T decode(byte format, byte[] stored, ValueDecoder<T> decoder) {
         try {
-            ByteReader in = ChecksumEnvelope.reader(FORMAT, stored);
+            ByteReader in = ChecksumEnvelope.reader(format, stored);
             T read = decoder.read(in);
             in.expectEnd();
             return read;

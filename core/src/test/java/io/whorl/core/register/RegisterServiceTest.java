@@ -9,16 +9,25 @@ import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.message.RegisterMessage.RegisterReplicaAction;
 import io.whorl.core.message.RegisterMessage.RegisterReplicaRequest;
 import io.whorl.core.message.RegisterMessage.RegisterReplicaResponse;
+import io.whorl.core.message.consensus.RegisterAttributes;
+import io.whorl.core.message.consensus.RegisterRecord;
+import io.whorl.core.message.consensus.Term;
 import io.whorl.core.request.KeyRequest.RegisterRequest;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.KeyHash;
 import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.spi.Space;
+import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.state.ClusterChange;
 import io.whorl.core.store.StoredRegisters;
 import io.whorl.core.store.StoredRegisters.StoredPromise;
+import io.whorl.core.store.layout.ReplicaKeys;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.WorldNode;
+import io.whorl.core.transaction.StepReply;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -84,6 +93,69 @@ class RegisterServiceTest {
             world.run(20_000);
 
             assertThat(stored.record(KEY).version()).isEqualTo(version);
+        }
+    }
+
+    @Test
+    void a_writer_that_is_never_idle_purges_its_tombstones_without_failing_an_operation() {
+        TestWorld.SentMessage store = sentRequests(RegisterReplicaAction.STORE).get(0);
+        ReplicaId id = ((RegisterReplicaRequest) store.envelope().message()).replica();
+        int partitions = nodes.get(0).node.state().orElseThrow().ring().partitions();
+        byte[] busyKey = Stream.iterate(0, i -> i + 1)
+                .map(i -> WorldNode.bytes("busy-" + i))
+                .filter(key -> KeyHash.partition(KeyHash.of(key), partitions) == id.partition())
+                .findFirst()
+                .orElseThrow();
+        RegisterOperation remove = new RegisterOperation(KEY, RegisterOperationType.REMOVE, version, -1, null, false);
+        store.from()
+                .node
+                .submit(
+                        bucket,
+                        new RegisterRequest(remove),
+                        CoordinatorOptions.of(0, 5_000_000_000L),
+                        new RecordingCallback<>());
+        world.jitter = 50 * TestWorld.MILLISECOND;
+        replaceForEver(
+                store.from(), new RegisterOperation(busyKey, RegisterOperationType.PUT_IF_ABSENT, 0, -2, KEY, false));
+
+        world.run(45_000);
+
+        assertThat(new StoredRegisters(store.to().storage, id).record(KEY)).isNull();
+        assertThat(version).as("the version of the busy register").isGreaterThan(100);
+    }
+
+    /** Sends each change as soon as the one before has been applied. */
+    private void replaceForEver(WorldNode node, RegisterOperation change) {
+        node.node.submit(
+                bucket,
+                new RegisterRequest(change),
+                CoordinatorOptions.of(0, 5_000_000_000L),
+                StepReply.callback(reply -> {
+                    assertThat(reply.failure()).isNull();
+                    assertThat(reply.result().applied()).isTrue();
+                    version = reply.result().version();
+                    replaceForEver(
+                            node,
+                            new RegisterOperation(
+                                    change.key(), RegisterOperationType.REPLACE, version, version, KEY, false));
+                }));
+    }
+
+    @Test
+    void only_a_record_with_attributes_is_stored_in_a_format_that_older_versions_reject() {
+        ReplicaId id = new ReplicaId(99, 0);
+        StorageEngine storage = nodes.get(0).storage;
+        StoredRegisters stored = new StoredRegisters(storage, id);
+        Term term = new Term(1, 1, 1);
+        for (RegisterAttributes attributes :
+                List.of(RegisterAttributes.NONE, RegisterAttributes.INTENT, RegisterAttributes.of(false, 1L << 41))) {
+            RegisterRecord record = new RegisterRecord(term, 2, 3, KEY, attributes);
+
+            stored.store(new StoredRegisters.StoredPromise(1, term, 0, 2, true), KEY, record);
+
+            assertThat(stored.record(KEY)).usingRecursiveComparison().isEqualTo(record);
+            assertThat((int) storage.get(Space.META, ReplicaKeys.register(id, KEY))[0])
+                    .isEqualTo(attributes == RegisterAttributes.NONE ? 1 : 2);
         }
     }
 

@@ -18,7 +18,6 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +39,9 @@ import java.util.function.Consumer;
  * <p>Each key is saved, with all its siblings, as a read would have returned it at some point during the backup. A
  * backup is not a snapshot: two keys that were written together may be saved at different points in time. Registers are
  * saved with their versions, and are restored only {@linkplain Restore#withRegisters on request}. Locks are not saved.
+ *
+ * <p>In a cluster that uses transactions, the backup finally pauses them while it lists all registers again, so that it
+ * contains each transaction {@linkplain BackupReport#transactionsConsistent completely or not at all}.
  */
 public final class Backup {
     /** The name of the file that a running backup locks. */
@@ -205,9 +207,10 @@ public final class Backup {
                 saved.add(save(directory, i, bucket, full, workers, keys));
             }
         }
+        boolean consistent = new GatedPass(cluster, directory, full, saved).run(planner, selectedBuckets.isEmpty());
         planner.recordLostData(plan);
-        BackupManifest manifest =
-                new BackupManifest(plan.begun(), Instant.now(), plan.hintsHeld(), saved, plan.since(), plan.cluster());
+        BackupManifest manifest = new BackupManifest(
+                plan.begun(), Instant.now(), plan.hintsHeld(), saved, plan.since(), plan.cluster(), consistent);
         manifest.write(directory, BackupManifest.FINISHED);
         OriginFile.delete(directory);
         return report(manifest);
@@ -252,8 +255,7 @@ public final class Backup {
         }
         workers.runWithFollowUps(tasks);
         DurableFiles.syncParentDirectory(BackupManifest.file(directory, bucketIndex, 0));
-        return new BackupManifest.SavedBucket(
-                bucket.name(), bucket.parts(), bucket.options(), new LinkedHashMap<>(files));
+        return new BackupManifest.SavedBucket(bucket.name(), bucket.parts(), bucket.options(), files);
     }
 
     /** Returns one source per part of a bucket of any kind. */
@@ -285,6 +287,12 @@ public final class Backup {
                     .mapToLong(PartFile.PartSummary::bytes)
                     .sum();
         }
-        return new BackupReport(manifest.begun(), manifest.ended(), keys, bytes, manifest.hintsHeld());
+        return new BackupReport(
+                manifest.begun(),
+                manifest.ended(),
+                keys,
+                bytes,
+                manifest.hintsHeld(),
+                manifest.transactionsConsistent());
     }
 }

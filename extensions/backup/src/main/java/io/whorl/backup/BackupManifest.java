@@ -32,6 +32,7 @@ import java.util.zip.CRC32C;
  * @param buckets the saved buckets; a bucket's index in this list determines its folder name
  * @param since for a differential backup, the full backup that contains the unchanged values
  * @param cluster the id of the cluster; empty if it had no bucket, or an earlier release made the backup
+ * @param transactionsConsistent see {@link BackupReport#transactionsConsistent}
  */
 record BackupManifest(
         Instant begun,
@@ -39,7 +40,8 @@ record BackupManifest(
         long hintsHeld,
         List<SavedBucket> buckets,
         Optional<FullBackup.BaseReference> since,
-        Optional<String> cluster) {
+        Optional<String> cluster,
+        boolean transactionsConsistent) {
     static final String PLAN = "plan";
     static final String FINISHED = "manifest";
     private static final String HEADER = "whorl-backup 1";
@@ -53,10 +55,22 @@ record BackupManifest(
 
     private static final int POSITIONAL_FIELDS = 12;
     private static final String CLUSTER = " cluster=";
+    private static final String CONSISTENT = " transactions=consistent";
     private static final String MAX_BYTES = "max-bytes=";
     private static final String KEEP_CHANGES = "keep-changes=";
 
     private static final Pattern ANY_HEADER = Pattern.compile("whorl-backup [1-9][0-9]*\n");
+
+    /** Creates a plan, or the manifest of a backup that is not known to be consistent. */
+    BackupManifest(
+            Instant begun,
+            Instant ended,
+            long hintsHeld,
+            List<SavedBucket> buckets,
+            Optional<FullBackup.BaseReference> since,
+            Optional<String> cluster) {
+        this(begun, ended, hintsHeld, buckets, since, cluster, false);
+    }
 
     /**
      * A bucket in a backup.
@@ -77,18 +91,20 @@ record BackupManifest(
     /** Writes the manifest atomically and durably. */
     void write(Path directory, String name) throws IOException {
         Path file = directory.resolve(name);
-        String text = text(cluster);
+        // Earlier releases take the rest of the line for the id of the cluster, so that comes last.
+        String text = text((transactionsConsistent ? CONSISTENT : "")
+                + cluster.map(id -> CLUSTER + id).orElse(""));
         Files.writeString(DurableFiles.temporaryPath(file), text + "checksum " + checksum(text) + "\n");
         DurableFiles.finish(file);
         DurableFiles.syncParentDirectory(file);
     }
 
     /**
-     * Returns an id that distinguishes this backup from others: the checksum of the manifest's text without the cluster.
-     * Earlier releases ignore that field, and must compute the same id.
+     * Returns an id that distinguishes this backup from others: the checksum of the manifest's text without the named fields
+     * that follow the number of hints. Earlier releases ignore those, and must compute the same id.
      */
     String id() {
-        return checksum(text(Optional.empty()));
+        return checksum(text(""));
     }
 
     private String header() {
@@ -105,12 +121,10 @@ record BackupManifest(
         return options.counters() ? "counters" : "values";
     }
 
-    private String text(Optional<String> clusterId) {
+    private String text(String namedFields) {
         StringBuilder text = new StringBuilder(header()).append('\n');
         text.append("begun ").append(begun).append("\nended ").append(ended).append("\nhints ");
-        text.append(hintsHeld)
-                .append(clusterId.map(id -> CLUSTER + id).orElse(""))
-                .append('\n');
+        text.append(hintsHeld).append(namedFields).append('\n');
         since.ifPresent(full -> text.append("since " + full.id() + " " + full.path() + "\n"));
         for (SavedBucket bucket : buckets) {
             BucketOptions options = bucket.options();
@@ -229,7 +243,8 @@ record BackupManifest(
                 Long.parseLong(lines[3].split(" ")[1]),
                 buckets,
                 since,
-                Arrays.stream(lines[3].split(CLUSTER)).skip(1).findFirst());
+                Arrays.stream(lines[3].split(CLUSTER)).skip(1).findFirst(),
+                lines[3].contains(CONSISTENT));
     }
 
     private static BucketOptions options(String[] fields) {

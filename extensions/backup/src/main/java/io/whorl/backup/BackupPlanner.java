@@ -133,11 +133,15 @@ final class BackupPlanner {
 
     /** Fails if a bucket was dropped since the plan was made, whether or not its name is in use again. */
     void requireUnchanged(String bucket) {
-        String id = ids.get(bucket);
-        if (id != null && !id.equals(RequestRetrier.retry(cluster::bucketIds).get(bucket))) {
+        if (wasDropped(bucket)) {
             throw new BackupException("bucket '" + bucket + "' was dropped during the backup; delete " + directory
                     + " and back up again");
         }
+    }
+
+    boolean wasDropped(String bucket) {
+        String id = ids.get(bucket);
+        return id != null && !id.equals(RequestRetrier.retry(cluster::bucketIds).get(bucket));
     }
 
     private static List<String> names(BackupManifest manifest) {

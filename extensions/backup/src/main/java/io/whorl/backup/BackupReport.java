@@ -14,5 +14,20 @@ import java.util.SortedMap;
  * @param hintsHeld the number of hints that the node held when the backup started, or the sum over all members if a
  *     client made the backup. A hinted write is in the backup if its quorum was strict. Other hinted writes are
  *     included in the first backup after their hints have been handed off
+ * @param transactionsConsistent true if the saved buckets contain each transaction completely or not at all. It is false if
+ *     the backup could not pause transactions, which a client can do only with the right {@code operate}, and for a backup
+ *     that a version without transactions has made
  */
-public record BackupReport(Instant begun, Instant ended, SortedMap<String, Long> keys, long bytes, long hintsHeld) {}
+public record BackupReport(
+        Instant begun,
+        Instant ended,
+        SortedMap<String, Long> keys,
+        long bytes,
+        long hintsHeld,
+        boolean transactionsConsistent) {
+
+    /** Creates the report of a backup that is not known to be consistent. */
+    public BackupReport(Instant begun, Instant ended, SortedMap<String, Long> keys, long bytes, long hintsHeld) {
+        this(begun, ended, keys, bytes, hintsHeld, false);
+    }
+}

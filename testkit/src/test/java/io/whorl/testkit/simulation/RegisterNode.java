@@ -1,10 +1,13 @@
 package io.whorl.testkit.simulation;
 
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.message.Callback;
 import io.whorl.core.message.RegisterMessage;
 import io.whorl.core.message.consensus.RegisterRecord;
+import io.whorl.core.register.RegisterCommand;
 import io.whorl.core.register.RegisterContext;
 import io.whorl.core.register.RegisterRequestTable;
+import io.whorl.core.register.RegisterResult;
 import io.whorl.core.register.RegisterService;
 import io.whorl.core.register.RegisterSlots;
 import io.whorl.core.ring.NodeId;
@@ -275,6 +278,16 @@ final class RegisterNode implements RegisterContext, StorageEngine, Lane {
     @Override
     public NodeId self() {
         return id;
+    }
+
+    @Override
+    public long clusterMillis() {
+        return now() / 1_000_000;
+    }
+
+    @Override
+    public void resolveIntent(RegisterCommand command, RegisterResult intent, Callback<RegisterResult> callback) {
+        throw new AssertionError("an intent appeared without a transaction");
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.whorl.core.message.RegisterMessage.RegisterWriterRequest;
 import io.whorl.core.message.RegisterMessage.RegisterWriterResponse;
 import io.whorl.core.message.RegisterMessage.RegisterWriterStatus;
 import io.whorl.core.message.consensus.RegisterAge;
+import io.whorl.core.message.consensus.RegisterAttributes;
 import io.whorl.core.message.consensus.RegisterRecord;
 import io.whorl.core.message.consensus.Term;
 import io.whorl.core.ring.ReplicaId;
@@ -70,6 +71,9 @@ final class RegisterMessageCodec {
         if (m.value() != null) {
             request.setValue(FieldCodec.bytes(m.value()));
         }
+        if (!m.attributes().equals(RegisterAttributes.NONE)) {
+            request.setAttributes(attributes(m.attributes()));
+        }
         return request;
     }
 
@@ -85,6 +89,9 @@ final class RegisterMessageCodec {
                 .setCommittedNanos(m.age().committedNanos());
         if (m.value() != null) {
             response.setValue(FieldCodec.bytes(m.value()));
+        }
+        if (!m.attributes().equals(RegisterAttributes.NONE)) {
+            response.setAttributes(attributes(m.attributes()));
         }
         if (m.unappliedAfter() != m.version()) {
             response.setUnappliedAfter(m.unappliedAfter());
@@ -127,11 +134,15 @@ final class RegisterMessageCodec {
             response.setRecord(record(m.record()));
         }
         for (ListedRegister register : m.listed()) {
-            response.addListed(RegisterWire.ListedRegister.newBuilder()
+            RegisterWire.ListedRegister.Builder listed = RegisterWire.ListedRegister.newBuilder()
                     .setKey(FieldCodec.bytes(register.key()))
                     .setTerm(term(register.term()))
                     .setVersion(register.version())
-                    .setRemoved(register.removed()));
+                    .setRemoved(register.removed());
+            if (!register.attributes().equals(RegisterAttributes.NONE)) {
+                listed.setAttributes(attributes(register.attributes()));
+            }
+            response.addListed(listed);
         }
         return response;
     }
@@ -152,7 +163,16 @@ final class RegisterMessageCodec {
         if (record.value() != null) {
             out.setValue(FieldCodec.bytes(record.value()));
         }
+        if (!record.attributes().equals(RegisterAttributes.NONE)) {
+            out.setAttributes(attributes(record.attributes()));
+        }
         return out.build();
+    }
+
+    private static RegisterWire.RegisterAttributes.Builder attributes(RegisterAttributes attributes) {
+        return RegisterWire.RegisterAttributes.newBuilder()
+                .setIntent(attributes.intent())
+                .setExpiresAt(attributes.expiresAt());
     }
 
     private static RegisterReplicaRequest decode(RegisterWire.AskRegister m) {
@@ -174,7 +194,8 @@ final class RegisterMessageCodec {
                     register.getKey().toByteArray(),
                     term(register.getTerm()),
                     number(register.getVersion(), "a version"),
-                    register.getRemoved()));
+                    register.getRemoved(),
+                    attributes(register.getAttributes(), !register.getRemoved())));
         }
         if (m.getMore() && listed.isEmpty()) {
             throw FieldCodec.malformed("an empty listing that is marked as truncated", "at least one register");
@@ -194,8 +215,7 @@ final class RegisterMessageCodec {
 
     private static RegisterWriterRequest decode(RegisterWire.RegisterRequest m) {
         RegisterOperationType type = OPERATION_TYPES.decode(m.getWish());
-        boolean storesValue = type == RegisterOperationType.PUT_IF_ABSENT || type == RegisterOperationType.REPLACE;
-        if (m.hasValue() != storesValue || m.getOperation() == 0) {
+        if (!type.allows(m.hasValue()) || m.getOperation() == 0) {
             throw FieldCodec.malformed(
                     "a request " + type + (m.hasValue() ? " with" : " without") + " a value, with operation id "
                             + m.getOperation(),
@@ -209,7 +229,8 @@ final class RegisterMessageCodec {
                 number(m.getExpected(), "a version"),
                 m.getOperation(),
                 value(m.hasValue(), m.getValue()),
-                number(m.getTimeoutNanos(), "a time"));
+                number(m.getTimeoutNanos(), "a time"),
+                attributes(m.getAttributes(), m.hasValue()));
     }
 
     private static RegisterWriterResponse decode(RegisterWire.RegisterAnswer m) {
@@ -221,7 +242,8 @@ final class RegisterMessageCodec {
                 value(m.hasValue(), m.getValue()),
                 m.getDetail(),
                 new RegisterAge(number(m.getStoredNanos(), "a time"), number(m.getCommittedNanos(), "a time")),
-                number(m.hasUnappliedAfter() ? m.getUnappliedAfter() : m.getVersion(), "a version"));
+                number(m.hasUnappliedAfter() ? m.getUnappliedAfter() : m.getVersion(), "a version"),
+                attributes(m.getAttributes(), m.hasValue()));
     }
 
     private static Term term(RegisterWire.Term term) {
@@ -233,7 +255,17 @@ final class RegisterMessageCodec {
                 term(record.getTerm()),
                 record.getVersion(),
                 record.getOperation(),
-                value(record.hasValue(), record.getValue()));
+                value(record.hasValue(), record.getValue()),
+                attributes(record.getAttributes(), record.hasValue()));
+    }
+
+    private static RegisterAttributes attributes(RegisterWire.RegisterAttributes attributes, boolean hasValue) {
+        boolean expires = attributes.getExpiresAt() != 0;
+        if (attributes.getIntent() && expires || !hasValue && (attributes.getIntent() || expires)) {
+            throw FieldCodec.malformed(
+                    "contradictory attributes of a register", "either an intent or an expiry, and only with a value");
+        }
+        return RegisterAttributes.of(attributes.getIntent(), number(attributes.getExpiresAt(), "an expiry"));
     }
 
     private static byte[] value(boolean present, ByteString value) {

@@ -59,6 +59,7 @@ import io.whorl.core.message.WireFailure;
 import io.whorl.core.message.consensus.Acceptance;
 import io.whorl.core.message.consensus.Ballot;
 import io.whorl.core.message.consensus.RegisterAge;
+import io.whorl.core.message.consensus.RegisterAttributes;
 import io.whorl.core.message.consensus.RegisterRecord;
 import io.whorl.core.message.consensus.Term;
 import io.whorl.core.ring.Address;
@@ -209,13 +210,35 @@ public final class MessageGenerator {
                     positive(),
                     positive(),
                     registerRecord(),
-                    List.of(new ListedRegister(bytes(), someTerm(), positive(), flag())),
+                    List.of(
+                            new ListedRegister(bytes(), someTerm(), positive(), flag(), RegisterAttributes.NONE),
+                            new ListedRegister(bytes(), someTerm(), positive(), false, registerAttributes())),
                     flag(),
                     positive()),
             () -> new RegisterWriterRequest(
                     number(), replica(), RegisterOperationType.REPLACE, bytes(), positive(), 7, bytes(), positive()),
             () -> new RegisterWriterRequest(
                     number(), replica(), RegisterOperationType.REMOVE, bytes(), positive(), -7, null, positive()),
+            () -> new RegisterWriterRequest(
+                    number(),
+                    replica(),
+                    flag() ? RegisterOperationType.SWAP : RegisterOperationType.SWAP_ABSENT,
+                    bytes(),
+                    positive(),
+                    7,
+                    bytes(),
+                    positive(),
+                    registerAttributes()),
+            () -> new RegisterWriterResponse(
+                    number(),
+                    replica(),
+                    RegisterWriterStatus.STANDS,
+                    positive(),
+                    bytes(),
+                    "",
+                    RegisterAge.UNKNOWN,
+                    positive(),
+                    registerAttributes()),
             () -> new RegisterWriterResponse(
                     number(),
                     replica(),
@@ -224,7 +247,8 @@ public final class MessageGenerator {
                     flag() ? null : bytes(),
                     text(),
                     new RegisterAge(positive(), positive()),
-                    positive()),
+                    positive(),
+                    RegisterAttributes.NONE),
             () -> new MoveMessage.SeenSetsRequest(upTo(255), number(), flag()),
             () -> new MoveMessage.SeenSetsResponse(upTo(255), number(), flag(), seenSets()),
             () -> new DiscoverCluster(member(), text(), flag() ? Optional.empty() : Optional.of(node()), flag()),
@@ -354,7 +378,13 @@ public final class MessageGenerator {
     }
 
     private RegisterRecord registerRecord() {
-        return flag() ? null : new RegisterRecord(someTerm(), 1 + upTo(50), -1 - upTo(50), flag() ? null : bytes());
+        byte[] value = flag() ? null : bytes();
+        RegisterAttributes attributes = value == null ? RegisterAttributes.NONE : registerAttributes();
+        return flag() ? null : new RegisterRecord(someTerm(), 1 + upTo(50), -1 - upTo(50), value, attributes);
+    }
+
+    private RegisterAttributes registerAttributes() {
+        return flag() ? RegisterAttributes.INTENT : RegisterAttributes.of(false, flag() ? 0 : positive());
     }
 
     private ReplicaId replica() {

@@ -1,5 +1,9 @@
 package io.whorl.internal.call;
 
+import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.TransactionBucket;
+import io.whorl.core.state.ClusterState;
+import io.whorl.core.transaction.TransactionEntry;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -34,6 +38,36 @@ public final class AccessGate {
      * @param bucket the name of the bucket that the call accesses; empty for none
      */
     public Optional<String> denialReason(Optional<List<String>> names, ClientCall<?> call, Optional<String> bucket) {
+        return denialReason(names, call.rights(), bucket);
+    }
+
+    /** Returns the reason why a client may not commit a transaction, which needs rights for each of its buckets. */
+    public Optional<String> denialReason(Optional<List<String>> names, DataCall.CommitCall commit, ClusterState state) {
+        for (TransactionEntry entry : commit.entries()) {
+            // The coordinator rejects a transaction with an unknown bucket.
+            Optional<String> denial = state.bucket(entry.bucket())
+                    .map(BucketDefinition::name)
+                    .flatMap(name -> denialReason(
+                            names, entry.written() ? commit.rights() : Set.of(Right.READ), Optional.of(name)));
+            if (denial.isPresent()) {
+                return denial;
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Returns the reason why a client may not make a call on the bucket of transaction records. Only its gate can be
+     * accessed. Closing the gate pauses the transactions of all buckets, so that needs the right to operate the cluster.
+     */
+    public Optional<String> transactionBucketDenial(Optional<List<String>> names, ClientCall<?> call) {
+        return call instanceof DataCall.RegisterCall register
+                        && TransactionBucket.isGate(register.operation().key())
+                ? denialReason(names, Set.of(Right.OPERATE), Optional.empty())
+                : Optional.of(TransactionBucket.RESERVED);
+    }
+
+    private Optional<String> denialReason(Optional<List<String>> names, Set<Right> rights, Optional<String> bucket) {
         if (names.isEmpty()) {
             return Optional.empty();
         }
@@ -44,7 +78,7 @@ public final class AccessGate {
                     : Optional.of(String.join(", ", names.get()) + " is not named in the members' access file");
         }
         Set<Right> missing = EnumSet.noneOf(Right.class);
-        missing.addAll(call.rights());
+        missing.addAll(rights);
         missing.removeAll(current.rights(names.get(), bucket));
         return missing.isEmpty()
                 ? Optional.empty()

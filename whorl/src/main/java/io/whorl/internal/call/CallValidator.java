@@ -2,6 +2,7 @@ package io.whorl.internal.call;
 
 import io.whorl.api.Batch;
 import io.whorl.api.BucketOptions;
+import io.whorl.api.Transaction;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.read.QuorumScan.ScanRange;
 import io.whorl.core.message.FollowMessage.FollowQuery;
@@ -10,6 +11,7 @@ import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.register.RegisterRange;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.transaction.TransactionEntry;
 import io.whorl.core.version.DotSetCodec;
 import io.whorl.internal.call.WireMutation.KeyedWireMutation;
 import java.time.Duration;
@@ -120,6 +122,34 @@ final class CallValidator {
         require(hasValue == (operation.value() != null), "an unexpected or missing value");
         require(!hasValue || operation.value().length <= MAX_VALUE_BYTES, "a value that is too long");
         require(operation.operationId() != 0 && operation.expected() >= 0, "an invalid operation id or version");
+        validateTimeToLive(operation.timeToLiveMillis(), hasValue);
+    }
+
+    private static void validateTimeToLive(long millis, boolean hasValue) {
+        require(millis == 0 || hasValue && millis > 0 && millis <= MAX_TIME_TO_LIVE_MILLIS, "an invalid expiry");
+    }
+
+    /** The coordinator checks the buckets of the entries, and the size together with that of the old values. */
+    static void validateCommit(BucketDefinition bucket, List<TransactionEntry> entries) {
+        require(
+                !entries.isEmpty() && entries.size() <= Transaction.MAX_REGISTERS,
+                "a transaction whose size is not 1 to " + Transaction.MAX_REGISTERS);
+        require(
+                bucket != null
+                        && bucket.number() == entries.get(entries.size() - 1).bucket(),
+                "a transaction for another bucket than that of its last register");
+        require(bucket.options().linearizable(), "a transaction in a bucket without registers");
+        require(entries.stream().anyMatch(TransactionEntry::written), "a commit without a write");
+        for (int i = 0; i < entries.size(); i++) {
+            TransactionEntry entry = entries.get(i);
+            validateKey(entry.key());
+            require(i == 0 || entries.get(i - 1).address().compareTo(entry.address()) < 0, "unsorted keys");
+            require(
+                    entry.written() || entry.read() != null && entry.value() == null,
+                    "a register that is neither read nor written");
+            require(entry.read() == null || entry.read().version() >= 0, "an invalid version");
+            validateTimeToLive(entry.timeToLiveMillis(), entry.value() != null);
+        }
     }
 
     static void validateRegisterRange(BucketDefinition bucket, RegisterRange range, int partition, int partitions) {

@@ -21,6 +21,7 @@ import io.whorl.core.replica.ClusterClock;
 import io.whorl.core.request.Gateway;
 import io.whorl.core.request.KeyRequest;
 import io.whorl.core.request.KeyRequest.BatchRequest;
+import io.whorl.core.request.KeyRequest.CommitRequest;
 import io.whorl.core.request.KeyRequest.ExplainRequest;
 import io.whorl.core.request.KeyRequest.KeyRequestVisitor;
 import io.whorl.core.request.KeyRequest.ReadRequest;
@@ -30,7 +31,10 @@ import io.whorl.core.request.KeyRequest.ScanRequest;
 import io.whorl.core.request.KeyRequest.WriteRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterLevel;
+import io.whorl.core.ring.TransactionBucket;
 import io.whorl.core.state.ClusterState;
+import io.whorl.core.transaction.CommitResult;
+import io.whorl.core.transaction.TransactionEntry;
 import io.whorl.internal.call.WireMutation.KeyedWireMutation;
 import java.util.List;
 import java.util.Objects;
@@ -128,6 +132,11 @@ public sealed interface DataCall<R> extends ClientCall<R> {
             @Override
             public DataCall<RegisterPage> registerScan(RegisterScanRequest scan) {
                 return new RegisterScanCall(bucket, scan.partition(), scan.range(), options);
+            }
+
+            @Override
+            public DataCall<CommitResult> commit(CommitRequest commit) {
+                return new CommitCall(bucket, commit.entries(), commit.isRetry(), options);
             }
         });
     }
@@ -362,6 +371,11 @@ public sealed interface DataCall<R> extends ClientCall<R> {
         }
 
         @Override
+        public int memberLevel() {
+            return operation.timeToLiveMillis() == 0 ? ClusterLevel.FIRST : ClusterLevel.TRANSACTIONS;
+        }
+
+        @Override
         public Optional<Predicate<RegisterResult>> partialResultTest() {
             // A member of an older release returns a register without its age.
             return operation.needsAge()
@@ -409,6 +423,36 @@ public sealed interface DataCall<R> extends ClientCall<R> {
         }
     }
 
+    /**
+     * See {@link CommitRequest}. It is never sent twice: a second copy would find the changes of the first and report a
+     * conflict, so the body would be applied again.
+     */
+    @WireName("Commit")
+    record CommitCall(long bucket, List<TransactionEntry> entries, boolean isRetry, CoordinatorOptions options)
+            implements DataCall<CommitResult> {
+        /** Copies the list and rejects null entries. */
+        public CommitCall {
+            entries = List.copyOf(entries);
+        }
+
+        /** Returns the rights for a bucket that the transaction writes to; see {@link AccessGate}. */
+        @Override
+        public Set<Right> rights() {
+            return Set.of(Right.READ, Right.WRITE);
+        }
+
+        @Override
+        public void submit(
+                Gateway member, BucketDefinition definition, long timeoutNanos, Callback<CommitResult> callback) {
+            CallValidator.validateCommit(definition, entries);
+            member.submit(
+                    definition,
+                    new CommitRequest(entries, isRetry),
+                    CallValidator.validateOptions(options, timeoutNanos),
+                    callback);
+        }
+    }
+
     /** See {@link Gateway#createBucket}. */
     @WireName("CreateBucket")
     record CreateBucketCall(String name, BucketOptions options) implements DataCall<BucketDefinition> {
@@ -432,6 +476,9 @@ public sealed interface DataCall<R> extends ClientCall<R> {
                 Gateway member, BucketDefinition definition, long timeoutNanos, Callback<BucketDefinition> callback) {
             // The constructor rejects an invalid name.
             BucketDefinition validated = new BucketDefinition(1, name, options);
+            if (member.state().orElseThrow().isReserved(name)) {
+                throw new IllegalArgumentException(TransactionBucket.RESERVED);
+            }
             member.createBucket(validated.name(), validated.options(), timeoutNanos, callback);
         }
     }

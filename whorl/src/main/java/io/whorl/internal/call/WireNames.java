@@ -82,6 +82,8 @@ final class WireNames {
             case REPLACE -> "REPLACE";
             case REMOVE -> "REMOVE";
             case SETTLE -> "SETTLE";
+            case SWAP -> "SWAP";
+            case SWAP_ABSENT -> "SWAP_ABSENT";
         };
     }
 

@@ -10,9 +10,11 @@ import io.whorl.api.Outcome;
 import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.ReadOptions;
 import io.whorl.api.RequestInterruptedException;
+import io.whorl.api.Transaction;
 import io.whorl.api.WhorlException;
 import io.whorl.api.WriteOptions;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.TransactionBucket;
 import io.whorl.core.state.ClusterState;
 import io.whorl.internal.bucket.BucketView;
 import io.whorl.internal.changes.NearCaches;
@@ -24,6 +26,7 @@ import io.whorl.internal.register.LockOwnership;
 import io.whorl.internal.register.LocksHandle;
 import io.whorl.internal.register.RegisterOps;
 import io.whorl.internal.register.RegistersHandle;
+import io.whorl.internal.register.TransactionRunner;
 import io.whorl.internal.request.Encoding;
 import io.whorl.internal.request.RequestDispatcher;
 import java.time.Duration;
@@ -35,6 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.Function;
 
 /** Opens and creates buckets. */
 public final class BucketCatalog {
@@ -81,7 +85,7 @@ public final class BucketCatalog {
         Objects.requireNonNull(values, "values");
         requireName(name);
         long deadline = platform.nanoTime() + requestTimeout.toNanos();
-        ClusterState state = awaitState(deadline);
+        ClusterState state = awaitState(name, deadline);
         BucketOptions options = BucketOptions.builder().linearizable().build();
         BucketDefinition definition = findLocally(name).orElseGet(() -> createIfAbsent(name, options, deadline));
         if (!definition.options().linearizable()) {
@@ -102,12 +106,20 @@ public final class BucketCatalog {
                 registers(name, Codec.utf8(), LockOwnership.codec()).ops(), localLocks);
     }
 
+    public <R> R transact(Function<? super Transaction, ? extends R> body) {
+        return transact(requestTimeout, body);
+    }
+
+    public <R> R transact(Duration timeout, Function<? super Transaction, ? extends R> body) {
+        return TransactionRunner.run(requests, timeout, body);
+    }
+
     private <K, V> BucketView<K, V> view(String name, Codec<K> keys, Codec<V> values, boolean counters) {
         Encoding.requireDeterministic(Objects.requireNonNull(keys, "keys"));
         Objects.requireNonNull(values, "values");
         requireName(name);
         long deadline = platform.nanoTime() + requestTimeout.toNanos();
-        ClusterState state = awaitState(deadline);
+        ClusterState state = awaitState(name, deadline);
         BucketDefinition definition =
                 findLocally(name).orElseGet(() -> createWithDefaults(name, keys.isComposite(), counters, deadline));
         if (definition.options().linearizable()) {
@@ -147,7 +159,7 @@ public final class BucketCatalog {
         Objects.requireNonNull(options, "options");
         requireName(name);
         long deadline = platform.nanoTime() + requestTimeout.toNanos();
-        awaitState(deadline);
+        awaitState(name, deadline);
         propose(name, options, deadline);
     }
 
@@ -155,20 +167,20 @@ public final class BucketCatalog {
         Objects.requireNonNull(options, "options");
         requireName(name);
         long deadline = platform.nanoTime() + requestTimeout.toNanos();
-        awaitState(deadline);
+        awaitState(name, deadline);
         new BucketDefiner(requests, changes, name, options, deadline).run();
     }
 
     public SortedMap<String, BucketOptions> all() {
         SortedMap<String, BucketOptions> all = new TreeMap<>();
-        newestState().buckets().forEach(bucket -> all.put(bucket.name(), bucket.options()));
+        newestState().applicationBuckets().forEach(bucket -> all.put(bucket.name(), bucket.options()));
         return all;
     }
 
     public SortedMap<String, String> ids() {
         ClusterState state = newestState();
         SortedMap<String, String> ids = new TreeMap<>();
-        state.buckets()
+        state.applicationBuckets()
                 .forEach(bucket ->
                         ids.put(bucket.name(), Long.toHexString(state.id().value()) + "-" + bucket.number()));
         return ids;
@@ -223,6 +235,15 @@ public final class BucketCatalog {
             }
             return existing.orElseThrow(() -> e);
         }
+    }
+
+    /** Like {@link #awaitState(long)}, and rejects the name of a bucket that an application must not use. */
+    private ClusterState awaitState(String name, long deadline) {
+        ClusterState first = awaitState(deadline);
+        if (requests.node().state().orElse(first).isReserved(name)) {
+            throw new IllegalArgumentException(TransactionBucket.RESERVED);
+        }
+        return first;
     }
 
     private ClusterState awaitState(long deadline) {

@@ -14,6 +14,7 @@ import io.whorl.api.Outcome;
 import io.whorl.api.Registers;
 import io.whorl.api.Sets;
 import io.whorl.api.StartFailedException;
+import io.whorl.api.Transaction;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
@@ -39,12 +40,14 @@ import io.whorl.transport.TransportOptions;
 import io.whorl.transport.netty.NettyMemory;
 import io.whorl.transport.netty.NettyTransport;
 import io.whorl.transport.tls.TlsException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -253,6 +256,16 @@ public final class ConnectedClient implements WhorlClient, OnPlatform {
     public Locks locks(String name) {
         refresh("opening locks");
         return buckets.locks(name);
+    }
+
+    @Override
+    public <R> R transact(Function<? super Transaction, ? extends R> body) {
+        return buckets.transact(body);
+    }
+
+    @Override
+    public <R> R transact(Duration timeout, Function<? super Transaction, ? extends R> body) {
+        return buckets.transact(timeout, body);
     }
 
     @Override

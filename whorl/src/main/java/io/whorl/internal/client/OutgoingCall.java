@@ -233,6 +233,11 @@ final class OutgoingCall<R> {
         if (bugs.has(PlantedBug.WRITE_REPEATED_AFTER_DISCONNECT)) {
             return !pinned;
         }
+        if (bugs.has(PlantedBug.COMMIT_RESENT)) {
+            if (call instanceof DataCall.CommitCall) {
+                return true;
+            }
+        }
         Optional<ClientCall<R>> retry = pinned ? Optional.empty() : call.retryCall();
         retry.ifPresent(repeated -> {
             mayBeApplied |= !call.isReadOnly();

@@ -16,6 +16,7 @@ import io.whorl.core.message.Failure.OverloadFailure;
 import io.whorl.core.request.Gateway;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterLevel;
+import io.whorl.core.ring.TransactionBucket;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.Transport.ClientSession;
 import io.whorl.core.spi.Transport.SendResult;
@@ -145,7 +146,7 @@ final class ClientCallServer {
                     notApplied(FailureType.BUCKET_MISMATCH, "the bucket was dropped; open it again by its name"));
         } else if (bucket.isPresent() && isOtherBucket(bucket.get(), incoming.fingerprint)) {
             incoming.onFailure(notApplied(FailureType.BUCKET_MISMATCH, ROLLED_BACK));
-        } else if (incoming.authorize(bucket.map(BucketDefinition::name))) {
+        } else if (incoming.authorize(bucket, state.get())) {
             if (call.newestTimestamp() != 0) {
                 observeTimestamp.accept(call.newestTimestamp());
             }
@@ -256,7 +257,20 @@ final class ClientCallServer {
 
         boolean authorize(Optional<String> bucket) {
             authorizedBucket = bucket;
-            Optional<String> denial = gate.denialReason(client.names(), call, bucket);
+            return admit(bucket, gate.denialReason(client.names(), call, bucket));
+        }
+
+        boolean authorize(Optional<BucketDefinition> bucket, ClusterState state) {
+            Optional<String> name = bucket.map(BucketDefinition::name);
+            if (bucket.isPresent() && TransactionBucket.is(bucket.get(), state.level())) {
+                return admit(name, gate.transactionBucketDenial(client.names(), call));
+            } else if (call instanceof DataCall.CommitCall commit) {
+                return admit(name, gate.denialReason(client.names(), commit, state));
+            }
+            return authorize(name);
+        }
+
+        private boolean admit(Optional<String> bucket, Optional<String> denial) {
             if (denial.isPresent()) {
                 audit.denied(client, call, bucket, denial.get());
                 respond(LazyCallFormat.FORMAT.encodeFailure(notApplied(FailureType.ACCESS_DENIED, denial.get())));

@@ -28,6 +28,8 @@ record ClientRequestRecorder<R>(RequestRecorder recorder, RequestKind kind, long
             kind = RequestKind.PUT;
         } else if (call instanceof DataCall.RegisterCall register) {
             kind = kindOf(register.operation().type());
+        } else if (call instanceof DataCall.CommitCall) {
+            kind = RequestKind.UPDATE;
         } else {
             return callback;
         }

@@ -18,6 +18,7 @@ import io.whorl.api.RingStatus;
 import io.whorl.api.Sets;
 import io.whorl.api.StartFailedException;
 import io.whorl.api.Subscription;
+import io.whorl.api.Transaction;
 import io.whorl.api.WhorlException;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.config.Config;
@@ -68,6 +69,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -260,6 +262,16 @@ public final class EmbeddedNode extends ClusterOperationsDelegate implements OnP
     @Override
     public Locks locks(String name) {
         return buckets.locks(name);
+    }
+
+    @Override
+    public <R> R transact(Function<? super Transaction, ? extends R> body) {
+        return buckets.transact(body);
+    }
+
+    @Override
+    public <R> R transact(Duration timeout, Function<? super Transaction, ? extends R> body) {
+        return buckets.transact(timeout, body);
     }
 
     @Override

@@ -44,6 +44,7 @@ import org.slf4j.LoggerFactory;
  * @param highestVersions the highest version returned to any caller, per partition. A {@code putIfAbsent} is
  *     conditional on there being no later change, so that it takes effect at most once
  * @param repeatedOperation the idempotency token to use for changes; null to create a new one for each change
+ * @param timeToLiveMillis the time to live of the values that are written; 0 if they never expire
  */
 public record RegisterOps<K, V>(
         RequestDispatcher requests,
@@ -51,16 +52,34 @@ public record RegisterOps<K, V>(
         Encoding<K, V> encoding,
         AtomicLongArray highestVersions,
         long timeoutNanos,
-        Operation repeatedOperation) {
+        Operation repeatedOperation,
+        long timeToLiveMillis) {
     private static final Logger LOG = LoggerFactory.getLogger(RegisterOps.class);
+
+    /** Creates the operations of a handle whose values never expire. */
+    public RegisterOps(
+            RequestDispatcher requests,
+            BucketDefinition bucket,
+            Encoding<K, V> encoding,
+            AtomicLongArray highestVersions,
+            long timeoutNanos,
+            Operation repeatedOperation) {
+        this(requests, bucket, encoding, highestVersions, timeoutNanos, repeatedOperation, 0);
+    }
 
     /** @param operation null to create a new token for each change */
     RegisterOps<K, V> with(Operation operation) {
-        return new RegisterOps<>(requests, bucket, encoding, highestVersions, timeoutNanos, operation);
+        return new RegisterOps<>(
+                requests, bucket, encoding, highestVersions, timeoutNanos, operation, timeToLiveMillis);
     }
 
     RegisterOps<K, V> withTimeout(long nanos) {
-        return new RegisterOps<>(requests, bucket, encoding, highestVersions, nanos, repeatedOperation);
+        return new RegisterOps<>(
+                requests, bucket, encoding, highestVersions, nanos, repeatedOperation, timeToLiveMillis);
+    }
+
+    RegisterOps<K, V> withTimeToLive(long millis) {
+        return new RegisterOps<>(requests, bucket, encoding, highestVersions, timeoutNanos, repeatedOperation, millis);
     }
 
     int partitions() {
@@ -236,15 +255,16 @@ public record RegisterOps<K, V>(
         byte[] bytes = encoding.key(key);
         boolean isPut = type == RegisterOperationType.PUT_IF_ABSENT;
         byte[] encoded = type == RegisterOperationType.REMOVE ? null : encoding.value(value);
+        long timeToLive = encoded == null ? 0 : timeToLiveMillis;
         if (repeatedOperation == null) {
             long expected = isPut ? highestVersions.get(partition(bytes)) : version;
-            return new RegisterOperation(bytes, type, expected, newOperationId(), encoded, false);
+            return new RegisterOperation(bytes, type, expected, newOperationId(), encoded, false, 0, timeToLive);
         }
         binding(bytes).check(repeatedOperation);
         long after = repeatedOperation.after();
         long trustedAfter = repeatedOperation.register().isEmpty() ? 0 : after;
         return new RegisterOperation(
-                bytes, type, isPut ? after : version, repeatedOperation.id(), encoded, true, trustedAfter);
+                bytes, type, isPut ? after : version, repeatedOperation.id(), encoded, true, trustedAfter, timeToLive);
     }
 
     /**

@@ -8,6 +8,7 @@ import io.whorl.api.Holder;
 import io.whorl.api.Operation;
 import io.whorl.api.Registers;
 import io.whorl.api.Scan;
+import io.whorl.api.WriteOptions;
 import io.whorl.internal.request.ReplicaLocator;
 import java.time.Duration;
 import java.util.Collection;
@@ -102,11 +103,22 @@ public final class RegistersHandle<K, V> implements Registers<K, V> {
 
     @Override
     public Registers<K, V> with(Duration timeout) {
+        return new RegistersHandle<>(ops.withTimeout(timeoutNanos(timeout)));
+    }
+
+    /** Validates the timeout of a call on registers, and caps it. */
+    static long timeoutNanos(Duration timeout) {
         if (timeout.isZero() || timeout.isNegative()) {
             throw new IllegalArgumentException("timeout must be positive, but was " + DurationText.of(timeout));
         }
-        return new RegistersHandle<>(
-                ops.withTimeout(Math.min(TimeUnit.NANOSECONDS.convert(timeout), MAX_TIMEOUT_NANOS)));
+        return Math.min(TimeUnit.NANOSECONDS.convert(timeout), MAX_TIMEOUT_NANOS);
+    }
+
+    @Override
+    public Registers<K, V> expireAfter(Duration timeToLive) {
+        Duration valid =
+                WriteOptions.defaults().expireAfter(timeToLive).expireAfter().orElseThrow();
+        return new RegistersHandle<>(ops.withTimeToLive(valid.toMillis()));
     }
 
     @Override

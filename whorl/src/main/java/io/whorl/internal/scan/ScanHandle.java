@@ -136,6 +136,11 @@ public record ScanHandle<K, E, V>(ScanSource<K, E, V> source, ScanBounds bounds,
         return fetch(MAX_PAGE_KEYS, false, Function.identity());
     }
 
+    /** Returns the fetch of the next page with values and without decoding, for a backup. */
+    public Op<RawPage<E>> rawPage() {
+        return fetch(limit, true, Function.identity());
+    }
+
     private <R> Op<R> fetch(int keys, boolean withValues, Function<RawPage<E>, R> decode) {
         return Op.counted(source.requests(), RequestKind.GET, () -> {
             ScanPosition start = startPosition();

@@ -10,6 +10,15 @@ import io.whorl.core.message.FollowMessage.FollowQuery;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.register.RegisterRange;
+import io.whorl.core.ring.Address;
+import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.ClusterId;
+import io.whorl.core.ring.Member;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.TransactionBucket;
+import io.whorl.core.state.ClusterState;
+import io.whorl.core.transaction.ObservedVersion;
+import io.whorl.core.transaction.TransactionEntry;
 import io.whorl.core.version.DotSet;
 import io.whorl.internal.call.DataCall.BatchCall;
 import io.whorl.internal.call.DataCall.CreateBucketCall;
@@ -82,6 +91,8 @@ class AccessGateTest {
                         new RegisterOperation(KEY, RegisterOperationType.REMOVE, 1, 1, null, false),
                         REQUEST_OPTIONS),
                 new RegisterScanCall(1, 0, new RegisterRange(KEY, KEY, 1, true), REQUEST_OPTIONS),
+                new DataCall.CommitCall(
+                        1, List.of(new TransactionEntry(1, 0, KEY, null, true, KEY, 0)), false, REQUEST_OPTIONS),
                 new CreateBucketCall("carts", OPTIONS),
                 new StatusCall(),
                 new MetricsCall(),
@@ -146,6 +157,65 @@ class AccessGateTest {
         assertThat(gate().denialReason(Optional.of(List.of("member")), call, CARTS))
                 .isEmpty();
         assertThat(gate().denialReason(Optional.empty(), call, CARTS)).isEmpty();
+    }
+
+    @Test
+    void a_commit_needs_the_read_right_for_each_bucket_and_the_write_right_for_those_that_it_writes() {
+        BucketOptions registers = BucketOptions.builder().linearizable().build();
+        Member member = new Member(new NodeId(1), new Address("a", 1), "", 1, Member.MembershipStatus.ACTIVE);
+        ClusterState first = ClusterState.bootstrap(new ClusterId(1), "shop", List.of(member), 8, List.of());
+        ClusterState state = new ClusterState(
+                first.id(),
+                first.lineage(),
+                first.name(),
+                2,
+                first.members(),
+                first.removed(),
+                List.of(new BucketDefinition(1, "orders", registers), new BucketDefinition(2, "prices", registers)),
+                first.layout(),
+                first.voters(),
+                first.retirement(),
+                first.level(),
+                0);
+        DataCall.CommitCall commit = new DataCall.CommitCall(
+                2,
+                List.of(
+                        new TransactionEntry(1, 0, KEY, null, true, KEY, 0),
+                        new TransactionEntry(2, 0, KEY, new ObservedVersion(1, false), false, null, 0)),
+                false,
+                REQUEST_OPTIONS);
+        String readOrders = "spiffe://shop/report read orders";
+        String writeOrders = "spiffe://shop/report write orders";
+        String readPrices = "spiffe://shop/report read prices";
+
+        assertThat(gate(readOrders, writeOrders, readPrices).denialReason(CLIENT, commit, state))
+                .isEmpty();
+        assertThat(gate(readOrders, readPrices)
+                        .denialReason(CLIENT, commit, state)
+                        .orElseThrow())
+                .contains("the right write for bucket 'orders'");
+        assertThat(gate(readOrders, writeOrders)
+                        .denialReason(CLIENT, commit, state)
+                        .orElseThrow())
+                .contains("the right read for bucket 'prices'");
+    }
+
+    @Test
+    void of_the_bucket_of_transaction_records_only_the_gate_is_accessible_and_only_to_an_operator() {
+        RegisterCall readGate = new RegisterCall(
+                1,
+                new RegisterOperation(TransactionBucket.gateKey(), RegisterOperationType.GET, 0, 1, null, false),
+                REQUEST_OPTIONS);
+        RegisterCall readRecord = new RegisterCall(
+                1, new RegisterOperation(KEY, RegisterOperationType.GET, 0, 1, null, false), REQUEST_OPTIONS);
+
+        assertThat(granting(Set.of(Right.OPERATE), "").transactionBucketDenial(CLIENT, readGate))
+                .isEmpty();
+        assertThat(granting(Set.of(Right.READ, Right.WRITE), "*")
+                        .transactionBucketDenial(CLIENT, readGate)
+                        .orElseThrow())
+                .contains("lacks the right operate");
+        assertThat(gate().transactionBucketDenial(Optional.empty(), readRecord)).contains(TransactionBucket.RESERVED);
     }
 
     @Test

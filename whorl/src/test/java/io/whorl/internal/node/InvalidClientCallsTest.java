@@ -16,12 +16,16 @@ import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.register.RegisterRange;
 import io.whorl.core.ring.Address;
+import io.whorl.core.ring.TransactionBucket;
+import io.whorl.core.transaction.ObservedVersion;
+import io.whorl.core.transaction.TransactionEntry;
 import io.whorl.core.version.Actor;
 import io.whorl.core.version.ActorRole;
 import io.whorl.core.version.DotSet;
 import io.whorl.internal.HostOptions;
 import io.whorl.internal.call.ClientCall;
 import io.whorl.internal.call.DataCall.BatchCall;
+import io.whorl.internal.call.DataCall.CommitCall;
 import io.whorl.internal.call.DataCall.CreateBucketCall;
 import io.whorl.internal.call.DataCall.ExplainCall;
 import io.whorl.internal.call.DataCall.ReadCall;
@@ -151,6 +155,26 @@ class InvalidClientCallsTest {
                     register(owners, KEY, RegisterOperationType.REPLACE, 1, 1, null),
                     register(owners, KEY, RegisterOperationType.PUT_IF_ABSENT, -1, 1, KEY),
                     register(owners, KEY, RegisterOperationType.REMOVE, 1, 0, null),
+                    register(owners, KEY, RegisterOperationType.SWAP, 1, 1, KEY),
+                    register(owners, KEY, RegisterOperationType.SWAP_ABSENT, 1, 1, null),
+                    new RegisterCall(
+                            owners,
+                            new RegisterOperation(KEY, RegisterOperationType.REMOVE, 1, 1, null, false, 0, 1),
+                            OPTIONS),
+                    new RegisterCall(
+                            owners,
+                            new RegisterOperation(KEY, RegisterOperationType.REPLACE, 1, 1, KEY, false, 0, -1),
+                            OPTIONS),
+                    commit(owners),
+                    commit(owners, write(owners, NEXT), write(owners, KEY)),
+                    commit(owners, write(owners, null)),
+                    commit(owners, write(plain, KEY), write(owners, KEY)),
+                    commit(plain, write(plain, KEY)),
+                    commit(plain, write(owners, KEY)),
+                    commit(owners, new TransactionEntry(owners, 0, KEY, null, false, null, 0), write(owners, NEXT)),
+                    commit(owners, new TransactionEntry(owners, 0, KEY, new ObservedVersion(-1, true), true, KEY, 0)),
+                    commit(owners, new TransactionEntry(owners, 0, KEY, null, true, KEY, Long.MAX_VALUE)),
+                    new CreateBucketCall(TransactionBucket.NAME, BucketOptions.defaults()),
                     new RegisterScanCall(plain, 0, new RegisterRange(KEY, KEY, 1, true), OPTIONS),
                     new RegisterScanCall(owners, 8, new RegisterRange(KEY, KEY, 1, true), OPTIONS),
                     new RegisterScanCall(owners, 0, new RegisterRange(KEY, KEY, 0, true), OPTIONS),
@@ -172,6 +196,14 @@ class InvalidClientCallsTest {
             assertThat(node.buckets()).containsOnlyKeys("counters", "owners", "parts", "plain");
             assertThat(node.stopped().toCompletableFuture()).isNotDone();
         }
+    }
+
+    private static CommitCall commit(long bucket, TransactionEntry... entries) {
+        return new CommitCall(bucket, List.of(entries), false, OPTIONS);
+    }
+
+    private static TransactionEntry write(long bucket, byte[] key) {
+        return new TransactionEntry(bucket, 0, key, null, true, KEY, 0);
     }
 
     private static RegisterCall register(

@@ -8,13 +8,15 @@ package io.whorl.core.message.consensus;
  * @param version a number, from 1, that increases with every change to the partition's registers
  * @param operation the caller's id for the change that created the record; never 0
  * @param value the value, which must not be modified; null if the register was removed
+ * @param attributes the attributes of the value
  */
-public record RegisterRecord(Term term, long version, long operation, byte[] value) {
+public record RegisterRecord(Term term, long version, long operation, byte[] value, RegisterAttributes attributes) {
 
     /**
      * Validates the arguments.
      *
-     * @throws IllegalArgumentException if the version is below 1, the operation is 0, or the term is {@link Term#NONE}
+     * @throws IllegalArgumentException if the version is below 1, the operation is 0, the term is {@link Term#NONE},
+     *     or a tombstone has attributes
      */
     public RegisterRecord {
         if (version < 1 || operation == 0 || term.equals(Term.NONE)) {
@@ -22,11 +24,19 @@ public record RegisterRecord(Term term, long version, long operation, byte[] val
                     "a register record needs a term, a positive version and an operation id, but had " + term + ", "
                             + version + " and " + operation);
         }
+        if (value == null && !attributes.equals(RegisterAttributes.NONE)) {
+            throw new IllegalArgumentException("a removed register has no attributes, but had " + attributes);
+        }
+    }
+
+    /** Creates a tombstone, or the record of a value that never expires. */
+    public RegisterRecord(Term term, long version, long operation, byte[] value) {
+        this(term, version, operation, value, RegisterAttributes.NONE);
     }
 
     /** Returns this record as rewritten in another term. */
     public RegisterRecord withTerm(Term other) {
-        return new RegisterRecord(other, version, operation, value);
+        return new RegisterRecord(other, version, operation, value, attributes);
     }
 
     /** Returns true if this record is a tombstone. */

@@ -5,10 +5,17 @@ import io.whorl.api.ChangeRefusedException;
 import io.whorl.api.Codec;
 import io.whorl.api.Held;
 import io.whorl.api.Scan;
+import io.whorl.core.register.RegisterPage.ScannedRegister;
 import io.whorl.internal.raw.RawBucket;
+import io.whorl.internal.register.RawRegisters;
+import io.whorl.internal.register.RegistersHandle;
+import io.whorl.internal.scan.RawPage;
+import io.whorl.internal.scan.ScanPosition;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 
 /**
  * Reads the registers of a bucket from a running cluster. A register's entry has two values: its value, and its version
@@ -23,9 +30,37 @@ public final class RegisterReader {
     /** Returns one source per part of a bucket of registers. */
     public static List<EntrySource> parts(BucketOperations cluster, String name) {
         ScanThrottle throttle = ScanThrottle.of(cluster);
+        if (RawBucket.registers(cluster, name) instanceof RegistersHandle<?, ?> handle) {
+            RawRegisters registers = new RawRegisters(handle);
+            return IntStream.range(0, registers.partitions())
+                    .mapToObj(part -> withoutLocks(source(registers, part, throttle)))
+                    .toList();
+        }
+        // An application's wrapper offers only the public API, which has no expiries.
         return scans(cluster, name).stream()
                 .map(part -> withoutLocks(BucketReader.source(part, throttle, RegisterReader::toEntry)))
                 .toList();
+    }
+
+    private static EntrySource source(RawRegisters registers, int part, ScanThrottle throttle) {
+        return entries -> {
+            ScanPosition next = null;
+            do {
+                long startNanos = System.nanoTime();
+                ScanPosition start = next;
+                RawPage<ScannedRegister> page = RequestRetrier.retry(() -> registers.page(part, start, true));
+                page.entries().forEach(register -> entries.accept(toEntry(register)));
+                LockSupport.parkNanos(throttle.pauseAfter(System.nanoTime() - startNanos));
+                next = page.next().orElse(null);
+            } while (next != null);
+        };
+    }
+
+    static BackupEntry toEntry(ScannedRegister register) {
+        return new BackupEntry(
+                register.key(),
+                register.expiresAt(),
+                List.of(register.value(), Codec.int64().encode(register.version())));
     }
 
     /** Returns false if a client would have to read some part through a member that cannot scan registers. */
@@ -44,10 +79,7 @@ public final class RegisterReader {
 
     private static BackupEntry toEntry(Map.Entry<ByteBuffer, Held<byte[]>> register) {
         Held<byte[]> held = register.getValue();
-        return new BackupEntry(
-                register.getKey().array(),
-                0,
-                List.of(held.value(), Codec.int64().encode(held.version())));
+        return toEntry(new ScannedRegister(register.getKey().array(), held.version(), held.value(), 0));
     }
 
     /** Returns the register that an entry was made from. */
@@ -56,7 +88,7 @@ public final class RegisterReader {
                 entry.values().get(0), Codec.int64().decode(entry.values().get(1)));
     }
 
-    private static EntrySource withoutLocks(EntrySource source) {
+    static EntrySource withoutLocks(EntrySource source) {
         return entries -> source.writeTo(entry -> {
             if (!LockValues.isMarked(entry.values().get(0))) {
                 entries.accept(entry);

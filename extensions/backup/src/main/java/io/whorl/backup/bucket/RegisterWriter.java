@@ -7,6 +7,8 @@ import io.whorl.api.Operation;
 import io.whorl.api.Registers;
 import io.whorl.internal.raw.RawBucket;
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,11 +22,13 @@ import java.util.Optional;
  */
 public final class RegisterWriter implements BucketWriter {
     private final Registers<ByteBuffer, byte[]> registers;
+    private final InstantSource clock;
     private final boolean keepsExisting;
 
     /** Creates a writer for an existing bucket of registers. */
     public RegisterWriter(BucketOperations cluster, String name, boolean keepsExisting) {
         this.registers = RawBucket.registers(cluster, name);
+        this.clock = cluster::clusterTime;
         this.keepsExisting = keepsExisting;
     }
 
@@ -33,16 +37,24 @@ public final class RegisterWriter implements BucketWriter {
         int written = 0;
         for (BackupEntry entry : entries) {
             ByteBuffer key = ByteBuffer.wrap(entry.key());
-            written += RequestRetrier.retry(() -> write(key, RegisterReader.toRegister(entry))) ? 1 : 0;
+            written += RequestRetrier.retry(() -> write(key, entry)) ? 1 : 0;
         }
         return written;
     }
 
-    /** Returns false if the register keeps its value. */
-    private boolean write(ByteBuffer key, Held<byte[]> saved) {
+    /** Returns false if the register keeps its value, or if the saved one has expired. */
+    private boolean write(ByteBuffer key, BackupEntry entry) {
+        long remainingMillis = Math.min(entry.expiry() - clock.millis(), MAX_TIME_TO_LIVE.toMillis());
+        if (entry.expiry() > 0 && remainingMillis <= 0) {
+            return false;
+        }
+        Registers<ByteBuffer, byte[]> target =
+                entry.expiry() > 0 ? registers.expireAfter(Duration.ofMillis(remainingMillis)) : registers;
+        Held<byte[]> saved = RegisterReader.toRegister(entry);
         Optional<Held<byte[]>> current = registers.get(key);
         while (!current.map(this::isKept).orElse(false)) {
-            Change<byte[]> change = current.isEmpty() ? putAbove(key, saved) : replace(key, current.get(), saved);
+            Change<byte[]> change =
+                    current.isEmpty() ? putAbove(target, key, saved) : replace(target, key, current.get(), saved);
             if (change.applied()) {
                 return true;
             }
@@ -56,9 +68,10 @@ public final class RegisterWriter implements BucketWriter {
         return keepsExisting || LockValues.isLock(current.value());
     }
 
-    private Change<byte[]> replace(ByteBuffer key, Held<byte[]> current, Held<byte[]> saved) {
+    private static Change<byte[]> replace(
+            Registers<ByteBuffer, byte[]> registers, ByteBuffer key, Held<byte[]> current, Held<byte[]> saved) {
         if (current.version() < saved.version()) {
-            Change<byte[]> skip = putAbove(key, saved);
+            Change<byte[]> skip = putAbove(registers, key, saved);
             if (skip.applied()) {
                 return skip;
             }
@@ -66,7 +79,8 @@ public final class RegisterWriter implements BucketWriter {
         return registers.replace(key, current.version(), saved.value());
     }
 
-    private Change<byte[]> putAbove(ByteBuffer key, Held<byte[]> saved) {
+    private static Change<byte[]> putAbove(
+            Registers<ByteBuffer, byte[]> registers, ByteBuffer key, Held<byte[]> saved) {
         Operation fresh = registers.operation(key);
         return registers
                 .with(new Operation(fresh.id(), Math.max(fresh.after(), saved.version())))

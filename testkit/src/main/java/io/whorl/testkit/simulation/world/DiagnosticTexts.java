@@ -38,7 +38,8 @@ final class DiagnosticTexts {
                             m.value(),
                             "",
                             m.age(),
-                            m.unappliedAfter())),
+                            m.unappliedAfter(),
+                            m.attributes())),
             // The text of a failure is somewhere in the encoded body.
             stripper(CallResponse.class, m -> new CallResponse(m.request(), new byte[0])),
             stripper(ChangeFailed.class, m -> new ChangeFailed(m.request(), strip(m.failure()))),

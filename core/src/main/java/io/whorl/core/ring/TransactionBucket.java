@@ -1,0 +1,47 @@
+package io.whorl.core.ring;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/**
+ * The bucket of registers that holds the records of transactions, and the gate with which a backup pauses them. The first
+ * transaction that needs a record creates it. Applications can neither see nor access it.
+ */
+public final class TransactionBucket {
+    /** The name of the bucket. */
+    public static final String NAME = "whorl-transactions";
+
+    /** The reason for rejecting any access to the bucket. */
+    public static final String RESERVED = "the bucket name '" + NAME
+            + "' is reserved for the records of transactions, which applications cannot access; use another name";
+
+    /**
+     * A gate that has not been renewed for this long may be opened by anyone, because its backup may have died. The time is
+     * measured on monotonic clocks: an expiry would let a wrong wall clock keep the gate closed for hours.
+     */
+    public static final long GATE_TIMEOUT_NANOS = 10_000_000_000L;
+
+    private static final byte[] GATE_KEY = "gate".getBytes(StandardCharsets.US_ASCII);
+
+    private TransactionBucket() {}
+
+    /**
+     * Returns true if the bucket holds transaction records. An application may have used the name with an older version,
+     * and keeps that bucket unless it holds registers and the cluster has reached the level of transactions.
+     */
+    public static boolean is(BucketDefinition bucket, int clusterLevel) {
+        return clusterLevel >= ClusterLevel.TRANSACTIONS
+                && bucket.options().linearizable()
+                && bucket.name().equals(NAME);
+    }
+
+    /** Returns the key of the gate. The gate is closed while that register has a value. */
+    public static byte[] gateKey() {
+        return GATE_KEY.clone();
+    }
+
+    /** Returns true if the key is that of the gate. */
+    public static boolean isGate(byte[] key) {
+        return Arrays.equals(key, GATE_KEY);
+    }
+}

@@ -1,0 +1,426 @@
+package io.whorl.core.transaction;
+
+import io.whorl.api.Outcome;
+import io.whorl.api.Transaction;
+import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.message.Callback;
+import io.whorl.core.message.Failure;
+import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Failure.GeneralFailure;
+import io.whorl.core.message.Failure.SizeFailure;
+import io.whorl.core.meter.Counter;
+import io.whorl.core.register.RegisterResult;
+import io.whorl.core.ring.TransactionBucket;
+import io.whorl.core.transaction.TransactionContext.ReadMode;
+import io.whorl.core.transaction.TransactionDecider.Decision;
+import io.whorl.core.transaction.TransactionRecord.ExpectedRegister;
+import io.whorl.core.transaction.TransactionRecord.TransactionStatus;
+import io.whorl.core.version.ByteWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Makes one attempt to commit a transaction whose body has run.
+ *
+ * <ol>
+ *   <li><b>Check.</b> The coordinator reads the registers to be written, and so learns their old values. If one has
+ *       changed since the body read it, the attempt ends without a write.
+ *   <li><b>Begin.</b> It creates the {@link TransactionRecord} as pending.
+ *   <li><b>Prepare.</b> It replaces each of those registers with an {@link Intent}, on condition of its version. A first
+ *       attempt prepares in parallel. A retry prepares in key order, so that one of two rivals gets through.
+ *   <li><b>Validate.</b> It reads the registers that the body has only read. Each must be unchanged, and the gate, which
+ *       a backup closes, must be open.
+ *   <li><b>Decide.</b> It changes the record to committed, and responds. If the result of that change is lost, it reads
+ *       the record.
+ *   <li><b>Finish.</b> A {@link TransactionFinisher} replaces the intents and removes the record.
+ * </ol>
+ *
+ * <p>The transaction takes effect between steps 3 and 4, when its writes are locked and its reads are current. Only step
+ * 5 can commit it, so every earlier failure is reported as not applied.
+ */
+public final class TransactionCoordinator {
+    private static final long GATE_POLL_NANOS = 20_000_000L;
+
+    /** A retry prepares in at most this many rounds. A long series would be aborted by the callers that wait for it. */
+    private static final int MAX_PREPARE_ROUNDS = 4;
+
+    private final TransactionContext context;
+    private final List<TransactionEntry> writes;
+    private final List<TransactionEntry> reads;
+    private final boolean isRetry;
+    private final long deadline;
+    private final Callback<CommitResult> callback;
+    private final RegisterAddress transaction;
+    private final RegisterAddress gate;
+
+    /** The result of each write's check. */
+    private final List<RegisterResult> checked = new ArrayList<>();
+
+    /** The reply to each write's prepare, as far as the prepares were sent. */
+    private final List<StepReply> prepares = new ArrayList<>();
+
+    private TransactionRecord record;
+
+    /** The record's register after step 2. */
+    private RegisterResult pending;
+
+    private boolean gateWasClosed;
+    private boolean commitSent;
+    private boolean responded;
+
+    /**
+     * @param recordBucket the number of the bucket of transaction records
+     * @param entries the transaction's registers in ascending order, of which at least one is written
+     * @param isRetry true if an earlier attempt has met a conflict
+     */
+    public TransactionCoordinator(
+            TransactionContext context,
+            long recordBucket,
+            List<TransactionEntry> entries,
+            boolean isRetry,
+            long deadlineNanos,
+            Callback<CommitResult> callback) {
+        this.context = context;
+        this.writes = entries.stream().filter(TransactionEntry::written).toList();
+        this.reads = entries.stream().filter(entry -> !entry.written()).toList();
+        this.isRetry = isRetry;
+        this.deadline = deadlineNanos;
+        this.callback = callback;
+        byte[] id = new ByteWriter(TransactionRecord.ID_BYTES)
+                .i64(context.randomLong())
+                .i64(context.randomLong())
+                .toByteArray();
+        this.transaction = RegisterAddress.of(recordBucket, id);
+        this.gate = RegisterAddress.of(recordBucket, TransactionBucket.gateKey());
+    }
+
+    /** Starts the attempt. The callback is notified of the outcome by the deadline. */
+    public void begin() {
+        List<Consumer<Consumer<StepReply>>> steps = new ArrayList<>();
+        for (TransactionEntry write : writes) {
+            // Without a read there is no conflict yet. The coordinator has no intents, so it may wait for another's.
+            ReadMode mode = write.read() == null ? ReadMode.RESOLVE : ReadMode.INSPECT;
+            steps.add(reply -> context.read(write.address(), mode, deadline, reply));
+        }
+        // The creation of the record needs a bound, so that it cannot take effect again after the record is removed.
+        steps.add(reply -> context.read(transaction, ReadMode.RESOLVE, deadline, reply));
+        if (isRetry) {
+            steps.add(this::readGate);
+        }
+        StepReply.all(steps, Consumer::accept, this::onChecked);
+    }
+
+    /** Fails the attempt with the outcome that is known, because the node stops. */
+    public void abandon(FailureType kind, String detail) {
+        fail(Failure.of(kind, commitSent ? Outcome.UNKNOWN : Outcome.NOT_APPLIED, detail));
+    }
+
+    // ---- step 1
+
+    private void onChecked(List<StepReply> replies) {
+        Optional<Failure> failure = StepReply.firstFailure(replies);
+        if (failure.isPresent()) {
+            failUnapplied(failure.get());
+            return;
+        }
+        if (isRetry && isClosed(replies.get(writes.size() + 1))) {
+            awaitOpenGate(replies.get(writes.size() + 1).result());
+            return;
+        }
+        gateWasClosed = false;
+        List<ExpectedRegister> planned = new ArrayList<>();
+        for (TransactionEntry write : writes) {
+            RegisterResult current = replies.get(checked.size()).result();
+            if (write.read() != null && !write.read().isConfirmedBy(current, context.bugs())) {
+                respond(false);
+                return;
+            }
+            checked.add(current);
+            planned.add(new ExpectedRegister(
+                    write.address(), write.read() == null ? ObservedVersion.of(current) : write.read()));
+        }
+        record = new TransactionRecord(TransactionStatus.PENDING, planned);
+        long bytes = totalBytes();
+        if (bytes > Transaction.MAX_BYTES) {
+            fail(tooLarge(bytes));
+        } else {
+            createRecord(ObservedVersion.of(replies.get(writes.size()).result()));
+        }
+    }
+
+    private long totalBytes() {
+        return reads.stream().mapToLong(TransactionEntry::bytes).sum()
+                + writes.stream().mapToLong(TransactionEntry::bytes).sum()
+                + checked.stream().mapToLong(old -> SwapContent.of(old).size()).sum();
+    }
+
+    /** Returns the failure of a transaction that exceeds {@link Transaction#MAX_BYTES}. */
+    public static Failure tooLarge(long bytes) {
+        return new SizeFailure(
+                Outcome.NOT_APPLIED,
+                bytes,
+                Transaction.MAX_BYTES,
+                "the transaction has " + bytes
+                        + " bytes of keys, new values and the values that they replace, but the limit is "
+                        + Transaction.MAX_BYTES + "; nothing was done. Split it, or keep large values in a bucket");
+    }
+
+    private void readGate(Consumer<StepReply> reply) {
+        context.read(gate, ReadMode.INSPECT, deadline, reply);
+    }
+
+    private static boolean isClosed(StepReply gateReply) {
+        return gateReply.failure() == null && gateReply.result().value() != null;
+    }
+
+    private void awaitOpenGate(RegisterResult closed) {
+        gateWasClosed = true;
+        if (deadline - context.now() <= GATE_POLL_NANOS) {
+            failAtDeadline();
+            return;
+        }
+        Consumer<StepReply> next = reply -> {
+            if (isClosed(reply)) {
+                awaitOpenGate(reply.result());
+            } else {
+                begin();
+            }
+        };
+        if (closed.age().storedNanos() >= TransactionBucket.GATE_TIMEOUT_NANOS) {
+            context.swap(gate, ObservedVersion.of(closed), SwapContent.ABSENT, deadline, next);
+        } else {
+            context.schedule(GATE_POLL_NANOS, () -> readGate(next));
+        }
+    }
+
+    // ---- step 2
+
+    private void createRecord(ObservedVersion absent) {
+        PlantedBugs bugs = context.bugs();
+        if (bugs.has(PlantedBug.INTENT_BEFORE_RECORD)) {
+            prepare(() -> storeRecord(absent, this::onPrepared));
+            return;
+        }
+        storeRecord(absent, this::onRecordStored);
+    }
+
+    private void storeRecord(ObservedVersion absent, Runnable next) {
+        context.swap(transaction, absent, record.encode(), deadline, reply -> {
+            if (reply.isApplied()) {
+                pending = reply.result();
+                next.run();
+            } else if (reply.failure() == null || reply.isOvertaken()) {
+                respond(false); // a purge has passed the bound
+            } else {
+                failUnapplied(reply.failure());
+            }
+        });
+    }
+
+    private void onRecordStored() {
+        PlantedBugs bugs = context.bugs();
+        if (bugs.has(PlantedBug.VALIDATED_BEFORE_INTENTS)) {
+            validate(reads, false, () -> prepare(this::onPrepared));
+            return;
+        }
+        if (bugs.has(PlantedBug.GATE_READ_BEFORE_INTENTS)) {
+            validate(List.of(), true, () -> prepare(this::onPrepared));
+            return;
+        }
+        prepare(this::onPrepared);
+    }
+
+    // ---- step 3
+
+    /** Sends the remaining prepares, until one of them fails. */
+    private void prepare(Runnable next) {
+        if (prepares.size() == writes.size() || !prepares.stream().allMatch(StepReply::isApplied)) {
+            next.run();
+            return;
+        }
+        int rounds = isRetry ? MAX_PREPARE_ROUNDS : 1;
+        int end = Math.min(writes.size(), prepares.size() + (writes.size() + rounds - 1) / rounds);
+        List<Integer> indexes = new ArrayList<>();
+        for (int i = prepares.size(); i < end; i++) {
+            indexes.add(i);
+        }
+        StepReply.all(indexes, this::storeIntent, replies -> {
+            prepares.addAll(replies);
+            prepare(next);
+        });
+    }
+
+    private void storeIntent(int index, Consumer<StepReply> reply) {
+        TransactionEntry write = writes.get(index);
+        SwapContent after = write.value() == null
+                ? SwapContent.ABSENT
+                : new SwapContent(write.value(), context.attributesFor(write.timeToLiveMillis()));
+        Intent intent = new Intent(transaction, SwapContent.of(checked.get(index)), after);
+        context.swap(write.address(), record.writes().get(index).expected(), intent.encode(), deadline, reply);
+    }
+
+    private void onPrepared() {
+        if (!prepares.stream().allMatch(StepReply::isApplied)) {
+            abort(StepReply.firstFailure(
+                    prepares.stream().filter(reply -> !reply.isOvertaken()).toList()));
+            return;
+        }
+        PlantedBugs bugs = context.bugs();
+        if (bugs.has(PlantedBug.VALIDATED_BEFORE_INTENTS)) {
+            validate(List.of(), true, this::commit);
+            return;
+        }
+        if (bugs.has(PlantedBug.GATE_READ_BEFORE_INTENTS)) {
+            validate(reads, false, this::commit);
+            return;
+        }
+        validate(reads, true, this::commit);
+    }
+
+    // ---- step 4
+
+    private void validate(List<TransactionEntry> entries, boolean withGate, Runnable ifValid) {
+        List<RegisterAddress> registers = new ArrayList<>();
+        entries.forEach(entry -> registers.add(entry.address()));
+        if (withGate) {
+            registers.add(gate);
+        }
+        StepReply.all(
+                registers, (register, reply) -> context.read(register, ReadMode.INSPECT, deadline, reply), replies -> {
+                    Optional<Failure> failure = StepReply.firstFailure(replies);
+                    boolean valid = failure.isEmpty() && !(withGate && isClosed(replies.get(entries.size())));
+                    for (int i = 0; valid && i < entries.size(); i++) {
+                        valid = isUnchanged(
+                                entries.get(i).read(), replies.get(i).result());
+                    }
+                    if (valid) {
+                        ifValid.run();
+                    } else {
+                        abort(failure);
+                    }
+                });
+    }
+
+    private boolean isUnchanged(ObservedVersion read, RegisterResult current) {
+        PlantedBugs bugs = context.bugs();
+        if (bugs.has(PlantedBug.INTENT_PASSES_VALIDATION)) {
+            if (current.attributes().intent()) {
+                return true;
+            }
+        }
+        return read.isConfirmedBy(current, bugs);
+    }
+
+    // ---- steps 5 and 6
+
+    private void commit() {
+        if (context.now() - deadline >= 0) {
+            failAtDeadline();
+            cleanUp().beginWith(pending);
+            return;
+        }
+        commitSent = true;
+        SwapContent committed = record.withStatus(TransactionStatus.COMMITTED).encode();
+        context.swap(transaction, ObservedVersion.of(pending), committed, deadline, reply -> {
+            if (reply.failure() == null) {
+                // If the change was rejected, a node that has waited too long has aborted the transaction.
+                respond(reply.isApplied());
+                cleanUp().beginWith(reply.result());
+            } else if (reply.mayBeApplied()) {
+                learnOutcome(reply.failure());
+            } else {
+                abort(Optional.of(reply.failure()));
+            }
+        });
+    }
+
+    private void learnOutcome(Failure lost) {
+        Consumer<Decision> onDecided = decision -> {
+            PlantedBugs bugs = context.bugs();
+            if (bugs.has(PlantedBug.MISSING_RECORD_REPORTED_ABORTED)) {
+                respond(decision.isCommitted());
+            }
+            if (decision.record() == null) {
+                fail(unknownOutcome(lost));
+            } else {
+                respond(decision.isCommitted());
+                finish(decision);
+            }
+        };
+        Consumer<Failure> onFailure = failure -> {
+            fail(unknownOutcome(lost));
+            cleanUp().begin();
+        };
+        new TransactionDecider(context, transaction, 0, deadline, onDecided, onFailure).begin();
+    }
+
+    private static Failure unknownOutcome(Failure lost) {
+        FailureType kind = lost.kind() == FailureType.TIMED_OUT ? FailureType.TIMED_OUT : FailureType.REPLICAS_FAILED;
+        return new GeneralFailure(
+                kind,
+                Outcome.UNKNOWN,
+                0,
+                1,
+                "the commit of the transaction was sent, but its result could not be learned. The transaction has taken"
+                        + " effect completely or not at all; read its registers to find out");
+    }
+
+    /** @param failure empty for a conflict */
+    private void abort(Optional<Failure> failure) {
+        failure.ifPresentOrElse(this::failUnapplied, () -> respond(false));
+        cleanUp().beginWith(pending);
+    }
+
+    /** Returns a decider that aborts the record if it is pending, and then finishes the transaction. */
+    private TransactionDecider cleanUp() {
+        long cleanUpDeadline = context.now() + TransactionFinisher.TIMEOUT_NANOS;
+        return new TransactionDecider(context, transaction, 0, cleanUpDeadline, this::finish, leftToSweeper -> {});
+    }
+
+    private void finish(Decision decision) {
+        if (decision.record() != null) {
+            new TransactionFinisher(context, transaction, decision).begin(prepares, () -> {});
+        }
+    }
+
+    // ---- responses
+
+    private void respond(boolean committed) {
+        if (!responded) {
+            responded = true;
+            context.count(committed ? Counter.TRANSACTIONS_COMMITTED : Counter.TRANSACTION_CONFLICTS);
+            callback.onSuccess(new CommitResult(committed));
+        }
+    }
+
+    private void failAtDeadline() {
+        failUnapplied(Failure.of(FailureType.TIMED_OUT, Outcome.UNKNOWN, "its timeout has passed. Raise the timeout"));
+    }
+
+    /** Reports the failure of a step before the commit. Whatever became of that step, no value has changed. */
+    private void failUnapplied(Failure failure) {
+        if (failure.outcome() == Outcome.NOT_APPLIED) {
+            fail(failure);
+            return;
+        }
+        String reason = gateWasClosed
+                ? "a backup has paused transactions until the timeout. Retry, or raise the timeout"
+                : failure.detail();
+        fail(new GeneralFailure(
+                FailureType.REPLICAS_FAILED,
+                Outcome.NOT_APPLIED,
+                0,
+                1,
+                "the transaction was not committed: " + reason));
+    }
+
+    private void fail(Failure failure) {
+        if (!responded) {
+            responded = true;
+            callback.onFailure(failure);
+        }
+    }
+}

@@ -1,0 +1,131 @@
+package io.whorl.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.Whorl;
+import io.whorl.api.Codec;
+import io.whorl.api.Registers;
+import io.whorl.backup.bucket.RegisterReader;
+import io.whorl.support.Waits;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that a backup contains each transaction completely or not at all, and keeps the expiry of registers. */
+class GatedPassTest {
+    private static final int ACCOUNTS = 150;
+
+    @TempDir
+    Path directory;
+
+    private final Whorl node =
+            Whorl.builder().requestTimeout(Waits.LIMIT).partitions(2).start();
+    private final Whorl other =
+            Whorl.builder().requestTimeout(Waits.LIMIT).partitions(2).start();
+    private final AtomicInteger transfers = new AtomicInteger();
+
+    @AfterEach
+    void close() {
+        node.close();
+        other.close();
+    }
+
+    private static Registers<String, Long> accounts(Whorl whorl, String bank) {
+        return whorl.registers(bank, Codec.utf8(), Codec.int64());
+    }
+
+    /** Moves the next account to the other bank, and changes the one after it. */
+    private void transfer() {
+        int next = 2 * transfers.getAndIncrement();
+        Registers<String, Long> east = accounts(node, "east");
+        Registers<String, Long> west = accounts(node, "west");
+        node.transact(tx -> {
+            tx.put(west, "a" + next, tx.get(east, "a" + next).orElseThrow() + 1);
+            tx.remove(east, "a" + next);
+            tx.put(east, "a" + (next + 1), 9L);
+            tx.put(east, "z" + next, 0L);
+            return null;
+        });
+    }
+
+    private void fill() {
+        IntStream.range(0, ACCOUNTS).forEach(i -> accounts(node, "east").putIfAbsent("a" + i, 10L));
+        accounts(node, "west").putIfAbsent("first", 0L);
+    }
+
+    private void assertRestoresTheCurrentState(Path backup) {
+        Restore.from(backup).withRegisters().into(other);
+        for (String bank : List.of("east", "west")) {
+            assertThat(new TreeMap<>(accounts(other, bank).asMap()))
+                    .isEqualTo(new TreeMap<>(accounts(node, bank).asMap()));
+        }
+    }
+
+    @Test
+    void a_backup_contains_the_transactions_that_ran_between_its_parts() {
+        fill();
+        Path full = directory.resolve("full");
+
+        BackupReport report = Backup.of(node).progress(progress -> transfer()).to(full);
+
+        assertThat(report.transactionsConsistent()).isTrue();
+        assertThat(report.keys()).isEqualTo(Map.of("east", (long) ACCOUNTS, "west", 5L));
+        assertThat(Backup.verify(full)).isEqualTo(report);
+        assertRestoresTheCurrentState(full);
+        transfer(); // the gate is open
+    }
+
+    @Test
+    void so_does_a_differential_backup() {
+        fill();
+        Backup.of(node).to(directory.resolve("full"));
+        transfer();
+        Path differential = directory.resolve("differential");
+
+        BackupReport report = Backup.of(node)
+                .since(directory.resolve("full"))
+                .progress(progress -> transfer())
+                .to(differential);
+
+        assertThat(report.transactionsConsistent()).isTrue();
+        assertRestoresTheCurrentState(differential);
+    }
+
+    @Test
+    void a_backup_is_not_consistent_if_it_lacks_a_bucket_that_transactions_began_to_use_meanwhile() {
+        IntStream.range(0, 4).forEach(i -> accounts(node, "east").putIfAbsent("a" + i, 10L));
+
+        String warnings = StderrCapture.during(() -> assertThat(Backup.of(node)
+                        .progress(progress -> transfer())
+                        .to(directory)
+                        .transactionsConsistent())
+                .isFalse());
+
+        assertThat(warnings).contains("may contain parts of transactions", "[west]");
+        assertThat(Backup.verify(directory).transactionsConsistent()).isFalse();
+    }
+
+    @Test
+    void a_restored_register_keeps_its_expiry() {
+        accounts(node, "east").expireAfter(Duration.ofDays(1)).putIfAbsent("held", 1L);
+        accounts(node, "east").putIfAbsent("sold", 1L);
+        Backup.of(node).to(directory);
+
+        Restore.from(directory).withRegisters().into(other);
+
+        Map<String, Long> expiries = new TreeMap<>();
+        RegisterReader.parts(other, "east")
+                .forEach(part -> part.writeTo(entry -> expiries.put(entry.keyForMessage(), entry.expiry())));
+        assertThat(expiries).containsEntry("'sold'", 0L);
+        assertThat(Duration.between(other.clusterTime(), Instant.ofEpochMilli(expiries.get("'held'"))))
+                .isBetween(Duration.ofHours(23), Duration.ofHours(25));
+    }
+}

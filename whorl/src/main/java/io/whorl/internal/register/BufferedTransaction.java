@@ -1,0 +1,126 @@
+package io.whorl.internal.register;
+
+import io.whorl.api.Registers;
+import io.whorl.api.Transaction;
+import io.whorl.core.transaction.RegisterAddress;
+import io.whorl.core.transaction.TransactionCoordinator;
+import io.whorl.internal.request.FailureTranslator;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** One run of a transaction's body. It reads each register once, and buffers the writes. Confined to the body's thread. */
+final class BufferedTransaction implements Transaction {
+    private final TransactionRequests requests;
+    private final Thread owner = Thread.currentThread();
+    private final Map<RegisterAddress, UsedRegister> used = new TreeMap<>();
+    private boolean ended;
+
+    BufferedTransaction(TransactionRequests requests) {
+        this.requests = requests;
+    }
+
+    /** Ends the run, and returns the registers that it has used, in ascending order. */
+    List<UsedRegister> end() {
+        ended = true;
+        return List.copyOf(used.values());
+    }
+
+    @Override
+    public <K, V> Optional<V> get(Registers<K, V> registers, K key) {
+        Map<K, V> values = getAll(registers, Collections.singleton(key));
+        return values.values().stream().findFirst();
+    }
+
+    @Override
+    public <K, V> Map<K, V> getAll(Registers<K, V> registers, Collection<? extends K> keys) {
+        RegisterOps<K, V> ops = open(registers);
+        Map<K, RegisterAddress> addresses = new LinkedHashMap<>();
+        Map<RegisterAddress, UsedRegister> unread = new TreeMap<>();
+        for (K key : Objects.requireNonNull(keys, "keys")) {
+            RegisterAddress address =
+                    RegisterAddress.of(ops.bucket().number(), ops.encoding().key(key));
+            addresses.put(key, address);
+            if (!used.containsKey(address)) {
+                unread.put(address, new UsedRegister(ops.bucket(), address.key().bytes()));
+                requireCapacity(unread.size());
+            }
+        }
+        requireSpace(unread.values().stream().mapToLong(UsedRegister::bytes).sum());
+        requests.read(List.copyOf(unread.values()));
+        used.putAll(unread);
+
+        Map<K, V> values = new LinkedHashMap<>();
+        addresses.forEach((key, address) -> {
+            byte[] value = used.get(address).value();
+            if (value != null) {
+                values.put(key, ops.encoding().decode(value));
+            }
+        });
+        return Collections.unmodifiableMap(values);
+    }
+
+    @Override
+    public <K, V> void put(Registers<K, V> registers, K key, V value) {
+        RegisterOps<K, V> ops = open(registers);
+        write(ops, ops.encoding().key(key), ops.encoding().value(value));
+    }
+
+    @Override
+    public <K> void remove(Registers<K, ?> registers, K key) {
+        RegisterOps<K, ?> ops = open(registers);
+        write(ops, ops.encoding().key(key), null);
+    }
+
+    private void write(RegisterOps<?, ?> ops, byte[] key, byte[] value) {
+        RegisterAddress address = RegisterAddress.of(ops.bucket().number(), key);
+        UsedRegister known = used.get(address);
+        UsedRegister register = known == null ? new UsedRegister(ops.bucket(), key) : known;
+        requireCapacity(known == null ? 1 : 0);
+        requireSpace(register.bytesIfWritten(value) - (known == null ? 0 : known.bytes()));
+        register.write(value, ops.timeToLiveMillis());
+        used.put(address, register);
+    }
+
+    private <K, V> RegisterOps<K, V> open(Registers<K, V> registers) {
+        if (Thread.currentThread() != owner || ended) {
+            throw new IllegalStateException("a Transaction was used after its body had ended, or on another thread;"
+                    + " nothing was done. Use it only inside the function that has received it");
+        }
+        if (!(Objects.requireNonNull(registers, "registers") instanceof RegistersHandle<K, V> handle)) {
+            throw new IllegalArgumentException(
+                    "a transaction needs a handle that registers(..) has returned, but got a "
+                            + registers.getClass().getName() + "; pass the handle itself, not a wrapper");
+        }
+        if (handle.ops().repeatedOperation() != null) {
+            throw new IllegalArgumentException("a transaction cannot use a handle with an operation token. To retry it"
+                    + " safely, let its body read and write a register that is named after the request");
+        }
+        requests.requireSameCluster(handle.ops());
+        return handle.ops();
+    }
+
+    private void requireCapacity(int addedRegisters) {
+        if (used.size() + addedRegisters > MAX_REGISTERS) {
+            throw new IllegalArgumentException(
+                    "the transaction would use more than " + MAX_REGISTERS
+                            + " registers, which is the limit; nothing was done. Split it, or keep related values in one register");
+        }
+    }
+
+    private void requireSpace(long addedBytes) {
+        requireSize(used.values().stream().mapToLong(UsedRegister::bytes).sum() + addedBytes);
+    }
+
+    /** Rejects a transaction of the given size if that exceeds the limit. */
+    static void requireSize(long bytes) {
+        if (bytes > MAX_BYTES) {
+            throw FailureTranslator.exception(TransactionCoordinator.tooLarge(bytes));
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package io.whorl.internal.register;
+
+import io.whorl.api.RequestKind;
+import io.whorl.api.WhorlException;
+import io.whorl.core.register.RegisterPage.ScannedRegister;
+import io.whorl.core.register.RegisterResult;
+import io.whorl.internal.request.BulkSender;
+import io.whorl.internal.scan.RawPage;
+import io.whorl.internal.scan.ScanHandle;
+import io.whorl.internal.scan.ScanPosition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Reads the registers of a bucket with their expiry, which the public API does not return. For backups. */
+public final class RawRegisters {
+    private final RegisterOps<?, ?> ops;
+
+    public RawRegisters(RegistersHandle<?, ?> registers) {
+        this.ops = registers.ops();
+    }
+
+    /** Returns the number of partitions. */
+    public int partitions() {
+        return ops.partitions();
+    }
+
+    /**
+     * Reads one page of a partition, in key order.
+     *
+     * @param start the end of the previous page; null for the first page
+     * @param withValues false to read only keys and versions, which is much faster
+     */
+    public RawPage<ScannedRegister> page(int partition, ScanPosition start, boolean withValues) {
+        ScanHandle<?, ScannedRegister, ?> all = RegisterScanSource.scan(ops);
+        ScanHandle<?, ScannedRegister, ?> part =
+                new ScanHandle<>(all.source(), all.bounds().inPartitions(partition, partition + 1), start, all.limit());
+        return (withValues ? part.rawPage() : part.rawKeyPage()).await();
+    }
+
+    /** Reads registers in parallel. The result has an element for each key, which is empty if that register has no value. */
+    public List<Optional<ScannedRegister>> read(List<byte[]> keys) {
+        BulkSender<RegisterResult> gets = new BulkSender<>(
+                ops.requests(),
+                RequestKind.GET,
+                keys.size(),
+                ops.timeoutNanos(),
+                (node, index, nanos, callback) -> ops.withTimeout(nanos)
+                        .sender(RegisterOps.encodedReadRequest(keys.get(index)))
+                        .send(node, callback));
+        gets.await();
+        List<Optional<ScannedRegister>> registers = new ArrayList<>();
+        for (int i = 0; i < keys.size(); i++) {
+            if (!(gets.outcome(i) instanceof RegisterResult result)) {
+                throw (WhorlException) gets.outcome(i);
+            }
+            byte[] key = keys.get(i);
+            registers.add(Optional.ofNullable(result.value())
+                    .map(value -> new ScannedRegister(
+                            key, result.version(), value, result.attributes().expiresAt())));
+        }
+        return registers;
+    }
+}

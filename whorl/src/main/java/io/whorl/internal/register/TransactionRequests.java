@@ -1,0 +1,204 @@
+package io.whorl.internal.register;
+
+import io.whorl.api.DurationText;
+import io.whorl.api.NodeClosedException;
+import io.whorl.api.Outcome;
+import io.whorl.api.ReplicasFailedException;
+import io.whorl.api.RequestInterruptedException;
+import io.whorl.api.RequestKind;
+import io.whorl.api.WhorlException;
+import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.coordinate.CoordinatorOptions;
+import io.whorl.core.message.RegisterMessage.RegisterOperationType;
+import io.whorl.core.register.RegisterOperation;
+import io.whorl.core.register.RegisterResult;
+import io.whorl.core.request.KeyRequest;
+import io.whorl.core.request.KeyRequest.CommitRequest;
+import io.whorl.core.request.KeyRequest.RegisterRequest;
+import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.state.ClusterState;
+import io.whorl.core.transaction.TransactionEntry;
+import io.whorl.internal.platform.Platform;
+import io.whorl.internal.request.BulkSender;
+import io.whorl.internal.request.RequestDispatcher;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Sends the requests of one call of {@code transact}, which share a deadline. All methods block. A failure has an unknown
+ * outcome only if it is that of a commit.
+ */
+final class TransactionRequests {
+    private final RequestDispatcher requests;
+    private final Platform platform;
+    private final long timeoutNanos;
+    private final long deadline;
+
+    /** The exception of the last read that has failed. */
+    private WhorlException readFailure;
+
+    TransactionRequests(RequestDispatcher requests, long timeoutNanos) {
+        this.requests = requests;
+        this.platform = requests.platform();
+        this.timeoutNanos = timeoutNanos;
+        this.deadline = platform.nanoTime() + timeoutNanos;
+    }
+
+    long remainingNanos() {
+        return deadline - platform.nanoTime();
+    }
+
+    /** Accepts the handles of any node or client of this cluster, and makes sure that their bucket is known here. */
+    void requireSameCluster(RegisterOps<?, ?> ops) {
+        if (ops.requests() == requests) {
+            return;
+        }
+        Optional<ClusterState> own = requests.node().state();
+        if (!ops.requests().node().state().map(ClusterState::id).equals(own.map(ClusterState::id))) {
+            throw new IllegalArgumentException(
+                    "the handle of bucket '" + ops.bucket().name() + "' belongs to another"
+                            + " cluster; open the registers through the node or client that runs the transaction");
+        }
+        if (own.orElseThrow().epoch() < ops.bucket().number()) {
+            try {
+                requests.newestState("transact", requireTime());
+            } catch (WhorlException e) {
+                throw readFailed(e);
+            }
+        }
+    }
+
+    /** Reads the registers for the body. The bound of an absent register is as high as possible, for the sake of its commit. */
+    void read(List<UsedRegister> registers) {
+        List<RegisterResult> results = get(registers, RegisterOperation.NEEDS_BOUND);
+        for (int i = 0; i < registers.size(); i++) {
+            registers.get(i).onRead(results.get(i));
+        }
+    }
+
+    /** Returns true if the exception is that of a read, rather than one that the body has derived from what it read. */
+    boolean isReadFailure(Throwable thrown) {
+        return thrown == readFailure;
+    }
+
+    /**
+     * Returns true if the values that the body has read existed together. That is so if none has changed since, because
+     * they then all existed when the last one was read.
+     */
+    boolean validate(List<UsedRegister> used) {
+        List<UsedRegister> read = used.stream().filter(UsedRegister::wasRead).toList();
+        PlantedBugs bugs = requests.bugs();
+        if (bugs.has(PlantedBug.READ_ONLY_UNVALIDATED)) {
+            return true;
+        }
+        if (read.size() < 2) {
+            return true;
+        }
+        List<RegisterResult> current = get(read, 0);
+        for (int i = 0; i < read.size(); i++) {
+            if (!read.get(i).observed().isConfirmedBy(current.get(i), bugs)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private List<RegisterResult> get(List<UsedRegister> registers, long expected) {
+        if (registers.isEmpty()) {
+            return List.of();
+        }
+        BulkSender<RegisterResult> gets = new BulkSender<>(
+                requests, RequestKind.GET, registers.size(), requireTime(), (node, index, nanos, callback) -> {
+                    UsedRegister register = registers.get(index);
+                    RegisterOperation get =
+                            new RegisterOperation(register.key(), RegisterOperationType.GET, expected, 1, null, false);
+                    node.submit(register.bucket(), new RegisterRequest(get), CoordinatorOptions.of(0, nanos), callback);
+                });
+        gets.await();
+        List<RegisterResult> results = new ArrayList<>();
+        for (int i = 0; i < registers.size(); i++) {
+            if (gets.outcome(i) instanceof WhorlException failure) {
+                throw readFailed(failure);
+            }
+            results.add((RegisterResult) gets.outcome(i));
+        }
+        return results;
+    }
+
+    /** Returns an exception that says that the transaction was not applied, whatever became of the read. */
+    private WhorlException readFailed(WhorlException failure) {
+        if (failure.outcome() == Outcome.NOT_APPLIED) {
+            readFailure = failure;
+            return failure;
+        }
+        String message = "transact: nothing was written, because a read has failed: " + failure.getMessage();
+        if (failure instanceof RequestInterruptedException) {
+            readFailure = new RequestInterruptedException(Outcome.NOT_APPLIED, message);
+        } else if (failure instanceof NodeClosedException) {
+            readFailure = new NodeClosedException(Outcome.NOT_APPLIED, message);
+        } else {
+            readFailure = new ReplicasFailedException(Outcome.NOT_APPLIED, 0, 1, message);
+        }
+        readFailure.addSuppressed(failure);
+        return readFailure;
+    }
+
+    /**
+     * Makes one attempt to commit a run. Only a transaction that writes and uses several registers needs a coordinator.
+     *
+     * @return false after a conflict
+     */
+    boolean commit(List<UsedRegister> used, boolean isRetry) {
+        if (used.stream().noneMatch(UsedRegister::isChanged)) {
+            return validate(used);
+        }
+        UsedRegister last = used.get(used.size() - 1);
+        if (used.size() == 1) {
+            return compareAndSet(last);
+        }
+        List<TransactionEntry> entries =
+                used.stream().map(UsedRegister::toEntry).toList();
+        return send(last.bucket(), new CommitRequest(entries, isRetry)).committed();
+    }
+
+    private boolean compareAndSet(UsedRegister register) {
+        if (!register.wasRead()) {
+            read(List.of(register));
+            BufferedTransaction.requireSize(register.bytes());
+        }
+        if (!register.isChanged()) {
+            return true;
+        }
+        RegisterOperation change = register.toChange(platform.randomUuid().getMostSignificantBits());
+        return send(register.bucket(), new RegisterRequest(change)).applied();
+    }
+
+    private <R> R send(BucketDefinition bucket, KeyRequest<R> request) {
+        long nanos = requireTime();
+        return requests.<R>await(
+                "transact",
+                nanos,
+                (node, callback) -> node.submit(bucket, request, CoordinatorOptions.of(0, nanos), callback));
+    }
+
+    private long requireTime() {
+        long remaining = remainingNanos();
+        if (remaining <= 0) {
+            throw readFailed(timedOut("ran out. Make the body faster, or raise the timeout"));
+        }
+        return remaining;
+    }
+
+    /** Returns the exception of a transaction that has not been committed in time. */
+    WhorlException timedOut(String reason) {
+        return new ReplicasFailedException(
+                Outcome.NOT_APPLIED,
+                0,
+                1,
+                "transact: nothing was written, because the timeout of "
+                        + DurationText.of(Duration.ofNanos(timeoutNanos)) + " " + reason);
+    }
+}

@@ -1,0 +1,113 @@
+package io.whorl.internal.register;
+
+import io.whorl.api.Outcome;
+import io.whorl.api.RequestInterruptedException;
+import io.whorl.api.RequestKind;
+import io.whorl.api.Transaction;
+import io.whorl.api.WhorlException;
+import io.whorl.internal.platform.Platform;
+import io.whorl.internal.request.RequestDispatcher;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+
+/** One call of {@code transact}: runs the body, tries to commit it, and after a conflict pauses and starts again. */
+public final class TransactionRunner {
+    /**
+     * The pause after a conflict is random, up to the duration of the attempt times 2, 4, 8 and so on up to this factor.
+     * Scaling it with the attempt suits any disk and network.
+     */
+    private static final int MAX_BACKOFF_FACTOR = 16;
+
+    private static final long MIN_BACKOFF_NANOS = 1_000_000L;
+    private static final long MAX_BACKOFF_NANOS = 500_000_000L;
+
+    private final Platform platform;
+    private final TransactionRequests requests;
+    private int conflicts;
+    private int backoffFactor = 1;
+
+    private TransactionRunner(RequestDispatcher dispatcher, long timeoutNanos) {
+        this.platform = dispatcher.platform();
+        this.requests = new TransactionRequests(dispatcher, timeoutNanos);
+    }
+
+    /** Runs a transaction on the calling thread. It counts as one update in the request metrics, and its reads as gets. */
+    public static <R> R run(
+            RequestDispatcher dispatcher, Duration timeout, Function<? super Transaction, ? extends R> body) {
+        long timeoutNanos = RegistersHandle.timeoutNanos(Objects.requireNonNull(timeout, "timeout"));
+        Objects.requireNonNull(body, "body");
+        dispatcher.requireMayBlock();
+        if (dispatcher.isClosed()) {
+            throw dispatcher.closedException();
+        }
+        long startedAt = dispatcher.recorder().nanoTime();
+        R result;
+        try {
+            result = new TransactionRunner(dispatcher, timeoutNanos).runUntilCommitted(body);
+        } catch (WhorlException e) {
+            // Any other exception is the application's way to cancel a transaction.
+            dispatcher.recorder().failed(RequestKind.UPDATE, e);
+            throw e;
+        }
+        dispatcher.recorder().succeeded(RequestKind.UPDATE, startedAt);
+        return result;
+    }
+
+    private <R> R runUntilCommitted(Function<? super Transaction, ? extends R> body) {
+        while (true) {
+            long startedAt = platform.nanoTime();
+            BufferedTransaction transaction = new BufferedTransaction(requests);
+            R result;
+            try {
+                result = body.apply(transaction);
+            } catch (Exception | AssertionError thrown) {
+                if (isJustified(thrown, transaction.end())) {
+                    throw thrown;
+                }
+                backOff(platform.nanoTime() - startedAt);
+                continue;
+            } finally {
+                transaction.end();
+            }
+            if (requests.commit(transaction.end(), conflicts > 0)) {
+                return result;
+            }
+            backOff(platform.nanoTime() - startedAt);
+        }
+    }
+
+    /** Returns false if the body may have thrown only because it saw values that never existed together. */
+    private boolean isJustified(Throwable thrown, List<UsedRegister> used) {
+        try {
+            return requests.isReadFailure(thrown) || requests.validate(used);
+        } catch (WhorlException e) {
+            if (e != thrown) {
+                e.addSuppressed(thrown);
+            }
+            throw e;
+        }
+    }
+
+    /** Gives up if another attempt would hardly fit, because a commit that meets the deadline has an unknown outcome. */
+    private void backOff(long attemptNanos) {
+        conflicts++;
+        backoffFactor = Math.min(MAX_BACKOFF_FACTOR, 2 * backoffFactor);
+        long spareNanos = requests.remainingNanos() - Math.min(MAX_BACKOFF_NANOS, 2 * attemptNanos);
+        if (spareNanos <= 0) {
+            throw requests.timedOut(
+                    "left no time for another attempt. " + conflicts + (conflicts == 1 ? " attempt" : " attempts")
+                            + " met other changes of the registers, or a backup. Reduce the number of callers that change the same"
+                            + " registers, make the body faster, or raise the timeout");
+        }
+        long limit = Math.min(MAX_BACKOFF_NANOS, backoffFactor * Math.max(MIN_BACKOFF_NANOS, attemptNanos));
+        try {
+            platform.sleep(1 + platform.random().nextLong(Math.min(limit, spareNanos)));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new RequestInterruptedException(
+                    Outcome.NOT_APPLIED, "transact: the calling thread was interrupted between two attempts");
+        }
+    }
+}
