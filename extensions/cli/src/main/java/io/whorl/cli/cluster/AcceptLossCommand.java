@@ -4,6 +4,7 @@ import io.whorl.ClusterMember;
 import io.whorl.WhorlClient;
 import io.whorl.cli.command.DestructiveCommand;
 import io.whorl.cli.command.ExitCodeHandler;
+import io.whorl.core.ring.TransactionBucket;
 import java.util.Map;
 import java.util.OptionalInt;
 import picocli.CommandLine.Command;
@@ -30,8 +31,13 @@ public final class AcceptLossCommand extends DestructiveCommand {
     @Override
     protected int run(WhorlClient client) {
         ClusterMember member = findMember(client, node);
-        requireBucket(client, bucket);
-        if (!confirm("The data of bucket '" + bucket + "' that no node can read will be given up as lost.")) {
+        String consequence = "The data of bucket '" + bucket + "' that no node can read will be given up as lost.";
+        if (bucket.equals(TransactionBucket.NAME)) {
+            consequence += " Transactions that were in flight may then remain partly applied.";
+        } else {
+            requireBucket(client, bucket);
+        }
+        if (!confirm(consequence)) {
             return ExitCodeHandler.REJECTED;
         }
         OptionalInt selectedPartition = partition == null ? OptionalInt.empty() : OptionalInt.of(partition);

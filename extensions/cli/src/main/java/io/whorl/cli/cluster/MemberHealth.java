@@ -3,6 +3,7 @@ package io.whorl.cli.cluster;
 import io.whorl.NodeOperations;
 import io.whorl.api.DataLoss;
 import io.whorl.api.MemberStatus;
+import io.whorl.api.Metrics;
 import io.whorl.api.NodeStatus;
 import io.whorl.api.Standing;
 import io.whorl.internal.CountedNoun;
@@ -14,14 +15,18 @@ import java.util.OptionalLong;
 /**
  * What {@code whorl status} knows about a member that responded.
  *
- * @param certificateDays the days until the member's certificate expires; empty without TLS
  */
-record MemberHealth(NodeStatus status, OptionalLong certificateDays) {
+record MemberHealth(NodeStatus status, Metrics metrics) {
     /** With fewer days left, the node logs a warning too. */
     private static final int MIN_CERTIFICATE_DAYS = 14;
 
     static MemberHealth of(NodeOperations node) {
-        return new MemberHealth(node.status(), node.metrics().value("gauge.certificate_days_left"));
+        return new MemberHealth(node.status(), node.metrics());
+    }
+
+    /** Returns the days until the member's certificate expires; empty without TLS. */
+    OptionalLong certificateDays() {
+        return metrics.value("gauge.certificate_days_left");
     }
 
     /** Returns a few words for the table. */
@@ -76,6 +81,7 @@ record MemberHealth(NodeStatus status, OptionalLong certificateDays) {
             problems.add("disk full: " + address + " rejects writes. Free some space, or add a node.");
         }
         status.stopped().ifPresent(reason -> problems.add("stopped: " + address + ": " + reason));
+        OptionalLong certificateDays = certificateDays();
         if (certificateDays.isPresent() && certificateDays.getAsLong() < MIN_CERTIFICATE_DAYS) {
             long days = certificateDays.getAsLong();
             problems.add("certificate: the certificate of " + address

@@ -69,6 +69,7 @@ public final class StatusCommand extends ClusterCommand {
             problems.forEach(this::remark);
         } else {
             printTable(reports, summary);
+            TransactionSummary.of(responses).ifPresent(line -> print(line, null));
             problems.forEach(problem -> print(problem, null));
         }
         if (reports.stream().anyMatch(MemberReport::isMissing)) {
