@@ -1,0 +1,55 @@
+package io.whorl.benchmarks.calls;
+
+import io.whorl.Whorl;
+import io.whorl.api.Codec;
+import io.whorl.api.Registers;
+import io.whorl.benchmarks.many.ManyKeysBenchmark;
+import io.whorl.benchmarks.many.PairedComparison;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/**
+ * Compares transfers between two registers in a transaction with a baseline. The calls use all nodes in turn. With one
+ * caller, the ratio is the inverse of that of the mean latencies.
+ *
+ * @param callers the number of threads
+ * @param contended true to let all callers use one pair of accounts, and to compare that with a single caller; false to give
+ *     each call its own pair, and to compare the transaction with two updates
+ * @param callsPerRound the number of calls that all threads together make in one round
+ */
+record TransferComparison(String name, int callers, boolean contended, int callsPerRound) implements CallComparison {
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    @Override
+    public void run(List<Whorl> nodes, PairedComparison comparison) throws InterruptedException {
+        List<Registers<Long, Long>> accounts = nodes.stream()
+                .map(node -> node.registers("accounts", Codec.int64(), Codec.int64()))
+                .toList();
+        List<Integer> calls = IntStream.range(0, callsPerRound).boxed().toList();
+        Consumer<Integer> transact = call ->
+                transfer(nodes.get(call % nodes.size()), accounts.get(call % nodes.size()), contended ? 0 : 2L * call);
+        Consumer<Integer> twoUpdates = call -> {
+            Registers<Long, Long> own = accounts.get(call % nodes.size());
+            own.update(2L * call, balance -> balance.orElse(0L) - 1);
+            own.update(2L * call + 1, balance -> balance.orElse(0L) + 1);
+        };
+        comparison.compare(
+                callers + (contended ? " callers, one pair" : " callers") + ": transact",
+                callsPerRound,
+                () -> ManyKeysBenchmark.runInThreads(callers, calls, transact),
+                contended ? "one caller" : "two updates",
+                callsPerRound,
+                () -> ManyKeysBenchmark.runInThreads(
+                        contended ? 1 : callers, calls, contended ? transact : twoUpdates));
+    }
+
+    private static void transfer(Whorl node, Registers<Long, Long> accounts, long from) {
+        node.transact(TIMEOUT, tx -> {
+            tx.put(accounts, from, tx.get(accounts, from).orElse(0L) - 1);
+            tx.put(accounts, from + 1, tx.get(accounts, from + 1).orElse(0L) + 1);
+            return null;
+        });
+    }
+}
