@@ -61,7 +61,7 @@ public final class ConcurrencyLimit {
     }
 
     /** Returns the mean latency of the last interval, in nanoseconds. */
-    long meanLatency() {
+    public long meanLatency() {
         return meanLatency;
     }
 

@@ -319,4 +319,6 @@ public enum PlantedBug {
     INTENT_LISTED_AS_VALUE,
     /** A client sends a commit to another member after it has lost the connection on which it sent the commit. */
     COMMIT_RESENT,
+    /** A client that reads replicas itself returns the values of one of them, whatever dots the others report. */
+    CLIENT_IGNORES_DIGESTS,
 }

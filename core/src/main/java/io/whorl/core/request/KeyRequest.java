@@ -121,8 +121,14 @@ public sealed interface KeyRequest<R> {
      * Reads a key. If the local replica alone can answer, the callback is called on the submitting thread.
      *
      * @param presenceOnly true to find out only whether the key exists, without reading its values
+     * @param replicaOnly null to read a quorum. Otherwise the result is null if the node declines
      */
-    record ReadRequest(byte[] key, boolean presenceOnly) implements KeyRequest<ReadResult> {
+    record ReadRequest(byte[] key, boolean presenceOnly, ReplicaOnly replicaOnly) implements KeyRequest<ReadResult> {
+        /** Creates a request for a quorum read. */
+        public ReadRequest(byte[] key, boolean presenceOnly) {
+            this(key, presenceOnly, null);
+        }
+
         /** Creates a request for the key's values. */
         public ReadRequest(byte[] key) {
             this(key, false);
@@ -145,7 +151,8 @@ public sealed interface KeyRequest<R> {
 
         @Override
         public RequestType type() {
-            return RequestType.READ;
+            // Of the replica nodes that a client asks, the one that sends the values counts the read.
+            return replicaOnly != null && presenceOnly ? RequestType.QUERY : RequestType.READ;
         }
 
         @Override
@@ -163,7 +170,9 @@ public sealed interface KeyRequest<R> {
         }
 
         private void begin(ShardRequests shard, RequestParameters parameters, Callback<ReadResult> callback) {
-            if (presenceOnly) {
+            if (replicaOnly != null) {
+                callback.onSuccess(replicaOnly.read(shard.context(), parameters, !presenceOnly));
+            } else if (presenceOnly) {
                 QuorumGet.readPresence(shard.context(), parameters, callback);
             } else {
                 QuorumGet.begin(shard.context(), parameters, callback);
@@ -189,7 +198,7 @@ public sealed interface KeyRequest<R> {
                 CoordinatorOptions options,
                 Callback<ReadResult> callback) {
             // A direct read would copy and verify the values.
-            return !presenceOnly && reads.tryRead(state, bucket, partition, key, options, callback);
+            return !presenceOnly && replicaOnly == null && reads.tryRead(state, bucket, partition, key, options, callback);
         }
     }
 

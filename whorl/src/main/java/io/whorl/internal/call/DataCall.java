@@ -1,5 +1,6 @@
 package io.whorl.internal.call;
 
+import io.whorl.core.request.ReplicaOnly;
 import io.whorl.api.BucketOptions;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.ReadResult;
@@ -158,11 +159,16 @@ public sealed interface DataCall<R> extends ClientCall<R> {
 
     /**
      * See {@link ReadRequest}. A member of an older release ignores {@code presenceOnly} and returns the values, which
-     * gives the same answer.
+     * gives the same answer. It also ignores {@code replicaOnly}, and reads a quorum.
      */
     @WireName("Read")
-    record ReadCall(long bucket, byte[] key, CoordinatorOptions options, boolean presenceOnly)
+    record ReadCall(long bucket, byte[] key, CoordinatorOptions options, boolean presenceOnly, ReplicaOnly replicaOnly)
             implements DataCall<ReadResult> {
+        /** Creates a call for a quorum read. */
+        public ReadCall(long bucket, byte[] key, CoordinatorOptions options, boolean presenceOnly) {
+            this(bucket, key, options, presenceOnly, null);
+        }
+
         /** Creates a call for the key's values. */
         public ReadCall(long bucket, byte[] key, CoordinatorOptions options) {
             this(bucket, key, options, false);
@@ -178,7 +184,7 @@ public sealed interface DataCall<R> extends ClientCall<R> {
                 Gateway member, BucketDefinition definition, long timeoutNanos, Callback<ReadResult> callback) {
             member.submit(
                     definition,
-                    new ReadRequest(CallValidator.validateKey(key), presenceOnly),
+                    new ReadRequest(CallValidator.validateKey(key), presenceOnly, replicaOnly),
                     CallValidator.validateOptions(options, timeoutNanos),
                     callback);
         }

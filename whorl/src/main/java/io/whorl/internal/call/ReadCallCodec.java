@@ -1,5 +1,6 @@
 package io.whorl.internal.call;
 
+import io.whorl.core.request.ReplicaOnly;
 import io.whorl.api.Quorums;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.ReadResult;
@@ -18,7 +19,8 @@ import java.util.function.UnaryOperator;
 
 /**
  * Encodes and decodes the call of a get and its result by hand, because reflection would cost as much as the read itself.
- * The bytes are those of {@link RecordFormat}.
+ * The bytes are those of {@link RecordFormat}, except that a call ends before a last component that is null. An older
+ * member would otherwise decode every get by reflection.
  *
  * <p>The decoding methods return null for anything but what the encoding methods write, such as the components of a
  * newer version. {@link RecordFormat} then accepts or rejects those bytes.
@@ -41,11 +43,29 @@ final class ReadCallCodec {
         }
         int optionsSize = size(call.options());
         int size = numberSize(call.bucket()) + partSize(call.key().length) + partSize(optionsSize) + 1;
+        ReplicaOnly replicaOnly = call.replicaOnly();
+        size += replicaOnly == null ? 0 : partSize(size(replicaOnly));
         ByteWriter out = new ByteWriter(NAME.length + partSize(size)).raw(NAME);
         number(part(out, size), call.bucket());
         out.u8(PRESENT).bytes(call.key());
         write(part(out, optionsSize), call.options());
-        return out.u8(call.presenceOnly() ? 1 : 0).finish();
+        out.u8(call.presenceOnly() ? 1 : 0);
+        if (replicaOnly != null) {
+            number(part(out, size(replicaOnly)), replicaOnly.epoch());
+            number(out, replicaOnly.lineage());
+        }
+        return out.finish();
+    }
+
+    private static int size(ReplicaOnly replicaOnly) {
+        return numberSize(replicaOnly.epoch()) + numberSize(replicaOnly.lineage());
+    }
+
+    private static ReplicaOnly readReplicaOnly(ByteReader in) {
+        int end = beginRecord(in);
+        ReplicaOnly replicaOnly = new ReplicaOnly(number(in), number(in));
+        endRecord(in, end);
+        return replicaOnly;
     }
 
     /** Returns the call, or null if the bytes are another call or have to be decoded by reflection. */
@@ -60,7 +80,7 @@ final class ReadCallCodec {
             byte[] key = present(in).bytes();
             CoordinatorOptions options = readOptions(in);
             boolean presenceOnly = in.offset() < end && isPresent(in); // an older client does not send the flag
-            ReadCall call = new ReadCall(bucket, key, options, presenceOnly);
+            ReadCall call = new ReadCall(bucket, key, options, presenceOnly, in.offset() < end ? readReplicaOnly(in) : null);
             endRecord(in, end);
             return call;
         } catch (MalformedBytesException | IllegalArgumentException | ArithmeticException e) {

@@ -1,5 +1,7 @@
 package io.whorl.internal.client;
 
+import io.whorl.core.ring.ClusterLevel;
+import java.util.Set;
 import io.whorl.core.admission.AdmissionController;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.Callback;
@@ -62,6 +64,10 @@ public final class MemberConnections implements Transport.Sink {
     private final Map<NodeId, Long> awaitedSince = new ConcurrentHashMap<>();
 
     private final Map<Long, OutgoingCall<?>> inFlight = new ConcurrentHashMap<>();
+    private final Map<Long, ReplicaRead> replicaReads = new ConcurrentHashMap<>();
+    /** The members whose last handshake showed a release that serves a {@link ReplicaRead}. */
+    private final Set<NodeId> replicaReaders = ConcurrentHashMap.newKeySet();
+
     private final AtomicLong requestIds = new AtomicLong();
     private final AtomicBoolean refreshing = new AtomicBoolean();
     private final UnresponsiveMemberDetector unresponsive = new UnresponsiveMemberDetector();
@@ -212,7 +218,7 @@ public final class MemberConnections implements Transport.Sink {
             List<NodeId> preferred,
             long timeoutNanos,
             Callback<R> callback) {
-        long number = requestIds.incrementAndGet();
+        long number = nextRequestNumber();
         OutgoingCall<R> outgoing = new OutgoingCall<>(
                 this, number, call, fingerprint, preferred, timer.nanoTime() + timeoutNanos, callback);
         if (pinned) {
@@ -255,6 +261,7 @@ public final class MemberConnections implements Transport.Sink {
             if (newest.member(member.id()).isEmpty()) {
                 transport.removePeer(member.id());
                 awaitedSince.remove(member.id());
+                replicaReaders.remove(member.id());
             }
         }
         progressListener.run();
@@ -344,6 +351,24 @@ public final class MemberConnections implements Transport.Sink {
         return format;
     }
 
+    long nextRequestNumber() {
+        return requestIds.incrementAndGet();
+    }
+
+    /** Returns true if the member can be asked for its own replica now. */
+    boolean servesReplicaReads(NodeId member) {
+        return replicaReaders.contains(member) && isConnected(member) && !isUnresponsive(member);
+    }
+
+    void addReplicaRead(long number, ReplicaRead read) {
+        replicaReads.put(number, read);
+    }
+
+    /** Like {@link #removeCall}. */
+    boolean removeReplicaRead(long number) {
+        return replicaReads.remove(number) != null;
+    }
+
     /** Removes a completed call. Returns false if it was already removed. */
     boolean removeCall(long number) {
         return inFlight.remove(number) != null;
@@ -358,6 +383,11 @@ public final class MemberConnections implements Transport.Sink {
     public Optional<HandshakeRejection> checkPeer(Hello peer, Optional<Address> reachedAt) {
         Optional<HandshakeRejection> rejection = binding.admit(peer);
         rejection.ifPresent(this::onRejected);
+        if (rejection.isEmpty() && peer.level() >= ClusterLevel.TRANSACTIONS) {
+            replicaReaders.add(peer.node());
+        } else {
+            replicaReaders.remove(peer.node());
+        }
         return rejection;
     }
 
@@ -385,6 +415,7 @@ public final class MemberConnections implements Transport.Sink {
         unresponsive.setClosing(peer, false);
         admission.forget(peer);
         inFlight.values().forEach(outgoing -> outgoing.onDisconnect(peer));
+        replicaReads.values().forEach(read -> read.onDisconnect(peer));
     }
 
     @Override
@@ -395,10 +426,7 @@ public final class MemberConnections implements Transport.Sink {
                 unresponsive.setClosing(from, true);
                 release(from, peerIncarnation);
             }
-            OutgoingCall<?> outgoing = inFlight.get(response.request());
-            if (outgoing != null) {
-                outgoing.onResponse(from, response.body());
-            }
+            dispatch(from, response);
             ClusterState known = state;
             if (known != null && envelope.epoch() > known.epoch() && refreshing.compareAndSet(false, true)) {
                 refresh(REFRESH_NANOS, new RefreshCallback());
@@ -415,6 +443,19 @@ public final class MemberConnections implements Transport.Sink {
         if (inFlight.values().stream().anyMatch(outgoing -> outgoing.dependsOn(member))
                 || transport.send(member, new Envelope(incarnation, 0, release)) == SendResult.FULL) {
             timer.schedule(RELEASE_RETRY_NANOS, () -> release(member, incarnation));
+        }
+    }
+
+    private void dispatch(NodeId from, ClientMessage.CallResponse response) {
+        Long number = response.request();
+        OutgoingCall<?> outgoing = inFlight.get(number);
+        if (outgoing != null) {
+            outgoing.onResponse(from, response.body());
+            return;
+        }
+        ReplicaRead read = replicaReads.get(number);
+        if (read != null) {
+            read.onResponse(from, response.body());
         }
     }
 

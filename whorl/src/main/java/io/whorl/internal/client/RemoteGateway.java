@@ -1,5 +1,6 @@
 package io.whorl.internal.client;
 
+import io.whorl.core.coordinate.ReadResult;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Outcome;
 import io.whorl.core.admission.AdmissionController;
@@ -37,6 +38,7 @@ final class RemoteGateway implements Gateway {
     private static final String EXPIRED = "the request could not be sent in time";
 
     private final MemberConnections connections;
+    private final ReplicaReads replicaReads;
     private final Lane timer;
     private final ClusterClock clock;
     private final Meters meters = new Meters();
@@ -44,6 +46,7 @@ final class RemoteGateway implements Gateway {
 
     RemoteGateway(MemberConnections connections, Lane timer, SkippedTime skipped) {
         this.connections = connections;
+        this.replicaReads = new ReplicaReads(connections);
         this.timer = timer;
         this.clock = new ClusterClock(timer::nanoTime, timer::wallMillis, skipped);
     }
@@ -87,28 +90,35 @@ final class RemoteGateway implements Gateway {
             return;
         }
         Ring ring = state.get().ring();
-        List<NodeId> replicaNodes =
-                ring.primaries(request.partition(bucket, ring), bucket.options().replicas());
+        int partition = request.partition(bucket, ring);
+        List<NodeId> replicaNodes = ring.primaries(partition, bucket.options().replicas());
         AdmissionController admission = connections.admissionOf(replicaNodes);
         if (admission == null || admission.tryAdmit(request.bytes())) {
-            send(bucket, request, options, replicaNodes, new SentRequest<>(request, admission, callback));
+            send(bucket, partition, options, replicaNodes, new SentRequest<>(request, admission, callback));
             return;
         }
         long deadline = timer.nanoTime() + options.timeoutNanos();
         Runnable start = () -> {
             CoordinatorOptions remaining = options.withTimeout(Math.max(1, deadline - timer.nanoTime()));
-            send(bucket, request, remaining, replicaNodes, new SentRequest<>(request, admission, callback));
+            send(bucket, partition, remaining, replicaNodes, new SentRequest<>(request, admission, callback));
         };
         admission.queue().add(request.bytes(), deadline, callback, start, () -> admission.overloadFailure(EXPIRED));
     }
 
     private <R> void send(
             BucketDefinition bucket,
-            KeyRequest<R> request,
+            int partition,
             CoordinatorOptions options,
             List<NodeId> replicaNodes,
-            Callback<R> callback) {
-        DataCall<R> call = DataCall.of(bucket.number(), request, options, newestTimestamp.get(), clock);
+            SentRequest<R> callback) {
+        DataCall<R> call = DataCall.of(bucket.number(), callback.request, capped(options), newestTimestamp.get(), clock);
+        if (call instanceof DataCall.ReadCall read && callback.admission != null) {
+            @SuppressWarnings("unchecked") // the result type of a ReadCall
+            Callback<ReadResult> reader = (Callback<ReadResult>) callback;
+            if (replicaReads.tryStart(bucket, partition, read, callback.admission, reader, callback)) {
+                return;
+            }
+        }
         Optional<Predicate<R>> isPartial = call.partialResultTest();
         if (isPartial.isPresent()) {
             List<NodeId> connected =
@@ -118,6 +128,14 @@ final class RemoteGateway implements Gateway {
         } else {
             connections.call(call, bucket, replicaNodes, options.timeoutNanos(), callback);
         }
+    }
+
+    /** A node caps a quorum at N, but accepts none from a client that exceeds the highest possible N. */
+    private static CoordinatorOptions capped(CoordinatorOptions options) {
+        return options.quorum() <= BucketOptions.MAX_REPLICAS
+                ? options
+                : new CoordinatorOptions(
+                        BucketOptions.MAX_REPLICAS, options.quorums(), options.timeoutNanos(), options.zones());
     }
 
     /**
@@ -197,17 +215,23 @@ final class RemoteGateway implements Gateway {
      * The callback of a request that has passed admission. It releases the request's capacity, and records the timestamps
      * in the result, so that this client's later writes are newer, whichever member coordinates them.
      */
-    private final class SentRequest<R> implements Callback<R> {
+    private final class SentRequest<R> implements Callback<R>, ReplicaRead.FallbackListener {
         private final KeyRequest<R> request;
         private final AdmissionController admission;
         private final Callback<R> caller;
-        private final long sentAt = timer.nanoTime();
+        private volatile long sentAt = timer.nanoTime();
 
         /** @param admission the controller that has admitted the request; null if none applies */
         SentRequest(KeyRequest<R> request, AdmissionController admission, Callback<R> caller) {
             this.request = request;
             this.admission = admission;
             this.caller = caller;
+        }
+
+        /** The mean latency decides when a replica node is late. Counting the wait for one would lengthen the next wait. */
+        @Override
+        public void onFallback() {
+            sentAt = timer.nanoTime();
         }
 
         @Override

@@ -20,7 +20,7 @@ record ClientRequestRecorder<R>(RequestRecorder recorder, RequestKind kind, long
     /** Returns a callback that counts the call's outcome, or the given one if such a call is not counted. */
     static <R> Callback<R> wrap(RequestRecorder recorder, DataCall<R> call, Callback<R> callback) {
         RequestKind kind;
-        if (call instanceof DataCall.ReadCall) {
+        if (call instanceof DataCall.ReadCall read && (read.replicaOnly() == null || !read.presenceOnly())) {
             kind = RequestKind.GET;
         } else if (call instanceof DataCall.WriteCall write) {
             kind = write.write().isDelete() ? RequestKind.DELETE : RequestKind.PUT;

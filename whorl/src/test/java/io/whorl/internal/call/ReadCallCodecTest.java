@@ -1,5 +1,6 @@
 package io.whorl.internal.call;
 
+import io.whorl.core.request.ReplicaOnly;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.Quorums;
@@ -30,7 +31,7 @@ class ReadCallCodecTest {
     @Test
     void writes_and_reads_a_call_like_the_record_format() {
         for (int i = 0; i < CASES; i++) {
-            ReadCall call = new ReadCall(number(), bytes(), options(), i % 2 == 0);
+            ReadCall call = new ReadCall(number(), bytes(), options(), i % 2 == 0, new ReplicaOnly(number(), number()));
             byte[] expected = reflective(call);
 
             assertThat(ReadCallCodec.encode(call)).isEqualTo(expected);
@@ -44,6 +45,18 @@ class ReadCallCodecTest {
                 assertThat(reflective(accepted)).isEqualTo(reflective((ReadCall) records.read(in, ReadCall.class)));
             }
         }
+    }
+
+    @Test
+    void a_quorum_read_has_the_bytes_that_an_older_member_expects() {
+        record OlderCall(long bucket, byte[] key, CoordinatorOptions options, boolean presenceOnly) {}
+        ReadCall call = new ReadCall(number(), bytes(), options(), true);
+        ByteWriter out = new ByteWriter().text(call.wireName());
+        records.write(out, OlderCall.class, new OlderCall(call.bucket(), call.key(), call.options(), true));
+        byte[] older = out.toByteArray();
+
+        assertThat(ReadCallCodec.encode(call)).isEqualTo(older);
+        assertThat(reflective(ReadCallCodec.decodeCall(older))).isEqualTo(reflective(call));
     }
 
     @Test

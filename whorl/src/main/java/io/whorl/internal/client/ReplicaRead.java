@@ -1,0 +1,198 @@
+package io.whorl.internal.client;
+
+import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.coordinate.ReadResult;
+import io.whorl.core.message.Callback;
+import io.whorl.core.message.ClientMessage;
+import io.whorl.core.message.Failure;
+import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.spi.Lane;
+import io.whorl.core.spi.Transport.SendResult;
+import io.whorl.core.version.DotSet;
+import io.whorl.core.version.MalformedBytesException;
+import io.whorl.core.version.Sibling;
+import io.whorl.internal.call.DataCall.ReadCall;
+import io.whorl.internal.call.UnknownRetirementException;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * A get for which the client gathers the read quorum itself (Dynamo, SOSP 2007, section 6.4). It asks R replica nodes at
+ * once, the first of them for the values, which saves a coordinator's work and round trip.
+ *
+ * <p>If all of them have the client's epoch and report the same dots, a coordinator would have joined the same records,
+ * and found nothing to repair. In every other case the get falls back to a coordinator: if the dots differ, or if a node
+ * declines, fails, disconnects or is late. Thread-safe.
+ */
+final class ReplicaRead {
+    private final MemberConnections connections;
+    private final long number;
+    private final BucketDefinition bucket;
+    private final ReadCall quorumRead;
+    private final ReplicaChoice choice;
+    private final NodeId[] nodes;
+    private final ReadResult[] results;
+    private final long deadline;
+    private final Callback<ReadResult> callback;
+    private final FallbackListener listener;
+    private int outstanding;
+    private volatile Lane.Timer lateTimer;
+
+    /** Is notified just before a read is sent to a coordinator. */
+    interface FallbackListener {
+        void onFallback();
+    }
+
+    /** @param quorumRead the call to send to a coordinator if the replicas do not settle the read */
+    ReplicaRead(
+            MemberConnections connections,
+            BucketDefinition bucket,
+            ReadCall quorumRead,
+            ReplicaChoice choice,
+            NodeId[] nodes,
+            Callback<ReadResult> callback,
+            FallbackListener listener) {
+        this.connections = connections;
+        this.number = connections.nextRequestNumber();
+        this.bucket = bucket;
+        this.quorumRead = quorumRead;
+        this.choice = choice;
+        this.nodes = nodes;
+        this.results = new ReadResult[nodes.length];
+        this.outstanding = nodes.length;
+        this.deadline = connections.timer().nanoTime() + quorumRead.options().timeoutNanos();
+        this.callback = callback;
+        this.listener = listener;
+    }
+
+    /** @param lateNanos the time after which a node that has not responded is late */
+    void start(long lateNanos) {
+        connections.addReplicaRead(number, this);
+        lateTimer = connections.timer().schedule(lateNanos, this::fallBack);
+        boolean sent = send(nodes[0], call(false));
+        ClientMessage.Call digest = call(true);
+        for (int i = 1; sent && i < nodes.length; i++) {
+            sent = send(nodes[i], digest);
+        }
+        if (!sent) {
+            fallBack();
+        }
+    }
+
+    private ClientMessage.Call call(boolean withoutValues) {
+        ReadCall read = new ReadCall(
+                quorumRead.bucket(), quorumRead.key(), quorumRead.options(), withoutValues, choice.replicaOnly());
+        return new ClientMessage.Call(
+                number, read.options().timeoutNanos(), connections.format().encode(read), bucket.fingerprint());
+    }
+
+    private boolean send(NodeId node, ClientMessage.Call call) {
+        return connections.send(node, call, false) == SendResult.SENT;
+    }
+
+    /** Handles the loss of the connection to a member. */
+    void onDisconnect(NodeId member) {
+        if (Arrays.asList(nodes).contains(member)) {
+            fallBack();
+        }
+    }
+
+    /** Handles the response of one of the nodes. */
+    void onResponse(NodeId from, byte[] body) {
+        Object response = decode(body);
+        if (response instanceof ReadResult result) {
+            if (isLast(from, result)) {
+                decide();
+            }
+        } else if (response instanceof Failure failure && isFinal(from, failure)) {
+            if (finish()) {
+                callback.onFailure(failure);
+            }
+        } else {
+            fallBack();
+        }
+    }
+
+    /** Returns null if the node has declined, or if the response needs the handling that an {@link OutgoingCall} has. */
+    private Object decode(byte[] body) {
+        try {
+            return connections.format().decodeResponse(quorumRead, body);
+        } catch (UnknownRetirementException | MalformedBytesException e) {
+            return null;
+        }
+    }
+
+    /** The first node would be the coordinator, and would reject the read again. */
+    private boolean isFinal(NodeId from, Failure failure) {
+        return from.equals(nodes[0])
+                && (failure.kind() == FailureType.OVERLOADED || failure.kind() == FailureType.ACCESS_DENIED);
+    }
+
+    private synchronized boolean isLast(NodeId from, ReadResult result) {
+        for (int i = 0; i < nodes.length; i++) {
+            if (nodes[i].equals(from) && results[i] == null) {
+                results[i] = result;
+                return --outstanding == 0;
+            }
+        }
+        return false;
+    }
+
+    private void decide() {
+        DotSet history = results[0].history();
+        for (int i = 1; i < results.length; i++) {
+            if (!agreesWithFirst(results[i])) {
+                fallBack();
+                return;
+            }
+            history = history.join(results[i].history());
+        }
+        if (finish()) {
+            callback.onSuccess(new ReadResult(results[0].siblings(), history));
+        }
+    }
+
+    private boolean agreesWithFirst(ReadResult digest) {
+        PlantedBugs bugs = connections.bugs();
+        if (bugs.has(PlantedBug.CLIENT_IGNORES_DIGESTS)) {
+            return true;
+        }
+        List<Sibling> values = results[0].siblings();
+        boolean agrees = values.size() == digest.siblings().size()
+                && results[0].history().retiredThrough() == digest.history().retiredThrough();
+        for (int i = 0; agrees && i < values.size(); i++) {
+            agrees = values.get(i).dot().equals(digest.siblings().get(i).dot());
+        }
+        return agrees;
+    }
+
+    private void fallBack() {
+        if (finish()) {
+            listener.onFallback();
+            long remainingNanos = Math.max(1, deadline - connections.timer().nanoTime());
+            connections.call(quorumRead, bucket, coordinators(), remainingNanos, callback);
+        }
+    }
+
+    /** Prefers a node that has responded, because the others may be the reason for the fallback. */
+    private synchronized List<NodeId> coordinators() {
+        for (int i = 0; i < nodes.length; i++) {
+            if (results[i] != null) {
+                return List.of(nodes[i]);
+            }
+        }
+        return List.of(nodes);
+    }
+
+    /** Returns true for the one caller that may complete the read or pass it on. */
+    private boolean finish() {
+        Lane.Timer timer = lateTimer;
+        if (timer != null) {
+            timer.cancel();
+        }
+        return connections.removeReplicaRead(number);
+    }
+}
