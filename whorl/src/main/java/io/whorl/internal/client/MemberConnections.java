@@ -331,12 +331,18 @@ public final class MemberConnections implements Transport.Sink {
             send(member, new ClientMessage.Call(requestIds.incrementAndGet(), REFRESH_NANOS, body), false);
         }
         if (connected.keySet().stream().anyMatch(unresponsive::isUnresponsive)) {
-            connected.keySet().stream().filter(unresponsive::isUnresponsive).forEach(admission::forget);
+            connected.keySet().stream().filter(unresponsive::isUnresponsive).forEach(this::avoid);
             inFlight.values().forEach(OutgoingCall::avoidUnresponsiveMember);
         }
         if (unresponsive.awaitsResponse()) {
             scheduleProbes();
         }
+    }
+
+    /** Keeps queued requests and replica reads from waiting for a member that is disconnected or unresponsive. */
+    private void avoid(NodeId member) {
+        admission.forget(member);
+        replicaReads.values().forEach(read -> read.avoid(member));
     }
 
     Lane timer() {
@@ -413,9 +419,8 @@ public final class MemberConnections implements Transport.Sink {
         connected.remove(peer, peerIncarnation);
         awaitedSince.remove(peer);
         unresponsive.setClosing(peer, false);
-        admission.forget(peer);
         inFlight.values().forEach(outgoing -> outgoing.onDisconnect(peer));
-        replicaReads.values().forEach(read -> read.onDisconnect(peer));
+        avoid(peer);
     }
 
     @Override

@@ -93,8 +93,8 @@ final class ReplicaRead {
         return connections.send(node, call, false) == SendResult.SENT;
     }
 
-    /** Handles the loss of the connection to a member. */
-    void onDisconnect(NodeId member) {
+    /** Falls back if the read has asked this member, which is disconnected or unresponsive. */
+    void avoid(NodeId member) {
         if (Arrays.asList(nodes).contains(member)) {
             fallBack();
         }
