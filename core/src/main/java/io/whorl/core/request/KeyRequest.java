@@ -198,7 +198,9 @@ public sealed interface KeyRequest<R> {
                 CoordinatorOptions options,
                 Callback<ReadResult> callback) {
             // A direct read would copy and verify the values.
-            return !presenceOnly && replicaOnly == null && reads.tryRead(state, bucket, partition, key, options, callback);
+            return !presenceOnly
+                    && replicaOnly == null
+                    && reads.tryRead(state, bucket, partition, key, options, callback);
         }
     }
 

@@ -1,6 +1,5 @@
 package io.whorl.internal.call;
 
-import io.whorl.core.request.ReplicaOnly;
 import io.whorl.api.BucketOptions;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.ReadResult;
@@ -30,6 +29,7 @@ import io.whorl.core.request.KeyRequest.RegisterRequest;
 import io.whorl.core.request.KeyRequest.RegisterScanRequest;
 import io.whorl.core.request.KeyRequest.ScanRequest;
 import io.whorl.core.request.KeyRequest.WriteRequest;
+import io.whorl.core.request.ReplicaOnly;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.TransactionBucket;

@@ -1,9 +1,9 @@
 package io.whorl.internal.call;
 
-import io.whorl.core.request.ReplicaOnly;
 import io.whorl.api.Quorums;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.ReadResult;
+import io.whorl.core.request.ReplicaOnly;
 import io.whorl.core.version.ByteReader;
 import io.whorl.core.version.ByteWriter;
 import io.whorl.core.version.DotSet;
@@ -80,7 +80,8 @@ final class ReadCallCodec {
             byte[] key = present(in).bytes();
             CoordinatorOptions options = readOptions(in);
             boolean presenceOnly = in.offset() < end && isPresent(in); // an older client does not send the flag
-            ReadCall call = new ReadCall(bucket, key, options, presenceOnly, in.offset() < end ? readReplicaOnly(in) : null);
+            ReadCall call =
+                    new ReadCall(bucket, key, options, presenceOnly, in.offset() < end ? readReplicaOnly(in) : null);
             endRecord(in, end);
             return call;
         } catch (MalformedBytesException | IllegalArgumentException | ArithmeticException e) {

@@ -1,7 +1,5 @@
 package io.whorl.internal.client;
 
-import io.whorl.core.ring.ClusterLevel;
-import java.util.Set;
 import io.whorl.core.admission.AdmissionController;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.Callback;
@@ -12,6 +10,7 @@ import io.whorl.core.message.handshake.HandshakeRejection;
 import io.whorl.core.message.handshake.Hello;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Lane;
@@ -30,6 +29,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -1,10 +1,10 @@
 package io.whorl.internal.client;
 
-import io.whorl.core.coordinate.ReadResult;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Outcome;
 import io.whorl.core.admission.AdmissionController;
 import io.whorl.core.coordinate.CoordinatorOptions;
+import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
@@ -111,7 +111,8 @@ final class RemoteGateway implements Gateway {
             CoordinatorOptions options,
             List<NodeId> replicaNodes,
             SentRequest<R> callback) {
-        DataCall<R> call = DataCall.of(bucket.number(), callback.request, capped(options), newestTimestamp.get(), clock);
+        DataCall<R> call =
+                DataCall.of(bucket.number(), callback.request, capped(options), newestTimestamp.get(), clock);
         if (call instanceof DataCall.ReadCall read && callback.admission != null) {
             @SuppressWarnings("unchecked") // the result type of a ReadCall
             Callback<ReadResult> reader = (Callback<ReadResult>) callback;

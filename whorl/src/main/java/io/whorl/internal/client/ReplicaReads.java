@@ -65,7 +65,8 @@ final class ReplicaReads {
     /** The fallback takes the place of a coordinator's hedged read. */
     private static long lateNanos(AdmissionController admission, long timeoutNanos) {
         long max = timeoutNanos / MAX_LATE_DIVISOR;
-        long usual = Math.max(MIN_LATE_NANOS, LATE_LATENCY_FACTOR * admission.concurrency().meanLatency());
+        long usual = Math.max(
+                MIN_LATE_NANOS, LATE_LATENCY_FACTOR * admission.concurrency().meanLatency());
         return admission.inFlight() > MAX_HEDGED_REQUESTS ? max : Math.min(max, usual);
     }
 }

@@ -113,8 +113,9 @@ class ClientReplicaReadTest {
     void a_paused_replica_node_delays_a_get_only_briefly() {
         VirtualTime.run(world -> {
             start(world, UnaryOperator.identity());
-            IntStream.range(0, 3).forEach(node -> IntStream.range(0, KEYS)
-                    .forEach(key -> open(cluster.node(node)).get((long) key)));
+            IntStream.range(0, 3)
+                    .forEach(node -> IntStream.range(0, KEYS)
+                            .forEach(key -> open(cluster.node(node)).get((long) key)));
             cluster.hosts().get(1).pauseUntil(world.now() + 5 * Kernel.SECOND);
             List<Long> latencies = new ArrayList<>();
             for (long key = 0; key < KEYS; key++) {
