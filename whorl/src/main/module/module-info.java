@@ -18,6 +18,7 @@ open module io.whorl {
 
     exports io.whorl;
     exports io.whorl.internal;
+    exports io.whorl.internal.catalog;
     exports io.whorl.internal.changes;
     exports io.whorl.internal.client;
     exports io.whorl.internal.handle;
@@ -26,5 +27,7 @@ open module io.whorl {
     exports io.whorl.internal.node;
     exports io.whorl.internal.platform;
     exports io.whorl.internal.raw;
+    exports io.whorl.internal.register;
+    exports io.whorl.internal.scan;
     exports io.whorl.internal.status;
 }
