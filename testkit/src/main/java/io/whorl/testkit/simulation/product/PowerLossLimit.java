@@ -2,7 +2,6 @@ package io.whorl.testkit.simulation.product;
 
 import io.whorl.api.Durability;
 import io.whorl.core.ring.BucketDefinition;
-import io.whorl.core.ring.EffectiveQuorums;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.state.ClusterState;
@@ -37,12 +36,14 @@ final class PowerLossLimit implements HostObserver {
         return permitsDataLoss || hasOtherCopies ? 0 : Long.MAX_VALUE;
     }
 
+    /** Looks at each partition's slots, because a leaving member may have given up some of its slots already. */
     private static boolean survivesOneLoss(ClusterState state) {
         for (BucketDefinition bucket : state.buckets()) {
-            EffectiveQuorums quorums =
-                    EffectiveQuorums.of(bucket.options(), state.members().size());
-            if (bucket.options().durability() == Durability.ASYNC && quorums.writeQuorum() < 2) {
-                return false;
+            for (int partition = 0; partition < state.ring().partitions(); partition++) {
+                if (bucket.options().durability() == Durability.ASYNC
+                        && state.slots(bucket, partition).writeQuorum() < 2) {
+                    return false;
+                }
             }
         }
         return true;
