@@ -429,7 +429,7 @@ final class SummaryExchange {
         private void addDelta(RepairExchange exchange, boolean allDurable, List<SeenSetDelta> deltas) {
             DotSet seen = exchange.replica().seen();
             DotSet durable = exchange.replica().durable();
-            RepairExchange.Watermarks marks = exchange.marks();
+            Watermarks marks = exchange.marks();
             if (probing && !sendFull) {
                 marks.onSent(seen, allDurable ? durable : DotSet.empty());
                 return;

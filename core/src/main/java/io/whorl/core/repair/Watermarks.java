@@ -1,0 +1,113 @@
+package io.whorl.core.repair;
+
+import io.whorl.core.version.DotSet;
+
+/**
+ * What the current incarnations of two nodes have reported to each other about a shared replica: the local dots
+ * that the peer has confirmed, and the dots that the peer is known to have.
+ */
+final class Watermarks {
+    private DotSet confirmedSeen;
+    private DotSet confirmedDurable;
+    private DotSet sentSeen;
+    private DotSet sentDurable;
+    private DotSet peerSeen;
+    private DotSet peerDurable;
+
+    Watermarks() {
+        reset();
+    }
+
+    /** Returns true if neither node has reported any dot, and no such report is in flight. */
+    boolean areEmpty() {
+        return peerSeen.isEmpty() && confirmedSeen.isEmpty() && (sentSeen == null || sentSeen.isEmpty());
+    }
+
+    /** Forgets both directions, for example because the peer has restarted. */
+    void reset() {
+        clearConfirmed();
+        clearPeer();
+    }
+
+    // ---- what the peer knows of this replica
+
+    /** Assumes that the peer knows nothing of this replica. */
+    void clearConfirmed() {
+        confirmedSeen = DotSet.empty();
+        confirmedDurable = DotSet.empty();
+        sentSeen = null;
+        sentDurable = null;
+    }
+
+    DotSet confirmedSeen() {
+        return confirmedSeen;
+    }
+
+    DotSet confirmedDurable() {
+        return confirmedDurable;
+    }
+
+    /** Records the sets that were just sent to the peer. */
+    void onSent(DotSet seen, DotSet durable) {
+        sentSeen = seen;
+        sentDurable = durable;
+    }
+
+    /** Returns true if sets were sent and are not confirmed yet. */
+    boolean wasSent() {
+        return sentSeen != null;
+    }
+
+    /**
+     * Called when the peer has confirmed the last summary. Only confirmed summaries count as reported. The seen-set
+     * in a pull does not, because it may arrive before a full summary, which makes the peer discard it.
+     */
+    void onConfirmed() {
+        if (sentSeen != null) {
+            confirmedSeen = sentSeen;
+            confirmedDurable = sentDurable;
+            sentSeen = null;
+        }
+    }
+
+    // ---- what is known of the peer
+
+    /** Forgets what the peer has reported. */
+    void clearPeer() {
+        peerSeen = DotSet.empty();
+        peerDurable = DotSet.empty();
+    }
+
+    /**
+     * Adds dots that the peer has reported. An incarnation's seen-set only grows, so a late report does no harm.
+     */
+    void addPeerDots(DotSet seen, DotSet durable) {
+        peerSeen = peerSeen.join(seen);
+        peerDurable = peerDurable.join(durable);
+    }
+
+    /** Records that the peer has exactly this seen-set. */
+    void setPeerSeen(DotSet seen) {
+        peerSeen = seen;
+        peerDurable = peerDurable.intersect(seen);
+    }
+
+    /**
+     * Called when the peer's whole seen-set is known.
+     *
+     * @param durable whether all of it is durable on the peer
+     */
+    void onPeerSeenComplete(boolean durable) {
+        if (durable) {
+            peerDurable = peerSeen;
+        }
+    }
+
+    DotSet peerSeen() {
+        return peerSeen;
+    }
+
+    DotSet peerDurable() {
+        return peerDurable;
+    }
+}
