@@ -157,7 +157,7 @@ public interface Registers<K, V> {
 
     /**
      * Returns a handle on the same registers whose changes, also in transactions, give the value a time to live. Every
-     * change sets the expiry anew, so a change through a handle without one makes the value permanent. A {@link #compute}
+     * change sets the expiry again, so a change through a handle without one makes the value permanent. A {@link #compute}
      * with an equal result writes nothing, and leaves the expiry as it is.
      *
      * <p>The cluster removes an expired value by a change like any other, before any caller sees the register empty. Clocks

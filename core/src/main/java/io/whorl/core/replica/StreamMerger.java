@@ -101,9 +101,10 @@ final class StreamMerger {
             if (bugs.has(PlantedBug.RESURRECT_ON_STREAM)) {
                 return;
             }
-            if (bugs.has(PlantedBug.SKIPPED_ABSENCE)
-                    && store.healthTracker().health().isQuarantined()) {
-                return;
+            if (bugs.has(PlantedBug.SKIPPED_ABSENCE)) {
+                if (store.healthTracker().health().isQuarantined()) {
+                    return;
+                }
             }
             join(key, Record.empty(), true);
         }

@@ -275,7 +275,10 @@ public final class ReplicaStore {
 
     /** Returns the dots that a merge fills a key's record with: the seen-set, and the context of the key's range. */
     public DotSet knownDots(byte[] key) {
-        if (records.rangeContexts().isEmpty() || bugs.has(PlantedBug.FORGOTTEN_ABSENCE)) {
+        if (records.rangeContexts().isEmpty()) {
+            return seen;
+        }
+        if (bugs.has(PlantedBug.FORGOTTEN_ABSENCE)) {
             return seen;
         }
         return seen.bases().join(records.rangeContext(key));

@@ -1,5 +1,6 @@
 package io.whorl.core.coordinate.read;
 
+import java.util.stream.Stream;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.coordinate.ReadResult;
@@ -78,10 +79,12 @@ final class KeyCounts {
         if (responses.stream().anyMatch(response -> response.count() == null)) {
             return Optional.empty();
         }
-        return responses.stream()
-                .filter(response -> response.count().keys() != CountReport.NOT_COUNTED)
-                .filter(response -> hasSeenAll(response, responses) || bugs.has(PlantedBug.COUNTED_BY_STALE_REPLICA))
-                .findFirst();
+        Stream<ScanResponse> counted =
+                responses.stream().filter(response -> response.count().keys() != CountReport.NOT_COUNTED);
+        if (bugs.has(PlantedBug.COUNTED_BY_STALE_REPLICA)) {
+            return counted.findFirst();
+        }
+        return counted.filter(response -> hasSeenAll(response, responses)).findFirst();
     }
 
     private static boolean hasSeenAll(ScanResponse counting, Collection<ScanResponse> responses) {

@@ -263,7 +263,10 @@ public final class StoredRecords {
     /** Resolves a decoded record, and adds the context of its range. */
     private Record complete(byte[] key, Record decoded) {
         Record record = decoded.resolved(retiredActors);
-        if (rangeContexts.isEmpty() || record.isEmpty() || bugs.has(PlantedBug.RANGE_CONTEXT_OMITTED)) {
+        if (rangeContexts.isEmpty() || record.isEmpty()) {
+            return record;
+        }
+        if (bugs.has(PlantedBug.RANGE_CONTEXT_OMITTED)) {
             return record;
         }
         return record.fill(rangeContext(key));
