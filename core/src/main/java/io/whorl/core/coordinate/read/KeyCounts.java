@@ -1,6 +1,5 @@
 package io.whorl.core.coordinate.read;
 
-import java.util.stream.Stream;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.coordinate.ReadResult;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Lets one replica count the keys of a page for a whole read quorum, so that no keys are sent or merged.
