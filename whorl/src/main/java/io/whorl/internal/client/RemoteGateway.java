@@ -231,7 +231,7 @@ final class RemoteGateway implements Gateway {
 
         /** The mean latency decides when a replica node is late. Counting the wait for one would lengthen the next wait. */
         @Override
-        public void onFallback() {
+        public void onLate() {
             sentAt = timer.nanoTime();
         }
 

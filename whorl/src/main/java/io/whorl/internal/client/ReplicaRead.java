@@ -41,9 +41,9 @@ final class ReplicaRead {
     private int outstanding;
     private volatile Lane.Timer lateTimer;
 
-    /** Is notified just before a read is sent to a coordinator. */
+    /** Is notified just before a read is sent to a coordinator because a replica node is late. */
     interface FallbackListener {
-        void onFallback();
+        void onLate();
     }
 
     /** @param quorumRead the call to send to a coordinator if the replicas do not settle the read */
@@ -71,7 +71,7 @@ final class ReplicaRead {
     /** @param lateNanos the time after which a node that has not responded is late */
     void start(long lateNanos) {
         connections.addReplicaRead(number, this);
-        lateTimer = connections.timer().schedule(lateNanos, this::fallBack);
+        lateTimer = connections.timer().schedule(lateNanos, this::onLate);
         boolean sent = send(nodes[0], call(false));
         ClientMessage.Call digest = call(true);
         for (int i = 1; sent && i < nodes.length; i++) {
@@ -169,12 +169,22 @@ final class ReplicaRead {
         return agrees;
     }
 
+    private void onLate() {
+        if (finish()) {
+            listener.onLate();
+            askCoordinator();
+        }
+    }
+
     private void fallBack() {
         if (finish()) {
-            listener.onFallback();
-            long remainingNanos = Math.max(1, deadline - connections.timer().nanoTime());
-            connections.call(quorumRead, bucket, coordinators(), remainingNanos, callback);
+            askCoordinator();
         }
+    }
+
+    private void askCoordinator() {
+        long remainingNanos = Math.max(1, deadline - connections.timer().nanoTime());
+        connections.call(quorumRead, bucket, coordinators(), remainingNanos, callback);
     }
 
     /** Prefers a node that has responded, because the others may be the reason for the fallback. */
