@@ -89,7 +89,7 @@ public final class ConcurrencyLimit {
         endIntervalIfDue(now);
     }
 
-    /** Under overload, half of the target latency is left for the wait in the queue. */
+    /** Under overload, a part of the target latency is left for the wait in the queue. */
     void setOverloaded(boolean isOverloaded, long now) {
         overloaded = isOverloaded;
         // An interval is as long as the latency, which can be seconds when an overload is detected.
@@ -137,10 +137,18 @@ public final class ConcurrencyLimit {
         return concurrency <= (limit.requests() == min ? 2L * min : min);
     }
 
+    /**
+     * A sender adds its baseline to this target. A lane usually does not, so its target must also cover the round trips to
+     * other nodes.
+     */
+    private long overloadTargetNanos() {
+        return isSender ? limits.latencyNanos() / 2 : limits.latencyNanos() * 3 / 4;
+    }
+
     private AdaptiveLimit nextLimit(IntervalStats interval, long lengthNanos) {
         boolean isOverloaded = overloaded;
         boolean mayQueueElsewhere = isSender || (isOverloaded && !limit.isQueued(interval));
-        long targetNanos = (isOverloaded ? limits.latencyNanos() / 2 : limits.latencyNanos())
+        long targetNanos = (isOverloaded ? overloadTargetNanos() : limits.latencyNanos())
                 + (mayQueueElsewhere ? baselineNanos + baselineNanos / BASELINE_JITTER_DIVISOR : 0);
         AdaptiveLimit next = limit.after(mayQueueElsewhere ? interval.allQueued() : interval, targetNanos);
         // Under overload, the limit falls at once to what completes within the target at the measured throughput.

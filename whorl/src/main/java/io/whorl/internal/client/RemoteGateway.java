@@ -94,26 +94,31 @@ final class RemoteGateway implements Gateway {
         List<NodeId> replicaNodes = ring.primaries(partition, bucket.options().replicas());
         AdmissionController admission = connections.admissionOf(replicaNodes);
         if (admission == null || admission.tryAdmit(request.bytes())) {
-            send(bucket, partition, options, replicaNodes, new SentRequest<>(request, admission, callback));
+            send(bucket, partition, options, replicaNodes, new SentRequest<>(request, admission, callback), true);
             return;
         }
         long deadline = timer.nanoTime() + options.timeoutNanos();
         Runnable start = () -> {
             CoordinatorOptions remaining = options.withTimeout(Math.max(1, deadline - timer.nanoTime()));
-            send(bucket, partition, remaining, replicaNodes, new SentRequest<>(request, admission, callback));
+            send(bucket, partition, remaining, replicaNodes, new SentRequest<>(request, admission, callback), false);
         };
         admission.queue().add(request.bytes(), deadline, callback, start, () -> admission.overloadFailure(EXPIRED));
     }
 
+    /**
+     * @param mayReadReplicas false for a request that had to queue. The members are then overloaded, and a
+     *     {@link ReplicaRead} that falls back would wait for them twice
+     */
     private <R> void send(
             BucketDefinition bucket,
             int partition,
             CoordinatorOptions options,
             List<NodeId> replicaNodes,
-            SentRequest<R> callback) {
+            SentRequest<R> callback,
+            boolean mayReadReplicas) {
         DataCall<R> call =
                 DataCall.of(bucket.number(), callback.request, capped(options), newestTimestamp.get(), clock);
-        if (call instanceof DataCall.ReadCall read && callback.admission != null) {
+        if (mayReadReplicas && call instanceof DataCall.ReadCall read && callback.admission != null) {
             @SuppressWarnings("unchecked") // the result type of a ReadCall
             Callback<ReadResult> reader = (Callback<ReadResult>) callback;
             if (replicaReads.tryStart(bucket, partition, read, callback.admission, reader, callback)) {
