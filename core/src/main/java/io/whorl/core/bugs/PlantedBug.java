@@ -114,6 +114,16 @@ public enum PlantedBug {
     PUT_INTO_EMPTY_RANGE,
     /** A put does not add its key to the index from which scans without values take the keys. */
     PUT_NOT_INDEXED,
+    /** A record that is overwritten without being read keeps its index entries. */
+    OLD_TERMS_UNREAD,
+    /** A write removes the index entries of the record on disk, and not those of an earlier write in its batch. */
+    STAGED_TERMS_MISSED,
+    /** Only the newest sibling of a key has index entries. */
+    LATEST_SIBLING_INDEXED,
+    /** A replica that is opened takes its indexes for built. */
+    UNBUILT_INDEX_SERVED,
+    /** A salvage keeps the index entries and build marks of its replica. */
+    BUILT_AFTER_SALVAGE,
     /** A read that asks only whether a key exists repairs replicas with its record, which has no values. */
     REPAIRED_WITHOUT_VALUES,
     /** The writes of a batch are applied one at a time. */

@@ -150,6 +150,8 @@ public enum Counter {
     CHANGES_MISSED,
     /** Keys that this node evicted from bounded buckets. The other replica nodes merge the delete without counting it. */
     EVICTIONS,
+    /** Values that a replica on this node has stored without a term for one of the bucket's indexes. */
+    VALUES_WITHOUT_TERM,
     /** Times that the disk became too full for writes. */
     STORAGE_FILLED,
     /** Replicas quarantined because they had unreadable data. */

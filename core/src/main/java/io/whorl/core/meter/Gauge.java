@@ -23,4 +23,6 @@ public enum Gauge {
     STREAMS,
     /** Dots that all replicas have, and that stay in the dot logs only for change streams. */
     DOTS_KEPT,
+    /** Indexes that replicas on this node have yet to build, counted once for each replica. */
+    INDEX_BUILDS,
 }

@@ -6,6 +6,8 @@ import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.commit.GroupCommit;
 import io.whorl.core.commit.SyncScheduler;
 import io.whorl.core.keyindex.KeyIndexBudget;
+import io.whorl.core.message.CandidatePage;
+import io.whorl.core.message.CandidateRange;
 import io.whorl.core.message.KeyedMutation;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.Mutation.AddMutation;
@@ -126,6 +128,7 @@ public final class Replica implements SyncScheduler.Participant {
             PlantedBugs bugs) {
         Replica replica = new Replica(id, bucket, storage, actor, bugs);
         replica.store.records().updateRetiredActors(retired);
+        replica.store.fieldIndexes().assumeEmpty();
         replica.store.resumeLockFreeReads();
         return replica;
     }
@@ -322,6 +325,11 @@ public final class Replica implements SyncScheduler.Participant {
      */
     public RecordPage records(List<byte[]> keys, int maxBytes) {
         return steps.callForRequest(() -> store.records().of(keys, maxBytes));
+    }
+
+    /** Returns the first entries of a range of an index, or empty if the index is not built here. */
+    public Optional<CandidatePage> candidates(long index, CandidateRange range, int maxBytes) {
+        return steps.callForRequest(() -> store.fieldIndexes().scan(index, range, maxBytes));
     }
 
     // ---- writes that this replica coordinates

@@ -1,5 +1,6 @@
 package io.whorl.core.replica;
 
+import io.whorl.core.ring.IndexDefinition;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.spi.WriteBatch;
@@ -12,12 +13,13 @@ import io.whorl.core.store.seen.PruneResult;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.RetiredIncarnations;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.LongPredicate;
 
 /**
- * The background steps of a replica: recovering and salvaging its data, removing expired values, pruning its dot log,
- * and retiring actors. Obtained from {@link Replica#maintenance()}, and used on the replica's lane only.
+ * The background steps of a replica: recovering and salvaging its data, removing expired values, building indexes,
+ * pruning its dot log, and retiring actors. Obtained from {@link Replica#maintenance()}, and used on the replica's lane only.
  */
 public final class ReplicaMaintenance {
     private final ReplicaStore store;
@@ -171,6 +173,38 @@ public final class ReplicaMaintenance {
     /** Reads about {@code pageBytes} bytes of records into the ledger. */
     public void survey(int pageBytes) {
         steps.run(() -> store.ledger().survey(pageBytes));
+    }
+
+    // ---- indexes on fields
+
+    /** Adopts the bucket's current indexes. An unreadable replica loads them after its salvage. */
+    public void defineIndexes(List<IndexDefinition> definitions) {
+        if (store.fieldIndexes().define(definitions) && healthTracker.isReadable()) {
+            steps.run(store.fieldIndexes()::load);
+        }
+    }
+
+    /** Registers the task that runs whenever an index finds no term in a value. */
+    public void onValueWithoutTerm(Runnable task) {
+        store.fieldIndexes().onValueWithoutTerm(task);
+    }
+
+    /** Returns the number of indexes whose build is not finished. */
+    public int unbuiltIndexes() {
+        return store.fieldIndexes().unbuilt();
+    }
+
+    /** Adds the next records, up to about {@code maxBytes} bytes, to an unbuilt index. */
+    public void buildIndex(int maxRecords, int maxBytes) {
+        steps.run(() -> store.fieldIndexes().build(maxRecords, maxBytes));
+        store.changed();
+    }
+
+    /** Erases the entries of the indexes that were dropped. */
+    public void removeDroppedIndexes() {
+        if (store.fieldIndexes().mayHaveDropped()) {
+            steps.run(store.fieldIndexes()::removeDropped);
+        }
     }
 
     // ---- the dot log and stripped contexts

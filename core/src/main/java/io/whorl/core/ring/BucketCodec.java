@@ -3,12 +3,16 @@ package io.whorl.core.ring;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Conflicts;
 import io.whorl.api.Durability;
+import io.whorl.api.IndexField;
+import io.whorl.api.IndexField.TermType;
 import io.whorl.api.Quorums;
 import io.whorl.core.version.ByteReader;
 import io.whorl.core.version.ByteWriter;
 import io.whorl.core.version.MalformedBytesException;
 import io.whorl.core.version.MalformedBytesException.MalformationType;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -23,6 +27,8 @@ import java.util.OptionalLong;
  *         | varint milliseconds, if there is an expiry
  *         | varint bytes, if there is a bound
  *         | varint milliseconds, if changes are kept
+ * indexes = varint count | (varint number | field) … ascending by number
+ * field   = u8 type (0 text, 1 number, 2 instant) | text pointer
  * </pre>
  *
  * <p>A new option must not change the encoding of buckets that do not use it, because a bucket's fingerprint is a hash
@@ -41,6 +47,9 @@ public final class BucketCodec {
     private static final int BOUNDED = 16;
     private static final int KEEPS_CHANGES = 32;
     private static final int ALL_FLAGS = 2 * KEEPS_CHANGES - 1;
+
+    /** The types of terms, by their code. */
+    private static final List<TermType> TERM_TYPES = List.of(TermType.TEXT, TermType.NUMBER, TermType.INSTANT);
 
     private BucketCodec() {}
 
@@ -122,6 +131,33 @@ public final class BucketCodec {
                 (flags & LINEARIZABLE) != 0,
                 maxBytes,
                 keepChanges);
+    }
+
+    public static void writeIndexes(ByteWriter out, List<IndexDefinition> indexes) {
+        out.varint(indexes.size());
+        indexes.forEach(index -> write(out.varint(index.number()), index.field()));
+    }
+
+    public static List<IndexDefinition> readIndexes(ByteReader in) {
+        List<IndexDefinition> indexes = new ArrayList<>();
+        for (long remaining = in.varint(IndexField.MAX_PER_BUCKET, "a number of indexes"); remaining > 0; remaining--) {
+            indexes.add(new IndexDefinition(in.varint(Long.MAX_VALUE, "an index number"), readField(in)));
+        }
+        return indexes;
+    }
+
+    public static void write(ByteWriter out, IndexField<?> field) {
+        out.u8(TERM_TYPES.indexOf(field.type())).text(field.pointer());
+    }
+
+    /**
+     * Reads an indexed field.
+     *
+     * @throws IllegalArgumentException if the pointer is malformed; the caller translates this exception
+     */
+    public static IndexField<?> readField(ByteReader in) {
+        int type = (int) in.varint(TERM_TYPES.size() - 1, "a type of terms");
+        return IndexField.of(TERM_TYPES.get(type), in.text());
     }
 
     private static int readFlags(ByteReader in) {

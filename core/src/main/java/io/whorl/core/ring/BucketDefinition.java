@@ -2,9 +2,12 @@ package io.whorl.core.ring;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Conflicts;
+import io.whorl.api.IndexField;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
-/** The number, name and options of a bucket, as stored in the cluster state. Immutable. */
+/** The number, name, options and indexes of a bucket, as stored in the cluster state. Immutable. */
 public final class BucketDefinition {
     /** The maximum length of a bucket name, in characters. */
     public static final int MAX_NAME_LENGTH = NameRules.MAX_LENGTH;
@@ -12,10 +15,11 @@ public final class BucketDefinition {
     private final long number;
     private final String name;
     private final BucketOptions options;
+    private final List<IndexDefinition> indexes;
     private final long fingerprint;
 
     /**
-     * Creates a definition.
+     * Creates a definition without indexes.
      *
      * @param number the epoch that created the bucket, at least 1. A bucket that is dropped and created again under the
      *     same name gets a new number.
@@ -26,6 +30,10 @@ public final class BucketDefinition {
      *     illegal character
      */
     public BucketDefinition(long number, String name, BucketOptions options) {
+        this(number, name, options, List.of());
+    }
+
+    private BucketDefinition(long number, String name, BucketOptions options, List<IndexDefinition> indexes) {
         if (number < 1) {
             throw new IllegalArgumentException("a bucket number is an epoch and must be at least 1, but was " + number);
         }
@@ -33,6 +41,7 @@ public final class BucketDefinition {
         this.number = number;
         this.name = name;
         this.options = Objects.requireNonNull(options, "options");
+        this.indexes = List.copyOf(indexes);
         // Computed once, because every message about the bucket's keys carries the fingerprint.
         this.fingerprint = fingerprint(number, name, options);
     }
@@ -79,6 +88,50 @@ public final class BucketDefinition {
     }
 
     /**
+     * Returns the bucket's indexes, oldest first. They are neither options nor part of the fingerprint, so an application
+     * that does not know them can still create, define and use the bucket.
+     */
+    public List<IndexDefinition> indexes() {
+        return indexes;
+    }
+
+    /** Returns the fields of the {@link #indexes}. */
+    public List<IndexField<?>> indexedFields() {
+        return indexes.stream().<IndexField<?>>map(IndexDefinition::field).toList();
+    }
+
+    /** Returns the index on a field, if there is one. */
+    public Optional<IndexDefinition> index(IndexField<?> field) {
+        return indexes.stream().filter(index -> index.field().equals(field)).findFirst();
+    }
+
+    /** Returns the index with this number, if there is one. */
+    public Optional<IndexDefinition> index(long indexNumber) {
+        return indexes.stream().filter(index -> index.number() == indexNumber).findFirst();
+    }
+
+    /**
+     * Returns this definition with other indexes.
+     *
+     * @throws IllegalArgumentException if there are too many, their numbers do not ascend, or two have the same field
+     */
+    public BucketDefinition withIndexes(List<IndexDefinition> other) {
+        if (other.equals(indexes)) {
+            return this;
+        }
+        boolean valid = other.size() <= IndexField.MAX_PER_BUCKET
+                && other.stream().map(IndexDefinition::field).distinct().count() == other.size();
+        for (int i = 1; i < other.size(); i++) {
+            valid &= other.get(i - 1).number() < other.get(i).number();
+        }
+        if (!valid) {
+            throw new IllegalArgumentException("a bucket has at most " + IndexField.MAX_PER_BUCKET
+                    + " indexes, with distinct fields and ascending numbers, but these were " + other);
+        }
+        return new BucketDefinition(number, name, options, other);
+    }
+
+    /**
      * Returns a 64-bit XXH3 hash of the properties that never change: number, name, conflict policy, durability, and
      * the kind of keys and values. Two nodes with equal fingerprints refer to the same bucket, even if one of them does
      * not know the latest N, R and W yet.
@@ -92,17 +145,19 @@ public final class BucketDefinition {
         return other instanceof BucketDefinition that
                 && number == that.number
                 && name.equals(that.name)
-                && options.equals(that.options);
+                && options.equals(that.options)
+                && indexes.equals(that.indexes);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(number, name, options);
+        return Objects.hash(number, name, options, indexes);
     }
 
     @Override
     public String toString() {
-        return "BucketDefinition[number=" + number + ", name=" + name + ", options=" + options + "]";
+        return "BucketDefinition[number=" + number + ", name=" + name + ", options=" + options
+                + (indexes.isEmpty() ? "" : ", indexes=" + indexedFields()) + "]";
     }
 
     /**

@@ -32,6 +32,9 @@ public final class ClusterLevel {
     /** Adds transactions on registers, and the other features that were released with them. */
     public static final int TRANSACTIONS = 8;
 
+    /** Adds indexes on JSON fields. An older node would store records without their index entries. */
+    public static final int INDEXES = TRANSACTIONS;
+
     /** The highest level that this version supports. */
     public static final int LATEST = TRANSACTIONS;
 

@@ -35,6 +35,7 @@ import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.Urgency;
 import io.whorl.core.meter.Gauges;
 import io.whorl.core.repair.AntiEntropy;
+import io.whorl.core.repair.IndexBuilder;
 import io.whorl.core.repair.RepairSettings;
 import io.whorl.core.repair.ReplicaRecovery;
 import io.whorl.core.replica.ReplicaRegistry;
@@ -107,6 +108,7 @@ public final class Shard {
     private final SlotMover transfers;
     private final ReplicaRoster roster;
     private final Evictor evictor;
+    private final IndexBuilder indexBuilder;
 
     /** Null on a node with a data directory. */
     private final MemoryReclaimer reclaimer;
@@ -206,6 +208,8 @@ public final class Shard {
                         context, reserve, replicas, evictor, services.bucketUsages(), this::onQuarantine))
                 .orElse(null);
         replicas.observe(evictor);
+        indexBuilder = new IndexBuilder(context, replicas, repair.batchBytes(), gauges, this::onQuarantine);
+        replicas.observe(indexBuilder);
         statusReporter = new LaneStatusReporter(index, replicas, antiEntropy, gauges);
         registers = new RegisterHost(
                 nodeContext, outbox, context, ownsPartition, registersOfPartition, random.fork("registers"));
@@ -416,6 +420,7 @@ public final class Shard {
         retirement.adopt(newer.retirement());
         roster.adopt(newer);
         evictor.adopt(newer);
+        indexBuilder.onStateAdopted();
         registers.adopt(newer);
         transfers.onStateAdopted();
         directReads.resume(newer, context::hasStopped);
@@ -502,6 +507,7 @@ public final class Shard {
     private boolean runRepairRound() {
         followers.retainLogs();
         boolean busy = retirement.retryUnfinished(context.hasSpace()) | antiEntropy.runRound() | recovery.runRound();
+        busy |= indexBuilder.runRound();
         if (requests.size() == 0) {
             roster.idleEmptyReplicas();
         }

@@ -110,7 +110,8 @@ final class BucketChanges {
                             + "' is already being changed; wait until its moves have finished");
         }
         draft.buckets.remove(bucket);
-        draft.buckets.add(new BucketDefinition(bucket.number(), bucket.name(), requested));
+        draft.buckets.add(
+                new BucketDefinition(bucket.number(), bucket.name(), requested).withIndexes(bucket.indexes()));
         draft.buckets.sort(Comparator.comparingLong(BucketDefinition::number));
         if (current.replicas() != requested.replicas()) {
             List<Integer> slotCounts = Collections.nCopies(draft.preferenceLists.size(), current.replicas());

@@ -1,6 +1,7 @@
 package io.whorl.core.state;
 
 import io.whorl.api.BucketOptions;
+import io.whorl.api.IndexField;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
@@ -73,6 +74,12 @@ public sealed interface ClusterChange {
 
     /** Drops a bucket and all its data. */
     record DropBucket(long number) implements ClusterChange {}
+
+    /** Creates an index on a field of the bucket with this number. */
+    record CreateIndex(long bucket, IndexField<?> field) implements ClusterChange {}
+
+    /** Drops an index. It is named by its number, so that a delayed request does not drop a later one on its field. */
+    record DropIndex(long bucket, long number) implements ClusterChange {}
 
     /**
      * Adds a member.

@@ -108,6 +108,9 @@ public record ClusterState(
             if (bucket.number() > epoch) {
                 throw new IllegalArgumentException("bucket " + bucket + " was created after epoch " + epoch);
             }
+            if (level < ClusterLevel.INDEXES && !bucket.indexes().isEmpty()) {
+                throw new IllegalArgumentException("bucket " + bucket + " is not possible at cluster level " + level);
+            }
         }
         require(!voters.isEmpty(), "a cluster must have at least one voter");
         require(level >= ClusterLevel.FIRST && level <= ClusterLevel.LATEST, "unknown cluster level " + level);

@@ -83,6 +83,10 @@ public final class ClusterStateDraft {
             verdict = bucketChanges.change(changeBucket);
         } else if (change instanceof ClusterChange.DropBucket drop) {
             verdict = bucketChanges.drop(drop);
+        } else if (change instanceof ClusterChange.CreateIndex create) {
+            verdict = IndexChanges.create(this, create);
+        } else if (change instanceof ClusterChange.DropIndex drop) {
+            verdict = IndexChanges.drop(this, drop);
         } else if (change instanceof ClusterChange.BeginMoves begin) {
             verdict = moveChanges.begin(begin);
         } else if (change instanceof ClusterChange.ExcludeSource exclude) {

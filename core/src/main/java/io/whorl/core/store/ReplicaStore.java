@@ -14,6 +14,7 @@ import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.store.health.HealthTracker;
 import io.whorl.core.store.index.ExpiryIndex;
+import io.whorl.core.store.index.FieldIndexes;
 import io.whorl.core.store.index.OwnContextIndex;
 import io.whorl.core.store.index.SizeLedger;
 import io.whorl.core.store.index.UnseenContextPage;
@@ -51,6 +52,7 @@ public final class ReplicaStore {
     private final DotLog log;
     private final OwnContextIndex ownContexts;
     private final ExpiryIndex expiryIndex;
+    private final FieldIndexes fieldIndexes;
     private final HealthTracker healthTracker;
     private final LockFreeReader lockFreeReader;
     private final boolean expiresAsWholeRecord;
@@ -97,7 +99,8 @@ public final class ReplicaStore {
         this.log = new DotLog(id, storage);
         this.ownContexts = new OwnContextIndex(id);
         this.expiryIndex = new ExpiryIndex(id, storage);
-        this.healthTracker = new HealthTracker(id, bucket, storage, records);
+        this.fieldIndexes = new FieldIndexes(id, bucket.indexes(), storage, records, bugs);
+        this.healthTracker = new HealthTracker(id, bucket, storage, records, bugs);
         this.lockFreeReader = new LockFreeReader(id, storage, this, healthTracker, bugs);
     }
 
@@ -204,6 +207,7 @@ public final class ReplicaStore {
         ownContexts.clear();
         records.rangeContexts().recover();
         recoverOwnContexts();
+        fieldIndexes.load();
     }
 
     /**
@@ -232,6 +236,7 @@ public final class ReplicaStore {
         }
         records.rangeContexts().recover();
         recoverOwnContexts();
+        fieldIndexes.recover();
         unsweptExpiry = expiryIndex.earliest();
         hasExpiries = unsweptExpiry != Long.MAX_VALUE;
         seen = recovered;
@@ -311,6 +316,10 @@ public final class ReplicaStore {
         return expiryIndex;
     }
 
+    public FieldIndexes fieldIndexes() {
+        return fieldIndexes;
+    }
+
     public RetirementHistory retirementHistory() {
         return retirementHistory;
     }
@@ -358,6 +367,9 @@ public final class ReplicaStore {
         Record stripped = filled.strip(after);
         if (inMemory && hasExpiries) {
             expiryIndex.removeReplaced(key, stored.isEmpty() ? records.head(key) : stored, stripped, batch);
+        }
+        if (!fieldIndexes.isEmpty()) {
+            fieldIndexes.onStore(key, stored, stripped, batch);
         }
         if (ledger != null) {
             ledger.onStore(key, stored, stripped);

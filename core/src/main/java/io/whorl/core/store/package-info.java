@@ -7,7 +7,7 @@
  * {@code index} (ways to find records without a scan) and {@code health} (quarantine and salvage).
  * {@link io.whorl.core.store.StoredReplicas} finds and erases replicas that are not open, and
  * {@link io.whorl.core.store.StoredRegisters} stores registers. Imports {@code commit}, {@code keyindex},
- * {@code spi}, {@code message}, {@code ring}, {@code version} and {@code bugs}.
+ * {@code spi}, {@code message}, {@code ring}, {@code version}, {@code field} and {@code bugs}.
  *
  * <p>Invariants: records and seen-set change in one batch; only {@link io.whorl.core.store.LockFreeReader} is used
  * outside the replica's lane; no subpackage imports this package.

@@ -19,10 +19,11 @@ import java.util.Optional;
  * Encodes and decodes cluster changes for messages.
  *
  * <pre>
- * change  = u8 format (1) | u8 kind, 1 to 21 as in the cases below | the change's components in order
+ * change  = u8 format (1) | u8 kind, 1 to 23 as in the cases below | the change's components in order
  * node    = i64
  * member  = as in {@link ClusterStateCodec}
  * options = as in {@code BucketCodec}
+ * field   = as in {@code BucketCodec}
  * move id = varint partition | varint epoch
  * dropped = varint partition | varint epoch
  * </pre>
@@ -66,6 +67,10 @@ public final class ChangeCodec {
             out.u8(10).i64(replace.lost().value()).i64(replace.replacement().value());
         } else if (change instanceof ClusterChange.LimitMoveBandwidth limit) {
             out.u8(21).varint(limit.bytesPerSecond());
+        } else if (change instanceof ClusterChange.CreateIndex create) {
+            BucketCodec.write(out.u8(22).varint(create.bucket()), create.field());
+        } else if (change instanceof ClusterChange.DropIndex drop) {
+            out.u8(23).varint(drop.bucket()).varint(drop.number());
         } else {
             encodeMoves(out, change);
         }
@@ -166,9 +171,14 @@ public final class ChangeCodec {
             case 19 -> new ClusterChange.ReplicasDropped(node(in), partitionsWithEpochs(in));
             case 20 -> new ClusterChange.RaiseLevel((int) in.varint(Byte.MAX_VALUE, "a level"));
             case 21 -> new ClusterChange.LimitMoveBandwidth(in.varint(Long.MAX_VALUE, "a bandwidth"));
+            case 22 ->
+                new ClusterChange.CreateIndex(in.varint(Long.MAX_VALUE, "a bucket number"), BucketCodec.readField(in));
+            case 23 ->
+                new ClusterChange.DropIndex(
+                        in.varint(Long.MAX_VALUE, "a bucket number"), in.varint(Long.MAX_VALUE, "an index number"));
             default ->
                 throw new MalformedBytesException(
-                        MalformationType.UNKNOWN_FORMAT, "a change of kind " + kind, offset, "kinds 1 to 21");
+                        MalformationType.UNKNOWN_FORMAT, "a change of kind " + kind, offset, "kinds 1 to 23");
         };
     }
 

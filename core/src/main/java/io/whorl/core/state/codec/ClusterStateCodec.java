@@ -27,7 +27,7 @@ import java.util.Map;
  * state   = u8 format, which is the cluster level | i64 cluster id | i64 lineage | text name | varint epoch
  *         | varint members | member … ascending by id
  *         | varint removed | i64 node …
- *         | varint buckets | bucket … ascending by number   ({@code BucketCodec})
+ *         | varint buckets | bucket …, each with its indexes from level 8 on, ascending by number   ({@code BucketCodec})
  *         | layout   ({@link LayoutCodec})
  *         | varint voters | index … ascending
  *         | retired, omitted at level 2 if no incarnation is retired or frozen
@@ -68,6 +68,9 @@ public final class ClusterStateCodec {
         out.varint(state.buckets().size());
         for (BucketDefinition bucket : state.buckets()) {
             BucketCodec.write(out, bucket);
+            if (state.level() >= ClusterLevel.INDEXES) {
+                BucketCodec.writeIndexes(out, bucket.indexes());
+            }
         }
         LayoutCodec.write(out, state.layout(), indexes);
         LayoutCodec.write(out, state.voters(), indexes);
@@ -135,7 +138,8 @@ public final class ClusterStateCodec {
         int bucketCount = in.count(BucketCodec.MIN_BUCKET_BYTES, "buckets");
         List<BucketDefinition> buckets = new ArrayList<>();
         for (int i = 0; i < bucketCount; i++) {
-            buckets.add(BucketCodec.read(in));
+            BucketDefinition bucket = BucketCodec.read(in);
+            buckets.add(level >= ClusterLevel.INDEXES ? bucket.withIndexes(BucketCodec.readIndexes(in)) : bucket);
         }
         Layout layout = LayoutCodec.read(in, members);
         List<NodeId> voters = LayoutCodec.readNodes(in, members, "voters");

@@ -1,5 +1,6 @@
 package io.whorl.core.store.health;
 
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.QuarantinedException;
@@ -25,17 +26,20 @@ public final class HealthTracker {
     private final BucketDefinition bucket;
     private final StorageEngine storage;
     private final StoredRecords records;
+    private final PlantedBugs bugs;
     private HealthMark mark;
     private boolean markStored;
     private ReplicaSalvager salvage;
     private long removed;
     private int failedSalvages;
 
-    public HealthTracker(ReplicaId id, BucketDefinition bucket, StorageEngine storage, StoredRecords records) {
+    public HealthTracker(
+            ReplicaId id, BucketDefinition bucket, StorageEngine storage, StoredRecords records, PlantedBugs bugs) {
         this.id = id;
         this.bucket = bucket;
         this.storage = storage;
         this.records = records;
+        this.bugs = bugs;
     }
 
     /** Loads the mark of an unfinished recovery, if there is one. */
@@ -98,7 +102,7 @@ public final class HealthTracker {
             storeMark();
         }
         if (salvage == null) {
-            salvage = new ReplicaSalvager(id, storage, records, mark);
+            salvage = new ReplicaSalvager(id, storage, records, mark, bugs);
         }
         boolean more = salvage.step(maxEntries);
         mark = salvage.mark();

@@ -1,5 +1,7 @@
 package io.whorl.core.store.health;
 
+import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
@@ -41,13 +43,15 @@ final class ReplicaSalvager {
     private final StorageEngine storage;
     private final StoredRecords records;
     private final SeenSetCheckpoints checkpoints;
+    private final PlantedBugs bugs;
     private HealthMark mark;
     private DotSet oldSeen;
     private long removed;
     /** The number of unreadable entries that the pending batch removes. */
     private long pendingRemovals;
 
-    ReplicaSalvager(ReplicaId id, StorageEngine storage, StoredRecords records, HealthMark mark) {
+    ReplicaSalvager(ReplicaId id, StorageEngine storage, StoredRecords records, HealthMark mark, PlantedBugs bugs) {
+        this.bugs = bugs;
         this.id = id;
         this.storage = storage;
         this.records = records;
@@ -83,6 +87,7 @@ final class ReplicaSalvager {
         if (mark.isAtStart()) {
             byte[] ownContexts = ReplicaKeys.ownContext(id);
             batch.deleteRange(Space.META, ownContexts, ReplicaKeys.end(ownContexts));
+            eraseIndexes(batch);
         }
         if (oldSeen == null) {
             oldSeen = readableSeen();
@@ -103,6 +108,14 @@ final class ReplicaSalvager {
             RetirementMark.remove(id, batch);
         }
         apply(batch, last == null ? mark.advanceTo(Stage.DOTS) : mark.advanceTo(last));
+    }
+
+    /** The terms of an unreadable record are unknown, so the indexes are built again. */
+    private void eraseIndexes(WriteBatch batch) {
+        if (bugs.has(PlantedBug.BUILT_AFTER_SALVAGE)) {
+            return;
+        }
+        ReplicaKeys.eraseIndexes(id, batch);
     }
 
     private void filterDots(int maxEntries) {

@@ -13,6 +13,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -38,6 +39,8 @@ import java.util.TreeSet;
  * c, u8 copy      the retirement mark, twice (copies 0 and 1): varint retirement number of the seen-set (0: none),
  *                 varint newest freeze that the replica has reported for
  * n               i64, the origin of the replica's counter subtotals; removed if a subtotal may have been lost
+ * i, index, entry empty: an entry of the index with this number (i64); see {@code TermCodec}
+ * b, index        the build mark of that index: the last key whose entries are stored; empty: all keys
  * p               the promise of a register replica, see {@code StoredRegisters}
  * w, key          a register, see {@code StoredRegisters}
  * </pre>
@@ -73,8 +76,25 @@ public final class ReplicaKeys {
     /** Tag of a register. Key layout: tag, replica, key. */
     private static final byte REGISTER = 'w';
 
+    /** Tag of an entry of an index on a field. Key layout: tag, replica, index number, stored term, key. */
+    private static final byte INDEX_ENTRY = 'i';
+    /** Tag of the build mark of such an index. Key layout: tag, replica, index number. */
+    private static final byte BUILD_MARK = 'b';
+
     private static final byte[] TAGS = {
-        SEEN, SEEN_COPY, OWN_CONTEXT, STREAMED, HEALTH, USED, RETIREMENT, EXPIRY, ORIGIN, PROMISE, REGISTER
+        SEEN,
+        SEEN_COPY,
+        OWN_CONTEXT,
+        STREAMED,
+        HEALTH,
+        USED,
+        RETIREMENT,
+        EXPIRY,
+        ORIGIN,
+        PROMISE,
+        REGISTER,
+        INDEX_ENTRY,
+        BUILD_MARK
     };
 
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
@@ -209,6 +229,47 @@ public final class ReplicaKeys {
         return Arrays.copyOfRange(stored, 1 + REPLICA_BYTES + Integer.BYTES, stored.length);
     }
 
+    public static byte[] indexEntry(ReplicaId replica, long index, byte[] entry) {
+        byte[] bytes = tagged(INDEX_ENTRY, replica, Long.BYTES + entry.length);
+        LONGS.set(bytes, 1 + REPLICA_BYTES, index);
+        System.arraycopy(entry, 0, bytes, 1 + REPLICA_BYTES + Long.BYTES, entry.length);
+        return bytes;
+    }
+
+    public static byte[] entryOfIndex(byte[] stored) {
+        return Arrays.copyOfRange(stored, 1 + REPLICA_BYTES + Long.BYTES, stored.length);
+    }
+
+    public static byte[] buildMark(ReplicaId replica, long index) {
+        byte[] bytes = tagged(BUILD_MARK, replica, Long.BYTES);
+        LONGS.set(bytes, 1 + REPLICA_BYTES, index);
+        return bytes;
+    }
+
+    /** Returns the numbers of the indexes for which a replica has a build mark. */
+    public static List<Long> markedIndexes(StorageEngine storage, ReplicaId replica) {
+        List<Long> numbers = new ArrayList<>();
+        byte[] prefix = tagged(BUILD_MARK, replica, 0);
+        try (StorageEngine.Cursor cursor = storage.scan(Space.META, prefix, end(prefix))) {
+            while (cursor.next()) {
+                numbers.add((long) LONGS.get(cursor.key(), prefix.length));
+            }
+        }
+        return numbers;
+    }
+
+    /** Removes a replica's entries and build mark of one index. */
+    public static void eraseIndex(ReplicaId replica, long index, WriteBatch batch) {
+        byte[] entries = indexEntry(replica, index, new byte[0]);
+        batch.deleteRange(Space.META, entries, end(entries));
+        batch.delete(Space.META, buildMark(replica, index));
+    }
+
+    /** Removes a replica's entries and build marks of all indexes. */
+    public static void eraseIndexes(ReplicaId replica, WriteBatch batch) {
+        erase(replica, new byte[] {INDEX_ENTRY, BUILD_MARK}, batch);
+    }
+
     public static byte[] origin(ReplicaId replica) {
         return tagged(ORIGIN, replica, 0);
     }
@@ -236,7 +297,11 @@ public final class ReplicaKeys {
 
     /** Removes a replica's promise and all of its registers. */
     public static void eraseRegisters(ReplicaId replica, WriteBatch batch) {
-        for (byte tag : new byte[] {PROMISE, REGISTER}) {
+        erase(replica, new byte[] {PROMISE, REGISTER}, batch);
+    }
+
+    private static void erase(ReplicaId replica, byte[] tags, WriteBatch batch) {
+        for (byte tag : tags) {
             byte[] tagged = tagged(tag, replica, 0);
             batch.deleteRange(Space.META, tagged, end(tagged));
         }
@@ -253,10 +318,7 @@ public final class ReplicaKeys {
         byte[] prefix = replica(replica);
         batch.deleteRange(Space.RECORDS, prefix, end(prefix));
         batch.deleteRange(Space.DOTS, prefix, end(prefix));
-        for (byte tag : TAGS) {
-            byte[] tagged = tagged(tag, replica, 0);
-            batch.deleteRange(Space.META, tagged, end(tagged));
-        }
+        erase(replica, TAGS, batch);
     }
 
     /**

@@ -26,7 +26,7 @@ import java.util.function.BiFunction;
  *
  * <p>All keys are storage keys. Used on the replica's lane only.
  */
-final class EmptyRanges {
+public final class EmptyRanges {
     /** Stepping over fewer tombstones costs about as much as the additional seek that would avoid them. */
     static final int MIN_TOMBSTONES = 64;
 
@@ -74,7 +74,7 @@ final class EmptyRanges {
     }
 
     /** Takes a key out of the ranges, because a record is about to be stored under it. */
-    void onPut(byte[] key) {
+    public void onPut(byte[] key) {
         EmptyRange range = ranges.isEmpty() ? null : containing(key);
         if (range == null) {
             return;
@@ -94,7 +94,7 @@ final class EmptyRanges {
      *
      * @param open opens the engine's cursor between two bounds, in the direction of this scan
      */
-    Cursor scan(byte[] from, byte[] to, boolean descending, BiFunction<byte[], byte[], Cursor> open) {
+    public Cursor scan(byte[] from, byte[] to, boolean descending, BiFunction<byte[], byte[], Cursor> open) {
         return new JumpingCursor(from, to, descending, open);
     }
 

@@ -1,0 +1,112 @@
+package io.whorl.api;
+
+import java.time.Instant;
+import java.util.Locale;
+import java.util.Objects;
+
+/**
+ * A field of JSON values by which a bucket can be indexed. It consists of a JSON Pointer (RFC 6901), such as
+ * {@code /address/city}, and the type of its <em>terms</em>. Immutable; equal fields identify the same index.
+ *
+ * <p>If the field is an array, each of its first 1,000 elements is a term. A value has no term if it is not JSON, is
+ * nested more than 1,000 levels deep, lacks the field, or has another type there.
+ *
+ * @param <T> the type of the terms
+ */
+public final class IndexField<T> {
+    /** The maximum number of indexes of one bucket. */
+    public static final int MAX_PER_BUCKET = 8;
+
+    private static final int MAX_POINTER_LENGTH = 256;
+
+    /** The type of a field's terms. */
+    public enum TermType {
+        /** Strings in the order of their code points. A boolean counts as {@code "true"} or {@code "false"}. */
+        TEXT,
+        /** Numbers, compared exactly: {@code 1}, {@code 1.0} and {@code 1e0} are equal. */
+        NUMBER,
+        /** Strings with an ISO 8601 date, time and offset, such as {@code 2026-03-01T12:00:00Z}. */
+        INSTANT
+    }
+
+    private final TermType type;
+    private final String pointer;
+
+    private IndexField(TermType type, String pointer) {
+        this.type = Objects.requireNonNull(type, "type");
+        this.pointer = requirePointer(Objects.requireNonNull(pointer, "pointer"));
+    }
+
+    /**
+     * Returns a field of strings or booleans.
+     *
+     * @throws IllegalArgumentException if the text is not a JSON Pointer of at most 256 characters
+     */
+    public static IndexField<String> text(String pointer) {
+        return new IndexField<>(TermType.TEXT, pointer);
+    }
+
+    /** Returns a field of numbers. Throws like {@link #text}. */
+    public static IndexField<Number> number(String pointer) {
+        return new IndexField<>(TermType.NUMBER, pointer);
+    }
+
+    /** Returns a field of instants. Throws like {@link #text}. */
+    public static IndexField<Instant> instant(String pointer) {
+        return new IndexField<>(TermType.INSTANT, pointer);
+    }
+
+    /** Returns a field whose type is known only at run time. Throws like {@link #text}. */
+    public static IndexField<?> of(TermType type, String pointer) {
+        return new IndexField<>(type, pointer);
+    }
+
+    private static String requirePointer(String pointer) {
+        if (pointer.length() > MAX_POINTER_LENGTH) {
+            throw new IllegalArgumentException("a JSON Pointer may have at most " + MAX_POINTER_LENGTH
+                    + " characters, but this one has " + pointer.length());
+        }
+        if (!pointer.isEmpty() && pointer.charAt(0) != '/') {
+            throw malformed(pointer, "it must begin with a slash, as in \"/address/city\"");
+        }
+        for (int i = pointer.indexOf('~'); i >= 0; i = pointer.indexOf('~', i + 1)) {
+            if (!pointer.startsWith("~0", i) && !pointer.startsWith("~1", i)) {
+                throw malformed(pointer, "within a name, write ~0 for a tilde and ~1 for a slash");
+            }
+        }
+        if (pointer.codePoints().anyMatch(point -> Character.getType(point) == Character.SURROGATE)) {
+            throw malformed(pointer, "it contains an unpaired surrogate");
+        }
+        return pointer;
+    }
+
+    private static IllegalArgumentException malformed(String pointer, String problem) {
+        return new IllegalArgumentException("\"" + pointer + "\" is not a JSON Pointer: " + problem);
+    }
+
+    /** Returns the type of the terms. */
+    public TermType type() {
+        return type;
+    }
+
+    /** Returns the JSON Pointer. The empty pointer denotes the whole value. */
+    public String pointer() {
+        return pointer;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof IndexField<?> that && type == that.type && pointer.equals(that.pointer);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * pointer.hashCode() + type.ordinal();
+    }
+
+    /** Returns the pointer and the type, such as {@code /total (number)}. */
+    @Override
+    public String toString() {
+        return (pointer.isEmpty() ? "\"\"" : pointer) + " (" + type.name().toLowerCase(Locale.ROOT) + ")";
+    }
+}

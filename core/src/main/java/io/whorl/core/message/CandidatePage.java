@@ -1,0 +1,29 @@
+package io.whorl.core.message;
+
+import java.util.List;
+
+/**
+ * The first entries that one partition has in a {@link CandidateRange}. They are only candidates for the result of a
+ * query, because the replica that lists one may have missed a later write.
+ *
+ * @param entries in the order of the scan
+ * @param more true if the range has further entries behind the last of these
+ */
+public record CandidatePage(int partition, List<byte[]> entries, boolean more) {
+    /** @throws IllegalArgumentException if there are further entries, but no last one */
+    public CandidatePage {
+        if (more && entries.isEmpty()) {
+            throw new IllegalArgumentException("a page of candidates that is continued must not be empty");
+        }
+    }
+
+    /** Returns the page of a partition that has no entry in the range. */
+    public static CandidatePage empty(int partition) {
+        return new CandidatePage(partition, List.of(), false);
+    }
+
+    /** Returns the last entry. */
+    public byte[] last() {
+        return entries.get(entries.size() - 1);
+    }
+}

@@ -1,0 +1,188 @@
+package io.whorl.core.store.index;
+
+import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.field.JsonFieldReader;
+import io.whorl.core.field.TermCodec;
+import io.whorl.core.message.CandidatePage;
+import io.whorl.core.message.CandidateRange;
+import io.whorl.core.ring.IndexDefinition;
+import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.spi.Space;
+import io.whorl.core.spi.StorageEngine;
+import io.whorl.core.spi.WriteBatch;
+import io.whorl.core.store.layout.ReplicaKeys;
+import io.whorl.core.store.layout.StoredValueCodec;
+import io.whorl.core.store.records.EmptyRanges;
+import io.whorl.core.store.records.RecordPage;
+import io.whorl.core.store.records.StoredRecords;
+import io.whorl.core.version.Record;
+import io.whorl.core.version.Sibling;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * One replica's part of an index on a JSON field: its entries, and its <em>build mark</em>, which says up to which key
+ * the entries exist.
+ *
+ * <p>Invariant: the stored entries are exactly the terms of the stored siblings of the keys up to the mark. Hidden and
+ * expired siblings count too, so the entries depend on no policy or clock. A write beyond the mark costs nothing; the
+ * build reads that record later.
+ *
+ * <p>The index of a replica without records is built from the start. Its mark is stored only with the first value, so
+ * that an empty replica still has nothing on disk.
+ */
+final class FieldIndex {
+    private static final byte[] EMPTY = new byte[0];
+
+    /** The content of the mark of a finished build. No key is empty. */
+    private static final byte[] FINISHED = EMPTY;
+
+    private final ReplicaId replica;
+    private final long number;
+    private final JsonFieldReader reader;
+    private final StorageEngine storage;
+    private final PlantedBugs bugs;
+
+    /** The last key that the build has read, or {@link #FINISHED}; null if it has not begun. */
+    private byte[] mark;
+
+    private boolean markStored;
+
+    /** An index on due times is a queue, whose head collects tombstones. Null until the first query. */
+    private EmptyRanges emptyRanges;
+
+    FieldIndex(ReplicaId replica, IndexDefinition definition, StorageEngine storage, PlantedBugs bugs) {
+        this.replica = replica;
+        this.number = definition.number();
+        this.reader = new JsonFieldReader(definition.field());
+        this.storage = storage;
+        this.bugs = bugs;
+    }
+
+    long number() {
+        return number;
+    }
+
+    /** Reads the mark from disk. No change may be staged. */
+    void load(StoredRecords records) {
+        mark = null;
+        emptyRanges = null;
+        byte[] stored = storage.get(Space.META, ReplicaKeys.buildMark(replica, number));
+        markStored = stored != null;
+        if (markStored) {
+            mark = StoredValueCodec.openKey(stored);
+        } else if (records.keys(null, null, 1).isEmpty()) {
+            assumeBuilt();
+        }
+    }
+
+    /** Declares the build finished, because the replica has no records. */
+    void assumeBuilt() {
+        mark = FINISHED;
+    }
+
+    boolean isBuilt() {
+        return mark != null && mark.length == 0;
+    }
+
+    /** Returns true if a write of the key has to update the entries. */
+    boolean covers(byte[] key) {
+        return mark != null && (isBuilt() || Arrays.compareUnsigned(key, mark) <= 0);
+    }
+
+    /**
+     * Adds the difference between the entries of two records of a covered key to a batch.
+     *
+     * @param onNoTerm called for each new value that has no term
+     */
+    void update(byte[] key, Record before, Record after, WriteBatch batch, Runnable onNoTerm) {
+        Set<byte[]> obsolete = entries(key, before, before, onNoTerm);
+        for (byte[] entry : entries(key, after, before, onNoTerm)) {
+            if (!obsolete.remove(entry)) {
+                put(entry, batch);
+            }
+        }
+        for (byte[] entry : obsolete) {
+            batch.delete(Space.META, ReplicaKeys.indexEntry(replica, number, entry));
+        }
+        if (!markStored && !after.siblings().isEmpty()) {
+            putMark(mark, batch);
+            markStored = true;
+        }
+    }
+
+    /** @param counted a record whose values need not be reported to {@code onNoTerm} */
+    private Set<byte[]> entries(byte[] key, Record record, Record counted, Runnable onNoTerm) {
+        List<Sibling> siblings = record.siblings();
+        if (bugs.has(PlantedBug.LATEST_SIBLING_INDEXED)) {
+            siblings = record.newestFirst().stream().limit(1).toList();
+        }
+        Set<byte[]> entries = new TreeSet<>(Arrays::compareUnsigned);
+        for (Sibling sibling : siblings) {
+            List<byte[]> terms = reader.terms(sibling.value());
+            if (terms.isEmpty() && !counted.has(sibling.dot())) {
+                onNoTerm.run();
+            }
+            terms.forEach(term -> entries.add(TermCodec.entry(term, key)));
+        }
+        return entries;
+    }
+
+    private void put(byte[] entry, WriteBatch batch) {
+        byte[] storageKey = ReplicaKeys.indexEntry(replica, number, entry);
+        if (emptyRanges != null) {
+            emptyRanges.onPut(storageKey);
+        }
+        batch.put(Space.META, storageKey, EMPTY);
+    }
+
+    private void putMark(byte[] content, WriteBatch batch) {
+        batch.put(Space.META, ReplicaKeys.buildMark(replica, number), StoredValueCodec.sealKey(content));
+    }
+
+    /** Stores the entries of the next records together with the advanced mark. No change may be staged. */
+    void build(StoredRecords records, int maxRecords, int maxBytes, Runnable onNoTerm) {
+        RecordPage page = records.page(mark, maxRecords, maxBytes);
+        WriteBatch batch = new WriteBatch();
+        for (RecordPage.StoredRecord stored : page.entries()) {
+            entries(stored.key(), stored.record(), Record.empty(), onNoTerm).forEach(entry -> put(entry, batch));
+        }
+        byte[] next = page.upTo() == null ? FINISHED : page.upTo();
+        putMark(next, batch);
+        storage.apply(batch);
+        mark = next;
+        markStored = true;
+    }
+
+    /** Returns the first entries of a range, up to about {@code maxBytes} bytes. No change may be staged. */
+    CandidatePage scan(CandidateRange range, int maxBytes) {
+        byte[] from = ReplicaKeys.indexEntry(replica, number, range.from());
+        byte[] to = range.to() == null
+                ? ReplicaKeys.end(ReplicaKeys.indexEntry(replica, number, EMPTY))
+                : ReplicaKeys.indexEntry(replica, number, range.to());
+        emptyRanges = emptyRanges == null ? new EmptyRanges() : emptyRanges;
+        List<byte[]> entries = new ArrayList<>();
+        long bytes = 0;
+        try (StorageEngine.Cursor cursor = emptyRanges.scan(
+                from,
+                to,
+                range.descending(),
+                (first, end) -> range.descending()
+                        ? storage.scanDescending(Space.META, first, end)
+                        : storage.scan(Space.META, first, end))) {
+            while (cursor.next()) {
+                if (entries.size() == range.maxEntries() || bytes >= maxBytes) {
+                    return new CandidatePage(replica.partition(), entries, true);
+                }
+                byte[] entry = ReplicaKeys.entryOfIndex(cursor.key());
+                entries.add(entry);
+                bytes += entry.length;
+            }
+        }
+        return new CandidatePage(replica.partition(), entries, false);
+    }
+}

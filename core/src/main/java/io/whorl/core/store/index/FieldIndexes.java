@@ -1,0 +1,191 @@
+package io.whorl.core.store.index;
+
+import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.message.CandidatePage;
+import io.whorl.core.message.CandidateRange;
+import io.whorl.core.ring.IndexDefinition;
+import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.spi.StorageEngine;
+import io.whorl.core.spi.WriteBatch;
+import io.whorl.core.store.layout.ReplicaKeys;
+import io.whorl.core.store.records.StoredRecords;
+import io.whorl.core.version.Record;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The {@linkplain FieldIndex indexes on JSON fields} of one replica. Every change of a record's values must pass
+ * {@link #onStore}, unless {@link #isEmpty} is true.
+ */
+public final class FieldIndexes {
+    private final ReplicaId replica;
+    private final StorageEngine storage;
+    private final StoredRecords records;
+    private final PlantedBugs bugs;
+    private List<IndexDefinition> definitions = List.of();
+    private List<FieldIndex> indexes = List.of();
+    private Runnable onNoTerm = () -> {};
+
+    /** Whether the disk may have the entries of an index that was dropped. */
+    private boolean mayHaveDropped;
+
+    /** The indexes count as unbuilt until {@link #recover} or {@link #assumeEmpty} is called. */
+    public FieldIndexes(
+            ReplicaId replica,
+            List<IndexDefinition> definitions,
+            StorageEngine storage,
+            StoredRecords records,
+            PlantedBugs bugs) {
+        this.replica = replica;
+        this.storage = storage;
+        this.records = records;
+        this.bugs = bugs;
+        define(definitions);
+    }
+
+    /** Returns true if the bucket has no index, as far as this replica knows. */
+    public boolean isEmpty() {
+        return indexes.isEmpty();
+    }
+
+    /** Registers the task that runs whenever an index finds no term in a value. */
+    public void onValueWithoutTerm(Runnable task) {
+        onNoTerm = task;
+    }
+
+    // ---- definitions and marks
+
+    /**
+     * Adopts the indexes of a newer cluster state. A new one counts as unbuilt until {@link #load} is called.
+     *
+     * @return true if there is a new one
+     */
+    public boolean define(List<IndexDefinition> newer) {
+        if (newer.equals(definitions)) {
+            return false;
+        }
+        List<FieldIndex> next = new ArrayList<>();
+        for (IndexDefinition definition : newer) {
+            int known = definitions.indexOf(definition);
+            next.add(known >= 0 ? indexes.get(known) : new FieldIndex(replica, definition, storage, bugs));
+        }
+        boolean added = !definitions.containsAll(newer);
+        mayHaveDropped |= !newer.containsAll(definitions);
+        definitions = newer;
+        indexes = next;
+        return added;
+    }
+
+    /** Declares the indexes built, because nothing is stored of the replica. */
+    public void assumeEmpty() {
+        indexes.forEach(FieldIndex::assumeBuilt);
+    }
+
+    /** Loads the state of a replica that is opened or salvaged. */
+    public void recover() {
+        load();
+        mayHaveDropped = true;
+        if (bugs.has(PlantedBug.UNBUILT_INDEX_SERVED)) {
+            assumeEmpty();
+        }
+    }
+
+    /** Reads the build marks from disk. No change may be staged. */
+    public void load() {
+        indexes.forEach(index -> index.load(records));
+    }
+
+    /** Returns true if {@link #removeDropped} may have work to do. */
+    public boolean mayHaveDropped() {
+        return mayHaveDropped;
+    }
+
+    /** Erases the indexes that are stored but not defined. An index with entries always has a mark. */
+    public void removeDropped() {
+        WriteBatch batch = new WriteBatch();
+        for (long number : ReplicaKeys.markedIndexes(storage, replica)) {
+            if (find(number).isEmpty()) {
+                ReplicaKeys.eraseIndex(replica, number, batch);
+            }
+        }
+        if (!batch.isEmpty()) {
+            storage.apply(batch);
+        }
+        mayHaveDropped = false;
+    }
+
+    private Optional<FieldIndex> find(long number) {
+        for (FieldIndex index : indexes) {
+            if (index.number() == number) {
+                return Optional.of(index);
+            }
+        }
+        return Optional.empty();
+    }
+
+    // ---- writing
+
+    /**
+     * Adds the changes of the entries to the batch that stores or removes a record.
+     *
+     * @param stored what the writer knows of the stored record; it may be empty or lack values if it was not read
+     */
+    public void onStore(byte[] key, Record stored, Record next, WriteBatch batch) {
+        if (!stored.isEmpty() && stored.siblingDots().equals(next.siblingDots())) {
+            return;
+        }
+        Record before = null;
+        for (FieldIndex index : indexes) {
+            if (index.covers(key)) {
+                before = before == null ? withValues(key, stored) : before;
+                index.update(key, before, next, batch, onNoTerm);
+            }
+        }
+    }
+
+    private Record withValues(byte[] key, Record stored) {
+        if (bugs.has(PlantedBug.OLD_TERMS_UNREAD)) {
+            if (stored.isEmpty()) {
+                return stored;
+            }
+        }
+        if (bugs.has(PlantedBug.STAGED_TERMS_MISSED)) {
+            return records.of(List.of(key), Integer.MAX_VALUE).entries().stream()
+                    .map(entry -> entry.record())
+                    .findFirst()
+                    .orElse(Record.empty());
+        }
+        return !stored.isEmpty() && stored.isComplete() ? stored : records.get(key);
+    }
+
+    // ---- building and querying
+
+    /** Returns the number of indexes whose build is not finished. */
+    public int unbuilt() {
+        int count = 0;
+        for (int i = 0; i < indexes.size(); i++) {
+            count += indexes.get(i).isBuilt() ? 0 : 1;
+        }
+        return count;
+    }
+
+    /** Continues the build of the oldest unbuilt index. No change may be staged. */
+    public void build(int maxRecords, int maxBytes) {
+        indexes.stream()
+                .filter(index -> !index.isBuilt())
+                .findFirst()
+                .ifPresent(index -> index.build(records, maxRecords, maxBytes, onNoTerm));
+    }
+
+    /**
+     * Returns the first entries of a range, up to about {@code maxBytes} bytes, or empty if the index is unknown or not
+     * built. No change may be staged.
+     */
+    public Optional<CandidatePage> scan(long number, CandidateRange range, int maxBytes) {
+        return find(number)
+                .filter(FieldIndex::isBuilt)
+                .map(index -> range.isProbe() ? CandidatePage.empty(replica.partition()) : index.scan(range, maxBytes));
+    }
+}
