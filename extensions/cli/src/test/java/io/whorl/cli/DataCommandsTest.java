@@ -93,7 +93,7 @@ class DataCommandsTest {
     }
 
     @Test
-    void a_put_sets_the_expiry_of_a_value_or_a_counter_but_not_of_a_register() {
+    void a_put_sets_the_expiry_of_a_value_a_counter_or_a_register() {
         whorl.out("bucket", "create", "tokens", "--expire-after", "30d");
         whorl.out("bucket", "create", "attempts", "--counters", "--expire-hours", "720");
         whorl.out("bucket", "create", "leaders", "--registers");
@@ -113,7 +113,11 @@ class DataCommandsTest {
         assertThat(whorl.out("get", "attempts", "alice")).isEqualTo("1\n");
         assertFails(whorl.run("put", "tokens", "bob", "x", "--expire-after", "60"), 2, "expected a time with its unit");
         assertFails(whorl.run("put", "tokens", "bob", "x", "--expire-after", "0s"), 2, "the expiry must be");
-        assertFails(whorl.run("put", "leaders", "a", "x", "--expire-after", "1h"), 2, "registers do not expire");
+
+        whorl.out("put", "leaders", "a", "x", "--expire-after", "1h");
+        whorl.out("put", "leaders", "b", "y", "--if-absent", "--expire-after", "3h");
+        cluster.advance(Duration.ofHours(2));
+        assertThat(whorl.out("keys", "leaders")).isEqualTo("b\n");
     }
 
     @Test

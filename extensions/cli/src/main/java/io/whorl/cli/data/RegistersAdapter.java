@@ -62,7 +62,7 @@ record RegistersAdapter(WhorlClient client, Registers<RawKey, byte[]> registers)
 
     @Override
     public BucketAdapter expireAfter(Duration time) {
-        throw new IllegalArgumentException("registers do not expire; leave out --expire-after");
+        return new RegistersAdapter(client, registers.expireAfter(time));
     }
 
     @Override
