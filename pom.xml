@@ -808,6 +808,48 @@
       </modules>
     </profile>
 
+    <!-- mvn -q -Pjavadoc: builds one site for the public packages of all modules, in target/reports/apidocs. -->
+    <profile>
+      <id>javadoc</id>
+      <build>
+        <defaultGoal>package javadoc:aggregate-no-fork</defaultGoal>
+        <plugins>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <inherited>false</inherited>
+            <configuration>
+              <doctitle>Whorl ${project.version}</doctitle>
+              <windowtitle>Whorl</windowtitle>
+              <bottom>Apache License 2.0</bottom>
+              <overview>${project.basedir}/docs/javadoc-overview.html</overview>
+              <!-- The jars have module names, but the sources are not modular. -->
+              <legacyMode>true</legacyMode>
+              <sourceFileIncludes>
+                <include>io/whorl/*.java</include>
+                <include>io/whorl/api/*.java</include>
+                <include>io/whorl/backup/*.java</include>
+                <include>io/whorl/bucket4j/*.java</include>
+                <include>io/whorl/console/*.java</include>
+                <include>io/whorl/json/*.java</include>
+                <include>io/whorl/micrometer/*.java</include>
+                <include>io/whorl/shedlock/*.java</include>
+                <include>io/whorl/spring/**/*.java</include>
+                <include>io/whorl/testkit/*.java</include>
+                <include>io/whorl/testkit/simulation/*.java</include>
+              </sourceFileIncludes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+      <properties>
+        <whorl.examples>examples/quickstart</whorl.examples>
+        <whorl.phase.server-jar>none</whorl.phase.server-jar>
+        <maven.test.skip>true</maven.test.skip>
+        <enforcer.skip>true</enforcer.skip>
+        <forbiddenapis.skip>true</forbiddenapis.skip>
+      </properties>
+    </profile>
+
     <!-- mvn verify -Prelease: also builds the sources and Javadoc jars and the SBOMs. -Dtests=all, the complete build,
          implies it. mvn deploy -Prelease signs and publishes them. -->
     <profile>

@@ -85,6 +85,20 @@ class DependenciesTest {
         assertThat(versions).hasSize(4).allSatisfy(version -> assertThat(page).contains(" " + version));
     }
 
+    @Test
+    void the_pom_in_the_tutorial_has_only_versions_that_the_build_uses() {
+        String pom = Repository.read("pom.xml");
+        List<String> versions = Pattern.compile("<version>([^<]+)</version>")
+                .matcher(Repository.read("docs/using/tutorial.md").split("<properties>")[1])
+                .results()
+                .map(match -> match.group(1))
+                .toList();
+
+        assertThat(versions)
+                .hasSizeGreaterThan(5)
+                .allSatisfy(version -> assertThat(pom).contains("version>" + version + "<"));
+    }
+
     /** Generated code needs the protobuf version that it was generated for, and applications may use another one. */
     @Test
     void protobuf_is_shaded_into_the_transport_jar() throws Exception {

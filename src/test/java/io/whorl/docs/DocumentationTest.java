@@ -154,6 +154,23 @@ class DocumentationTest {
                 .allSatisfy(profile -> assertThat(poms).contains("<id>" + profile + "</id>"));
     }
 
+    /** Only {@code mvn -Pjavadoc} resolves these links, and no other build runs it. */
+    @Test
+    void the_javadoc_overview_links_to_types_that_exist() {
+        List<String> sources =
+                Repository.javaSources().stream().map(Repository::relativePath).toList();
+        List<String> linked = Pattern.compile("\\{@link ([\\w.]+)")
+                .matcher(Repository.read("docs/javadoc-overview.html"))
+                .results()
+                .map(match -> "src/main/java/" + match.group(1).replace('.', '/') + ".java")
+                .toList();
+
+        assertThat(linked)
+                .hasSizeGreaterThan(30)
+                .filteredOn(file -> sources.stream().noneMatch(source -> source.endsWith(file)))
+                .isEmpty();
+    }
+
     /** The testkit depends on these jars. Without them, the quickstart would fail on a machine that has never built the tests. */
     @Test
     void test_jars_are_built_even_by_profiles_that_skip_the_tests() {

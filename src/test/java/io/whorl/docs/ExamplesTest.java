@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.Whorl;
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
+import io.whorl.api.Registers;
 import io.whorl.support.Waits;
 import io.whorl.testkit.TestCluster;
 import java.io.ByteArrayOutputStream;
@@ -26,10 +27,24 @@ class ExamplesTest {
 
     @Test
     void the_readme_example_prints_the_output_in_its_comment() {
-        String siblings = "[Cart[items=[book, pen]], Cart[items=[lamp]]]\n";
+        Bucket<String, String> carts = UsingExamples.carts(cluster.node(0));
+        carts.put("alice", "book");
+        String siblings = "[pen, lamp]\n";
 
-        assertThat(printed(FirstSteps::run)).isEqualTo(siblings);
+        assertThat(printed(() -> ReadmeExamples.siblings(carts))).isEqualTo(siblings);
         assertThat(Repository.read("README.md")).contains("// " + siblings);
+    }
+
+    @Test
+    void the_readme_examples_transfer_credit_load_a_view_and_survive_a_crash() {
+        Registers<String, Long> wallets = cluster.node(0).registers("wallets", Codec.utf8(), Codec.int64());
+        Bucket<String, String> carts = UsingExamples.carts(cluster.node(0));
+        carts.put("bob", "lamp");
+
+        ReadmeExamples.transfer(cluster.node(0), wallets);
+        assertThat(wallets.asMap()).containsOnly(Map.entry("alice", -30L), Map.entry("bob", 30L));
+        assertThat(ReadmeExamples.view(carts)).containsOnly(Map.entry("bob", "lamp"));
+        ReadmeExamples.crash(cluster, carts);
     }
 
     @Test

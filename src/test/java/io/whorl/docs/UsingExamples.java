@@ -4,7 +4,6 @@ import io.whorl.Whorl;
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
-import io.whorl.api.CodecException;
 import io.whorl.api.CompositeKey;
 import io.whorl.api.Conflicts;
 import io.whorl.api.Counters;
@@ -20,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 
 /**
  * The examples in docs/using/guide.md, docs/using/expiry.md and docs/using/data-structures.md. {@link ExamplesTest}
@@ -69,14 +67,6 @@ final class UsingExamples {
         Optional<String> next = page.next(); // if present, continue with users.after(next.get()).page()
         long count = carts.scan().count();
         return next.isPresent() ? count : page.entries().size();
-    }
-
-    static void skipUndecodable(Scan<String, String> scan, Consumer<Map.Entry<String, String>> action) {
-        try {
-            scan.stream().forEach(action);
-        } catch (CodecException e) {
-            scan.after(e.resumeToken().orElseThrow()).stream().forEach(action);
-        }
     }
 
     static int lastOrders(Bucket<CompositeKey<String, Long>, byte[]> orders) {
