@@ -281,7 +281,8 @@ final class OutgoingCall<R> {
                             + ", which runs a newer version: upgrade the client (" + e.getMessage() + ")");
             return;
         }
-        if (result instanceof Failure failure) {
+        if (result instanceof Failure reported) {
+            Failure failure = asSeenByClient(reported);
             if (!tryNextMember(from, failure) && finish()) {
                 callback.onFailure(adjustOutcome(failure));
             }
@@ -290,6 +291,13 @@ final class OutgoingCall<R> {
             R value = (R) result;
             callback.onSuccess(value);
         }
+    }
+
+    /** A member whose storage has failed stops itself. Other members can take its place, as if it had been closed. */
+    private Failure asSeenByClient(Failure failure) {
+        return failure.kind() == FailureType.STORAGE_FAILURE && !pinned
+                ? Failure.of(FailureType.NODE_CLOSED, failure.outcome(), failure.detail())
+                : failure;
     }
 
     /** Turns "not applied" into an unknown outcome if an earlier member may have executed the call. */

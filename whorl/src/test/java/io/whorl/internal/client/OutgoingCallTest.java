@@ -129,6 +129,22 @@ class OutgoingCallTest {
     }
 
     @Test
+    void a_member_whose_disk_fails_counts_as_closed() {
+        long read = start(READ);
+        long change = start(CHANGE);
+        byte[] diskFailure = connections
+                .format()
+                .encodeFailure(Failure.of(FailureType.STORAGE_FAILURE, Outcome.UNKNOWN, "stops itself"));
+
+        respond(FIRST, read, diskFailure);
+        respond(FIRST, change, diskFailure);
+
+        assertThat(recipients(read)).containsExactly(FIRST, SECOND);
+        assertThat(recipients(change)).containsExactly(FIRST);
+        assertFailed(FailureType.NODE_CLOSED, Outcome.UNKNOWN, "stops itself");
+    }
+
+    @Test
     void a_creation_whose_retry_finds_no_quorum_may_have_been_applied() {
         long request = start(CREATE);
 
