@@ -242,8 +242,9 @@ public final class WhorlBuilder {
     }
 
     /**
-     * Sets the maximum number of concurrent slot moves in which this node takes part. A higher number finishes a
-     * cluster change sooner, but puts more load on the node and its disk. From 1 to 1,000; default 16.
+     * Sets the maximum number of concurrent slot moves in which this node takes part. Moves end in waves of half this
+     * number, and each wave briefly delays requests. A lower number leaves fewer slots in transition at a time, but
+     * needs more waves. From 1 to 1,000; default 32.
      */
     public WhorlBuilder movesAtOnce(int moves) {
         return set(NodeOptions.MOVES_AT_ONCE, moves);

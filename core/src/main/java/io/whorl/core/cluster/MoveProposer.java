@@ -16,15 +16,18 @@ import io.whorl.core.state.ClusterChange;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.transfer.MoveReports;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Proposes the next steps of this node's slot moves. It collects the steps that the lanes have completed, so that many
- * share one epoch, and repeats the proposal until the newest cluster state contains them. Only one change is in flight
+ * share one epoch ({@link MoveWaves}), and repeats the proposal until the newest cluster state contains them. Only one change is in flight
  * at a time.
  */
 final class MoveProposer implements MoveReports {
@@ -35,16 +38,15 @@ final class MoveProposer implements MoveReports {
 
     /**
      * After a change, the next one waits this many times as long as the change took. Each epoch delays callers, because
-     * their requests wait until the nodes involved know the epoch.
+     * their requests wait until the nodes involved know the epoch. Moves that have ended are replaced without that wait.
      */
     private static final int COOLDOWN_FACTOR = 4;
 
     /**
      * While slots are moving, dropped replicas are reported at this interval. Every epoch costs all nodes time, and
-     * only the same partition's next move waits for such a report. The lanes repeat them,
-     * so no timer is needed.
+     * only the same partition's next move waits for such a report. The lanes repeat them, so no timer is needed.
      */
-    private static final long DROPPED_INTERVAL_NANOS = 2 * SECOND;
+    private static final long DROPPED_INTERVAL_NANOS = 10 * SECOND;
 
     private static final long LEAVING_POLL_NANOS = SECOND / 5;
     private static final long TIMEOUT_NANOS = 5 * SECOND;
@@ -55,10 +57,15 @@ final class MoveProposer implements MoveReports {
     private final HintBudget hintBudget;
     private final Lane lane;
     private final RandomSource random;
-    private final TreeMap<Integer, Long> finished = new TreeMap<>();
+    private final MoveWaves waves = new MoveWaves();
+    private final Set<ClusterChange.MoveId> finished = new LinkedHashSet<>();
     private final TreeMap<Integer, Long> dropped = new TreeMap<>();
     private final List<ClusterChange> proposed = new ArrayList<>();
     private long droppedReportedAt;
+
+    /** The last epoch in which this node had no move to begin. Finding that out examines every partition. */
+    private long nothingToBeginIn;
+
     private boolean inFlight;
     private boolean scheduled;
     private int failures;
@@ -77,9 +84,21 @@ final class MoveProposer implements MoveReports {
     // ---- called on the lanes of the partitions
 
     @Override
+    public boolean copied(ClusterChange.MoveId move) {
+        if (waves.isReleased(move)) {
+            return true;
+        }
+        lane.execute(() -> {
+            waves.onCopied(move, lane.nanoTime());
+            scheduleStep(BATCH_DELAY_NANOS);
+        });
+        return false;
+    }
+
+    @Override
     public void finished(ClusterChange.MoveId move) {
         lane.execute(() -> {
-            finished.put(move.partition(), move.startEpoch());
+            finished.add(move);
             scheduleStep(BATCH_DELAY_NANOS);
         });
     }
@@ -124,6 +143,12 @@ final class MoveProposer implements MoveReports {
         if (inFlight || state == null) {
             return;
         }
+        Set<ClusterChange.MoveId> driven = drivenMoves(state);
+        finished.retainAll(driven);
+        waves.update(driven, lane.nanoTime());
+        if (!finished.isEmpty() && waves.hasStragglers(finished, lane.nanoTime())) {
+            return; // The lanes repeat their reports.
+        }
         Optional<ClusterChange> next = nextChange(state);
         if (next.isEmpty() && isLeaving()) {
             // Poll, because no new epoch signals that the last hint has been handed off.
@@ -137,7 +162,8 @@ final class MoveProposer implements MoveReports {
                 public void onSuccess(ClusterState newState) {
                     failures = 0;
                     long elapsedNanos = lane.nanoTime() - startedAt;
-                    onProposalEnded(Math.max(BATCH_DELAY_NANOS, Math.min(SECOND, COOLDOWN_FACTOR * elapsedNanos)));
+                    long cooldown = change instanceof ClusterChange.FinishMoves ? 0 : COOLDOWN_FACTOR * elapsedNanos;
+                    onProposalEnded(Math.max(BATCH_DELAY_NANOS, Math.min(SECOND, cooldown)));
                 }
 
                 @Override
@@ -156,21 +182,27 @@ final class MoveProposer implements MoveReports {
         scheduleStep(delay);
     }
 
+    private Set<ClusterChange.MoveId> drivenMoves(ClusterState state) {
+        Set<ClusterChange.MoveId> driven = new LinkedHashSet<>();
+        for (Move move : state.layout().moves()) {
+            if (context.id().equals(state.driver(move).orElse(null))) {
+                driven.add(new ClusterChange.MoveId(move.partition(), move.startEpoch()));
+            }
+        }
+        return driven;
+    }
+
     /** Returns the next change to propose, if any. */
     private Optional<ClusterChange> nextChange(ClusterState state) {
         Layout layout = state.layout();
         NodeId self = context.id();
-        finished.entrySet()
-                .removeIf(entry -> layout.move(entry.getKey())
-                        .filter(move -> move.startEpoch() == entry.getValue())
-                        .isEmpty());
         // If the slots have changed again, the lane repeats its report once it has adopted that change and has no data.
         dropped.entrySet()
                 .removeIf(entry -> layout.slotChangeEpoch(entry.getKey()) != entry.getValue()
                         || layout.formerReplicas().stream().noneMatch(former -> matches(former, entry.getKey(), self)));
         if (!finished.isEmpty()) {
-            List<ClusterChange.MoveId> moves = new ArrayList<>();
-            finished.forEach((partition, startEpoch) -> moves.add(new ClusterChange.MoveId(partition, startEpoch)));
+            List<ClusterChange.MoveId> moves = new ArrayList<>(finished);
+            moves.sort(Comparator.comparingInt(ClusterChange.MoveId::partition));
             return Optional.of(new ClusterChange.FinishMoves(moves));
         }
         if (!dropped.isEmpty()
@@ -188,11 +220,13 @@ final class MoveProposer implements MoveReports {
         }
         ClusterChange begin =
                 new ClusterChange.BeginMoves(self, context.options().get(NodeOptions.MOVES_AT_ONCE));
-        if ((layout.target().isPresent() || !layout.resizes().isEmpty())
+        if (state.epoch() != nothingToBeginIn
+                && (layout.target().isPresent() || !layout.resizes().isEmpty())
                 && countMoves(layout, self) < context.options().get(NodeOptions.MOVES_AT_ONCE)
                 && state.after(begin).verdict() == ClusterChange.APPLIED) {
             return Optional.of(begin);
         }
+        nothingToBeginIn = state.epoch();
         ClusterChange left = new ClusterChange.CompleteLeave(self);
         return isLeaving()
                         && hintBudget.isHandedOver()

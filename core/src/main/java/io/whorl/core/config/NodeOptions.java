@@ -71,7 +71,7 @@ public final class NodeOptions {
 
     /** In how many slot moves the node takes part at a time, in either direction. */
     public static final ConfigOption<Integer> MOVES_AT_ONCE =
-            positive("movesAtOnce", 16).restrict(moves -> moves >= 1 && moves <= 1_000, "1 to 1000");
+            positive("movesAtOnce", 32).restrict(moves -> moves >= 1 && moves <= 1_000, "1 to 1000");
 
     /**
      * How long the previous owner of a moving slot must be dead before the slot is rebuilt without it, provided that

@@ -99,9 +99,11 @@ final class DrivenMove {
             case COPYING -> hasTakenOver(buckets, move.outgoing().orElseThrow());
             case EXCLUDED ->
                 hasSources(
-                        buckets, slots -> slots.sourcesForRebuild(sources(slots).size()));
-            case ADDING -> hasSources(buckets, ReplicaSlots::sourcesForAddition) && hasWitness(buckets);
-            case REMOVING -> isHandedOn(buckets) && hasStopped();
+                                buckets,
+                                slots -> slots.sourcesForRebuild(sources(slots).size()))
+                        && mayEnd();
+            case ADDING -> hasSources(buckets, ReplicaSlots::sourcesForAddition) && mayEnd() && hasWitness(buckets);
+            case REMOVING -> isHandedOn(buckets) && mayEnd() && hasStopped();
             case REMOVING_LOST -> true;
         };
         boolean settled = true;
@@ -109,8 +111,17 @@ final class DrivenMove {
             settled &= services.registers().areSettled(bucket, move.partition(), queries.slotsEpoch());
         }
         if (done && settled) {
-            services.reports().finished(new ClusterChange.MoveId(move.partition(), move.startEpoch()));
+            services.reports().finished(id());
         }
+    }
+
+    private ClusterChange.MoveId id() {
+        return new ClusterChange.MoveId(move.partition(), move.startEpoch());
+    }
+
+    /** Called when the data has been copied. Returns true once enough other moves are ready to share an epoch. */
+    private boolean mayEnd() {
+        return services.reports().copied(id());
     }
 
     private boolean hasTakenOver(List<BucketDefinition> buckets, NodeId outgoing) {
@@ -129,7 +140,7 @@ final class DrivenMove {
             queries.query(outgoing, false);
             return false;
         }
-        if (satisfied && !stopped) {
+        if (satisfied && !stopped && mayEnd()) {
             // Most of the data is here already, so reads of the slot are interrupted only briefly.
             requestStop(outgoing);
         }
@@ -151,9 +162,7 @@ final class DrivenMove {
         } else if (unreachableSince < 0) {
             unreachableSince = now;
         } else if (now - unreachableSince >= excludeAfter && isRebuildable(outgoing)) {
-            services.reports()
-                    .propose(new ClusterChange.ExcludeSource(
-                            new ClusterChange.MoveId(move.partition(), move.startEpoch())));
+            services.reports().propose(new ClusterChange.ExcludeSource(id()));
         }
     }
 

@@ -66,10 +66,11 @@ final class FormerReplicaCleanup {
         List<Replica> former = new ArrayList<>();
         for (Replica replica : services.replicas().openReplicas()) {
             ReplicaId id = replica.id();
+            if (id.partition() != partition) {
+                continue;
+            }
             Optional<BucketDefinition> bucket = state.bucket(id.bucket());
-            if (id.partition() == partition
-                    && bucket.isPresent()
-                    && !state.slots(bucket.get(), partition).isWriter(shard.self())) {
+            if (bucket.isPresent() && !state.slots(bucket.get(), partition).isWriter(shard.self())) {
                 former.add(replica);
             }
         }

@@ -5,6 +5,12 @@ import io.whorl.core.state.ClusterChange;
 /** Receives the progress of moves from the lanes, for the cluster to agree on. May be called on any thread. */
 public interface MoveReports {
 
+    /**
+     * Reports that the data of a move has been copied, and returns true if the move may take its last steps. Repeated
+     * until then.
+     */
+    boolean copied(ClusterChange.MoveId move);
+
     /** Reports that all work for a move is complete and durable. Repeated until the move has ended. */
     void finished(ClusterChange.MoveId move);
 

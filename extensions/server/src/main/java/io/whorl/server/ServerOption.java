@@ -58,7 +58,7 @@ enum ServerOption {
     START_TIMEOUT("TIME", "How long to wait for the cluster at startup. Default: 2m.", "start-timeout"),
     HINT_BYTES("SIZE", "The limit for all hints on this node. Default: 1GB.", "hint-bytes"),
     HINT_BYTES_PER_TARGET("SIZE", "The limit for the hints of one member. Default: 256MB.", "hint-bytes-per-target"),
-    MOVES_AT_ONCE("N", "How many slots move to or from this node at a time. Default: 16.", "moves-at-once"),
+    MOVES_AT_ONCE("N", "How many slots move to or from this node at a time. Default: 32.", "moves-at-once"),
     MOVE_BANDWIDTH(
             "SIZE",
             "The data per second for moves and repair, unless 'whorl bandwidth' sets a limit. Default: 256MB.",

@@ -40,7 +40,7 @@ import org.springframework.util.unit.DataSize;
  * @param zone Failure domain of this node, such as a rack, a building or an availability zone.
  * @param weight Share of the data that this node stores, relative to the other nodes. Default: 1.
  * @param movesAtOnce Maximum number of concurrent slot moves that this node participates in when the cluster changes.
- *     Default: 16.
+ *     Default: 32.
  * @param excludeAfter Time for which the source of a move must be dead before the slot is rebuilt from other replicas.
  *     Default: 30 s.
  * @param copyOf Name of the cluster that the data directory was copied from.
