@@ -301,7 +301,9 @@ final class RecordMerger {
         DotSet after = store.seen();
         for (IncomingRecord incoming : records) {
             dots.requirePossible(incoming);
-            Record stored = readStored(incoming);
+            Record stored = hasOnlyNewValues(incoming.record()) && replacesUnread(incoming)
+                    ? Record.empty()
+                    : readStored(incoming);
             Record filled = stored.fill(store.knownDots(incoming.key()));
             Record merged = merge(filled, incoming);
             DotSet carried = carriedDots(incoming);
@@ -323,6 +325,20 @@ final class RecordMerger {
         }
         store.commit(batch, after, keys);
         return merges;
+    }
+
+    /**
+     * Returns true if the record has values, and this replica has seen none of them. Its join then needs no stored value.
+     * Values that expire are excluded, because the merge of a touch's copy has to be remembered with the stored record.
+     */
+    private boolean hasOnlyNewValues(Record record) {
+        List<Sibling> siblings = record.siblings();
+        for (int i = 0; i < siblings.size(); i++) {
+            if (store.seen().contains(siblings.get(i).dot())) {
+                return false;
+            }
+        }
+        return !siblings.isEmpty() && !record.hasExpiringValue();
     }
 
     private Record merge(Record filled, IncomingRecord incoming) {
