@@ -3,6 +3,7 @@ package io.whorl.benchmarks.grow;
 import io.whorl.Whorl;
 import io.whorl.WhorlBuilder;
 import io.whorl.api.BucketOptions;
+import io.whorl.api.MoveProgress;
 import io.whorl.api.NodeStatus;
 import io.whorl.benchmarks.embedded.BenchmarkCluster;
 import io.whorl.benchmarks.process.CommandLoop;
@@ -20,6 +21,7 @@ final class GrowNodeMain {
     private static final Duration TIMEOUT = Duration.ofHours(12);
 
     private static final long POLL_MILLIS = 250;
+    private static final long MAX_POLL_MILLIS = 5_000;
     private static final int REPLICAS = BucketOptions.defaults().replicas();
 
     private final Whorl node;
@@ -45,7 +47,7 @@ final class GrowNodeMain {
     private Object execute(List<String> command) throws InterruptedException {
         switch (command.get(0)) {
             case "await-member" -> await(() -> !node.members().isEmpty());
-            case "await-moves" -> await(() -> share() > 0 && hasNoMoves(node.status()));
+            case "await-moves" -> awaitMoves();
             case "await-replicas" -> node.awaitNextMayStop(TIMEOUT);
             case "await-rest" -> await(() -> node.status().isAtRest());
             case "leave" -> node.leave(TIMEOUT);
@@ -58,8 +60,18 @@ final class GrowNodeMain {
         return node.nodeId();
     }
 
-    private static boolean hasNoMoves(NodeStatus status) {
-        return status.slotsLeft() == 0 && status.moves().isEmpty();
+    /** Polls rarely while the end is far, because a status examines every replica and would add to the measured costs. */
+    private void awaitMoves() throws InterruptedException {
+        await(() -> share() > 0);
+        for (NodeStatus status = node.status();
+                status.slotsLeft() > 0 || !status.moves().isEmpty();
+                status = node.status()) {
+            long leftMillis = status.incoming()
+                    .flatMap(MoveProgress::left)
+                    .orElse(Duration.ZERO)
+                    .toMillis();
+            Thread.sleep(Math.max(POLL_MILLIS, Math.min(MAX_POLL_MILLIS, leftMillis / 4)));
+        }
     }
 
     private double share() {

@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param valueBytes {@code --value}: the size of a value
  * @param phases {@code --phases}: the phases that follow the load, in this order, or {@code none}. They may repeat
  * @param requestsPerSecond {@code --rate}: the rate of the small requests
- * @param restSeconds {@code --rest}: how long the small requests warm up, and how long they are then measured at rest
+ * @param restSeconds {@code --rest}: how long the small requests are measured at rest, and the length of a round of their warm-up
  * @param jvmFlags {@code --jvm}: further flags for the nodes, separated by spaces. In them, {@code {node}} is replaced by
  *     a name that is unique to the process
  * @param keep {@code --keep}: a directory that keeps the loaded nodes. If it has them already, the load is skipped
@@ -33,7 +33,7 @@ record GrowOptions(
     private static final int MIN_KEYS = 100;
     private static final String DEFAULTS = "--mb 500 --value 1000"
             + " --phases count,catch-up,join,disk,leave,idle-join,rebuild,verify"
-            + " --rate 1000 --rest 20 --jvm none --keep none --output target/grow";
+            + " --rate 1000 --rest 10 --jvm none --keep none --output target/grow";
 
     GrowOptions {
         if (valueBytes < AuditedBucket.MIN_VALUE_BYTES || requestsPerSecond < 1 || restSeconds < 1) {

@@ -19,6 +19,8 @@ final class GrowPhaseRunner {
     private static final double DISK_GOAL_RATIO = 1.2;
     private static final double MAX_DISK_WAIT_SECONDS = 120;
     private static final long DISK_POLL_MILLIS = 1_000;
+    private static final int MAX_WARM_UP_ROUNDS = 15;
+    private static final long WARM_COMPILER_MILLIS_PER_SECOND = 300;
 
     private final GrowCluster cluster;
     private final AuditedBucket bucket;
@@ -58,9 +60,20 @@ final class GrowPhaseRunner {
         return options.megabytes() / seconds;
     }
 
-    /** Warms the small requests up, and then measures them on the otherwise idle cluster. */
+    /**
+     * Warms the small requests up until the nodes' JIT compilers are nearly idle, and then measures them on the otherwise
+     * idle cluster.
+     */
     void measureAtRest() throws IOException, InterruptedException {
-        requestsAtRest();
+        for (int round = 0; round < MAX_WARM_UP_ROUNDS; round++) {
+            Map<String, ResourceUsage> beforeRound = cluster.usage();
+            requestsAtRest();
+            long compilerMillis =
+                    GrowReport.total(cluster.usageSince(beforeRound)).compilerMillis();
+            if (compilerMillis < WARM_COMPILER_MILLIS_PER_SECOND * options.restSeconds()) {
+                break;
+            }
+        }
         Map<String, ResourceUsage> before = cluster.usage();
         report.rest(requestsAtRest(), cluster.usageSince(before));
     }
