@@ -358,7 +358,11 @@ final class RepairExchange {
                 ExchangePhase.STREAMING,
                 id,
                 new ReplicaMessage.Stream(
-                        id, replica.id(), replica.fingerprint(), receiver.upTo(), receiver.pageBytes()));
+                        id,
+                        replica.id(),
+                        replica.fingerprint(),
+                        receiver.upTo(),
+                        throttle.limitPage(receiver.pageBytes())));
     }
 
     /** Pushes records whose own context has dots that the peer might never pull. */

@@ -76,7 +76,8 @@ final class RepairResponder {
 
     private void sendPage(Delivery delivery, Replica replica, ReplicaMessage.Stream stream) {
         long startedAt = shard.now();
-        RecordPage page = replica.repair().page(stream.after(), MAX_RECORDS_PER_PAGE, clamp(stream.maxBytes()));
+        int maxBytes = throttle.limitPage(clamp(stream.maxBytes()));
+        RecordPage page = replica.repair().page(stream.after(), MAX_RECORDS_PER_PAGE, maxBytes);
         List<ReplicaMessage.KeyedRecord> entries =
                 new ArrayList<>(page.entries().size());
         for (StoredRecord entry : page.entries()) {

@@ -9,6 +9,10 @@ import java.util.function.LongSupplier;
  * waits long behind one. After each step it pauses in proportion to the requests that the lane has served since the
  * previous step. Repair thus gets what a light load leaves, while a heavy load keeps most of the lane. Pauses are bounded,
  * so repairs and moves finish under any load.
+ *
+ * <p>Few requests do not prove that the load is light: callers that wait for their responses send fewer when the machine
+ * is overloaded, for example by the compactions that repair causes. The throttle therefore also measures how late the lane
+ * runs a timer, which is how long a request would have waited, and pauses longer when that delay grows.
  */
 final class RepairThrottle {
     /** The target duration of a step. */
@@ -29,6 +33,24 @@ final class RepairThrottle {
     /** The maximum ratio of a pause to the preceding step's duration. */
     private static final int MAX_PAUSE_FACTOR = 4;
 
+    /** For each such delay of the lane, a pause lasts as long as the preceding step. */
+    private static final long DELAY_PER_FACTOR_NANOS = 300_000L;
+
+    /** Like {@link #MAX_PAUSE_FACTOR}, for a lane that is delayed. Much of repair's work happens outside its steps. */
+    private static final int MAX_DELAYED_PAUSE_FACTOR = 8;
+
+    /** While the lane has callers, a pause lasts at least this fraction of the step, so that the delay can be measured. */
+    private static final int MIN_PAUSE_DIVISOR = 4;
+
+    /** Keeps a single stall, such as a garbage collection, from slowing repair down for long. */
+    private static final long MAX_MEASURED_DELAY_NANOS = 10_000_000L;
+
+    /** Each measurement contributes this fraction to the average delay. */
+    private static final int DELAY_SMOOTHING = 8;
+
+    /** How long after a request the lane counts as having callers. */
+    private static final long CALLER_MEMORY_NANOS = 250_000_000L;
+
     private static final long MAX_PAUSE_NANOS = 250_000_000L;
 
     private final Lane lane;
@@ -39,6 +61,10 @@ final class RepairThrottle {
     private long served;
     private long pauseUntil;
     private boolean pausing;
+    private boolean hasCallers;
+    private long lastRequestAt;
+    private long averageDelayNanos;
+    private boolean measuringDelay;
 
     /**
      * @param requests supplies the number of requests that the lane has served for callers and peers
@@ -56,6 +82,11 @@ final class RepairThrottle {
     /** Returns the approximate bytes of records that the next step should transfer. */
     int stepBytes() {
         return stepBytes;
+    }
+
+    /** Limits the size of a stream's page, which is read and decoded at once, to one step while the lane has callers. */
+    int limitPage(int bytes) {
+        return hasCallers ? Math.min(bytes, stepBytes) : bytes;
     }
 
     /** Returns the nanoseconds until the next step may begin, or 0 if it may begin now. */
@@ -97,11 +128,38 @@ final class RepairThrottle {
         } else if (elapsed < STEP_NANOS) {
             stepBytes = Math.min(maxStepBytes, stepBytes + stepBytes / 4 + 1);
         }
-        long pause = Math.min(MAX_PAUSE_FACTOR * elapsed, PAUSE_PER_REQUEST_NANOS * takeRequests());
+        long pause = pauseAfter(elapsed, now);
         if (pause > 0) {
             long from = pauseNanos() > 0 ? pauseUntil : now;
             pauseUntil = Math.min(now + MAX_PAUSE_NANOS, from + pause);
             pausing = true;
+            measureDelay((pauseUntil - now) / 2, now);
+        }
+    }
+
+    private long pauseAfter(long elapsed, long now) {
+        long newRequests = takeRequests();
+        if (newRequests > 0) {
+            lastRequestAt = now;
+        }
+        hasCallers = newRequests > 0 || (hasCallers && now - lastRequestAt < CALLER_MEMORY_NANOS);
+        if (!hasCallers) {
+            return 0;
+        }
+        long forRequests = Math.min(MAX_PAUSE_FACTOR * elapsed, PAUSE_PER_REQUEST_NANOS * newRequests);
+        double delayFactor = Math.min(MAX_DELAYED_PAUSE_FACTOR, (double) averageDelayNanos / DELAY_PER_FACTOR_NANOS);
+        return Math.max(Math.max(forRequests, (long) (delayFactor * elapsed)), elapsed / MIN_PAUSE_DIVISOR);
+    }
+
+    /** Sets a timer into the pause, so that repair's own steps do not delay it. */
+    private void measureDelay(long afterNanos, long now) {
+        if (!measuringDelay) {
+            measuringDelay = true;
+            lane.schedule(afterNanos, () -> {
+                measuringDelay = false;
+                long delay = Math.min(lane.nanoTime() - now - afterNanos, MAX_MEASURED_DELAY_NANOS);
+                averageDelayNanos += (delay - averageDelayNanos) / DELAY_SMOOTHING;
+            });
         }
     }
 

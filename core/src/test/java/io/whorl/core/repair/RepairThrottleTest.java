@@ -54,11 +54,41 @@ class RepairThrottleTest {
         throttle.afterPause(() -> done[0] = true);
         requests++;
         work(MILLI);
-        lane.tasks.remove().run();
+        lane.runQueued();
         assertThat(done[0]).isFalse();
         lane.now += throttle.pauseNanos();
-        lane.tasks.remove().run();
+        lane.runQueued();
         assertThat(done[0]).isTrue();
+    }
+
+    @Test
+    void a_lane_whose_timers_are_late_pauses_longer_although_it_has_few_requests() {
+        assertThat(pauseAfterStepsWithDelay(0)).isLessThan(MILLI);
+        assertThat(pauseAfterStepsWithDelay(5 * MILLI)).isGreaterThan(10 * MILLI);
+        assertThat(pauseAfterStepsWithDelay(0)).isLessThan(MILLI);
+    }
+
+    @Test
+    void a_page_is_limited_to_one_step_only_while_the_lane_has_callers() {
+        work(MILLI);
+        assertThat(throttle.limitPage(1 << 20)).isEqualTo(1 << 20);
+        requests++;
+        work(MILLI);
+        assertThat(throttle.limitPage(1 << 20)).isEqualTo(throttle.stepBytes());
+    }
+
+    /** Works in steps of 2 ms with one request each, on a lane that runs its timers this late. */
+    private long pauseAfterStepsWithDelay(long delay) {
+        long pause = 0;
+        for (int i = 0; i < 50; i++) {
+            requests++;
+            work(2 * MILLI);
+            pause = throttle.pauseNanos();
+            lane.now = lane.lastTimerDue + delay;
+            lane.runQueued();
+            lane.now += throttle.pauseNanos();
+        }
+        return pause;
     }
 
     @Test
@@ -87,6 +117,14 @@ class RepairThrottleTest {
     private static final class ManualClockLane implements Lane {
         private final Queue<Runnable> tasks = new ArrayDeque<>();
         private long now;
+        private long lastTimerDue;
+
+        /** Runs the tasks and timers that are queued now, whether or not they are due. */
+        void runQueued() {
+            for (int queued = tasks.size(); queued > 0; queued--) {
+                tasks.remove().run();
+            }
+        }
 
         @Override
         public boolean offer(Runnable task) {
@@ -105,6 +143,7 @@ class RepairThrottleTest {
 
         @Override
         public Timer schedule(long delayNanos, Runnable task) {
+            lastTimerDue = now + delayNanos;
             tasks.add(task);
             return () -> tasks.remove(task);
         }

@@ -60,7 +60,7 @@ class StreamReceiverTest {
         source.disconnect(receiver);
         cluster.run(3);
         assertThat(receiver.repair.status().get(0).streaming()).isTrue();
-        assertThat(receiver.repair.status().get(0).streamedKeys()).isBetween(50L, 200L);
+        assertThat(receiver.repair.status().get(0).streamedKeys()).isBetween(20L, 200L);
         source.connect(receiver);
         cluster.run(10);
 
