@@ -43,6 +43,11 @@
     </dependency>
     <dependency>
       <groupId>io.whorl</groupId>
+      <artifactId>whorl-bucket4j</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.whorl</groupId>
       <artifactId>whorl-storage</artifactId>
     </dependency>
     <dependency>

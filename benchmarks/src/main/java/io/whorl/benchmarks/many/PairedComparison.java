@@ -16,6 +16,9 @@ public record PairedComparison(int pairs) {
 
     /** One round of a variant. */
     public interface TimedRound {
+        /** Does the work before a round that is not timed. */
+        default void prepare() {}
+
         void run() throws InterruptedException;
     }
 
@@ -53,6 +56,7 @@ public record PairedComparison(int pairs) {
     }
 
     private static double timeSeconds(TimedRound round) throws InterruptedException {
+        round.prepare();
         long startNanos = System.nanoTime();
         round.run();
         return (System.nanoTime() - startNanos) / 1e9;

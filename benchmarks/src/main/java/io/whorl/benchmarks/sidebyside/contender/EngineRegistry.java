@@ -52,7 +52,7 @@ public final class EngineRegistry {
             EngineKind.of(
                     "whorl-register",
                     "three Whorl nodes; a put is a synced compare-and-set on a register's version",
-                    "put.*x\\d+",
+                    "(put|get).*x\\d+",
                     (directory, shape) -> RegisterEngine.open(directory)),
             EngineKind.of(
                     "whorl-single",

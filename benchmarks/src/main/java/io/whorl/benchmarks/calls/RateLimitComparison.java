@@ -1,0 +1,64 @@
+package io.whorl.benchmarks.calls;
+
+import io.github.bucket4j.BucketConfiguration;
+import io.github.bucket4j.distributed.BucketProxy;
+import io.whorl.Whorl;
+import io.whorl.api.Bucket;
+import io.whorl.api.Codec;
+import io.whorl.benchmarks.many.ManyKeysBenchmark;
+import io.whorl.benchmarks.many.PairedComparison;
+import io.whorl.bucket4j.WhorlProxyManager;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * Compares Bucket4j's {@code tryConsume} with an {@code update} that increments a number. The calls use all nodes in turn.
+ * No token bucket runs empty, so every call writes.
+ */
+final class RateLimitComparison implements CallComparison {
+    private static final int CALLERS = 16;
+    private static final int KEYS = 1_000;
+    private static final int CALLS_PER_ROUND = 15_000;
+    private static final long TOKENS = 1_000_000;
+
+    @Override
+    public String name() {
+        return "tryConsume";
+    }
+
+    @Override
+    public void run(List<Whorl> nodes, PairedComparison comparison) throws InterruptedException {
+        List<String> keys = IntStream.range(0, KEYS).mapToObj(i -> "user-" + i).toList();
+        List<List<BucketProxy>> limits =
+                nodes.stream().map(node -> limits(node, keys)).toList();
+        List<Bucket<String, Long>> numbers = nodes.stream()
+                .map(node -> node.bucket("numbers", Codec.utf8(), Codec.int64()))
+                .toList();
+        List<Integer> calls = IntStream.range(0, CALLS_PER_ROUND).boxed().toList();
+        comparison.compare(
+                CALLERS + " callers, " + KEYS + " keys: tryConsume",
+                CALLS_PER_ROUND,
+                () -> ManyKeysBenchmark.runInThreads(
+                        CALLERS,
+                        calls,
+                        call -> limits.get(call % nodes.size()).get(call % KEYS).tryConsume(1)),
+                "update",
+                CALLS_PER_ROUND,
+                () -> ManyKeysBenchmark.runInThreads(
+                        CALLERS,
+                        calls,
+                        call -> numbers.get(call % nodes.size())
+                                .update(keys.get(call % KEYS), number -> number.orElse(0L) + 1)));
+    }
+
+    private static List<BucketProxy> limits(Whorl node, List<String> keys) {
+        BucketConfiguration configuration = BucketConfiguration.builder()
+                .addLimit(limit -> limit.capacity(TOKENS).refillGreedy(1, Duration.ofMinutes(1)))
+                .build();
+        WhorlProxyManager proxies = new WhorlProxyManager(node, "limits");
+        return keys.stream()
+                .map(key -> proxies.getProxy(key, () -> configuration))
+                .toList();
+    }
+}
