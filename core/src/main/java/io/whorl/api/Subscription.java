@@ -8,7 +8,9 @@ public interface Subscription extends AutoCloseable {
 
     /**
      * Returns a stage that completes when the subscription has ended: normally if it was closed, and otherwise with the
-     * reason, such as {@link NodeClosedException}, or {@link BucketMismatchException} for a dropped bucket. Dependent
+     * reason, such as {@link NodeClosedException}, or {@link BucketMismatchException} for a dropped bucket. A
+     * {@linkplain Changes#consume consumer} ends once it has left its group, for which it waits up to five seconds for a call
+     * of its handler. Dependent
      * actions run on the thread that ends the subscription, unless they are asynchronous.
      */
     default CompletionStage<Void> ended() {

@@ -14,12 +14,15 @@ import io.whorl.api.NodeClosedException;
 import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.Subscription;
 import io.whorl.core.config.NodeOptions;
+import io.whorl.core.message.HintMessage;
+import io.whorl.core.message.ReplicaMessage;
 import io.whorl.internal.catalog.ConsumerGroups;
 import io.whorl.internal.catalog.ConsumerGroups.GroupSummary;
 import io.whorl.testkit.simulation.product.Machine;
 import io.whorl.testkit.simulation.product.SimulatedCluster;
 import io.whorl.testkit.simulation.product.VirtualTime;
 import io.whorl.testkit.simulation.product.World;
+import io.whorl.testkit.simulation.world.SimulatedHost;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,6 +69,7 @@ class ConsumerGroupTest {
         final List<KeyEvent<String, String>> events = new ArrayList<>();
         final CompletableFuture<Void> release = new CompletableFuture<>();
         Predicate<KeyEvent<String, String>> blocksOn = event -> false;
+        Duration timePerChange = Duration.ZERO;
         boolean isBlocked;
         Subscription subscription;
 
@@ -84,7 +88,18 @@ class ConsumerGroupTest {
             }
             events.add(event);
             if (event instanceof KeyEvent.Changed<String, String> changed) {
+                takeTime();
                 sink.compute(changed.key(), (key, old) -> changed.value().orElse(null));
+            }
+        }
+
+        private void takeTime() {
+            try {
+                if (!timePerChange.isZero()) {
+                    machine.platform().sleep(timePerChange.toNanos());
+                }
+            } catch (InterruptedException e) {
+                throw new AssertionError(e);
             }
         }
 
@@ -170,6 +185,47 @@ class ConsumerGroupTest {
     }
 
     @Test
+    void the_next_owner_undoes_a_delete_that_was_handled_and_then_lost() {
+        run(() -> {
+            putAll("kept");
+            Subscription doomed = open(cluster.node(1)).changes().consume("indexer", new Indexer()::handle);
+            doomed.awaitCurrent(LIMIT);
+            cluster.settle();
+            SimulatedHost host = cluster.hosts().get(1);
+            cluster.network().conditions().lostMessages = (to, message) -> message instanceof ReplicaMessage.Replicate
+                    || message instanceof ReplicaMessage.Pull
+                    || message instanceof HintMessage;
+            host.disk().faults().holdSyncsUntil(world.now() + LIMIT.toNanos());
+
+            open(cluster.node(1)).async().delete("k0");
+            world.await("the delete is handled", () -> !sink.containsKey("k0"));
+            host.crashAndLoseAllUnsynced();
+            cluster.network().heal();
+            startIndexer().subscription.awaitCurrent(LIMIT);
+
+            assertThat(products.get("k0")).contains("kept");
+            assertThat(sink).containsEntry("k0", "kept");
+        });
+    }
+
+    @Test
+    void short_runs_of_a_slow_consumer_complete_the_first_delivery() {
+        run(() -> {
+            putAll("value");
+            for (int run = 0; run < 6; run++) {
+                Indexer slow = new Indexer();
+                slow.timePerChange = Duration.ofMillis(200);
+                slow.start();
+                world.sleep(Duration.ofSeconds(4));
+                slow.subscription.close();
+                slow.awaitEnd();
+            }
+
+            assertThat(sink).hasSize(KEYS);
+        });
+    }
+
+    @Test
     void after_a_late_missed_all_keys_are_delivered_again() {
         run(() -> {
             putAll("value");
@@ -245,6 +301,19 @@ class ConsumerGroupTest {
 
             assertThat(sink).containsOnlyKeys("lamp");
             assertThat(next.events).hasAtLeastOneElementOfType(KeyEvent.Missed.class);
+        });
+    }
+
+    @Test
+    void a_consumer_ends_and_names_the_bucket_of_groups_if_that_is_dropped() {
+        run(() -> {
+            Indexer indexer = startIndexer();
+            cluster.node(0).dropBucket("whorl-consumers");
+            indexer.awaitEnd();
+
+            assertThatThrownBy(() -> indexer.subscription.awaitCurrent(LIMIT))
+                    .isInstanceOf(BucketMismatchException.class)
+                    .hasMessageContaining("has lost its positions in bucket 'whorl-consumers'");
         });
     }
 

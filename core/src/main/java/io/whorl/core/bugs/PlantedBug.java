@@ -267,6 +267,8 @@ public enum PlantedBug {
     LATE_EVENT_NOT_REPORTED,
     /** A stream's position passes events for which its subscriber has not returned. */
     UNHANDLED_POSITION_SAVED,
+    /** A group's handler receives writes that its saved floor lacks, so the next owner cannot find that they were lost. */
+    HANDLED_BEFORE_FLOOR_SAVED,
     /** A mirror does not ask the members of its source whether they report a loss. */
     MIRROR_IGNORES_REPORTED_LOSS,
     /** A mirror takes absent keys for deleted ones, although the source lacks writes that were already mirrored. */

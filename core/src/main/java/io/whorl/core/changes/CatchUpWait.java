@@ -134,7 +134,7 @@ final class CatchUpWait {
 
     /** Called when a partition may have caught up. Returns true if the wait has ended. */
     boolean onProgress(PartitionFollower partition) {
-        if (behind.getOrDefault(partition, List.of()).stream().anyMatch(partition::hasDelivered)) {
+        if (behind.getOrDefault(partition, List.of()).stream().anyMatch(partition::isCurrentWith)) {
             behind.remove(partition);
         }
         if (behind.isEmpty() && end()) {

@@ -53,6 +53,9 @@ final class PartitionFollower {
     /** True while the position is the join of a survey, which no single replica may have seen. */
     private boolean surveyed;
 
+    /** True until a replica has served a resumed follower, and has thereby shown that its floor is not lost. */
+    private boolean unconfirmed;
+
     private boolean backlog;
     private OptionalLong behindSince = OptionalLong.empty();
 
@@ -84,6 +87,7 @@ final class PartitionFollower {
     /** Starts after everything that a survey has found. */
     void startAfter(DotSet seen) {
         resume(new FollowPosition(seen, seen, true));
+        unconfirmed = false;
         // A cache relies on the published position at once, so it must be notified if that position is given up.
         surveyed = scope.listing() != ListingContent.NONE;
     }
@@ -93,6 +97,7 @@ final class PartitionFollower {
         position = from.dots();
         floor = from.floor().join(position);
         known = from.known();
+        unconfirmed = true;
         // The subscriber may have received a part of a listing after its token, and those keys may be gone.
         listing = known ? null : ListingCause.GAP;
         published = known ? position : null;
@@ -119,6 +124,11 @@ final class PartitionFollower {
     /** Returns true if all writes with these dots have been delivered. */
     boolean hasDelivered(DotSet dots) {
         return !isListing() && position.containsAll(dots);
+    }
+
+    /** Like {@link #hasDelivered}, but false while a predecessor may have delivered a write that is lost. */
+    boolean isCurrentWith(DotSet dots) {
+        return !unconfirmed && hasDelivered(dots);
     }
 
     boolean keepsLostKeys() {
@@ -215,6 +225,7 @@ final class PartitionFollower {
         DotSet floorBefore = floor;
         boolean wasListing = isListing();
         source = result.source();
+        unconfirmed = false;
         contextCursor = result.contextCursor();
         floor = floor.join(result.seen()).join(result.beyond());
         surveyed = false;

@@ -109,7 +109,8 @@ public record ChangesHandle<K, V>(
                 throw ChangeTokenText.invalid("it covers only the keys with another prefix");
             }
         }
-        KeyEventStream<K, V> stream = new KeyEventStream<>(bucket, scope, subscriber, skip, DeliveryGate.OPEN);
+        KeyEventStream<K, V> stream = new KeyEventStream<>(
+                bucket, scope, new SubscriberCalls<>(bucket, subscriber, skip, DeliveryGate.OPEN), null);
         if (resumes) {
             stream.feed().startAfter(token);
         } else if (listsFirst) {

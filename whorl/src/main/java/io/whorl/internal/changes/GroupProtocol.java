@@ -27,6 +27,7 @@ import org.slf4j.LoggerFactory;
  *   <li>A consumer claims its target once no other consumer owns any of it, and starts a stream at the saved positions.
  *   <li>Each of its writes is a heartbeat, which saves its positions and renews its lease. The others remove a consumer whose
  *       heartbeat has been silent for longer than the lease.
+ *   <li>Its handler receives a change only after a heartbeat has saved the floor of that change ({@link FloorGuard}).
  *   <li>When its target changes, a consumer stops its stream, waits for the call in progress, and releases its partitions.
  *   <li>If that call has ended after the partitions were lost, the consumer asks for its key to be delivered again. It claims
  *       nothing before that, so its handler has one call at a time.
@@ -270,6 +271,9 @@ final class GroupProtocol<K, V> {
         if (plan.claimed().size() > 0 || !plan.state().equals(stored)) {
             return true;
         }
+        if (!plan.positions().isEmpty() && share.awaitsSave()) {
+            return true;
+        }
         boolean hasAdvanced = !plan.positions().isEmpty() && !plan.positions().equals(savedPositions);
         return stored.seat(id).isPresent() && now - renewedAt >= (hasAdvanced ? SAVE_NANOS : RENEWAL_NANOS);
     }
@@ -293,6 +297,9 @@ final class GroupProtocol<K, V> {
             share = null;
         } else if (share != null) {
             share.lease().renew(sentAt + LEASE_NANOS);
+            if (!plan.positions().isEmpty()) {
+                share.onPositionsSaved(written);
+            }
         }
         if (plan.claimed().size() > 0) {
             startShare(written, plan.claimed(), sentAt + LEASE_NANOS, createdGroup);

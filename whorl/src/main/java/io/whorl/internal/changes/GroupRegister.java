@@ -104,11 +104,17 @@ public final class GroupRegister {
         long operationId = requests.platform().randomUuid().getMostSignificantBits();
         RegisterRequest request = new RegisterRequest(
                 new RegisterOperation(key.getBytes(StandardCharsets.UTF_8), type, expected, operationId, value, false));
-        RegisterResult result = requests.awaitWithin(
-                "group '" + key + "'",
-                timeoutNanos,
-                (gateway, callback) ->
-                        gateway.submit(bucket, request, CoordinatorOptions.of(0, timeoutNanos), callback));
+        RegisterResult result;
+        try {
+            result = requests.awaitWithin(
+                    "group '" + key + "'",
+                    timeoutNanos,
+                    (gateway, callback) ->
+                            gateway.submit(bucket, request, CoordinatorOptions.of(0, timeoutNanos), callback));
+        } catch (BucketMismatchException e) {
+            throw new BucketMismatchException(
+                    "group '" + key + "' has lost its positions in bucket '" + BUCKET + "': " + e.getMessage());
+        }
         return new GroupSnapshot(
                 Optional.ofNullable(result.value()).map(this::decode),
                 result.version(),

@@ -42,12 +42,13 @@ final class GroupShare<K, V> {
     private final Set<Long> handledRedeliveries = ConcurrentHashMap.newKeySet();
     private final AtomicLong requestedBarrier = new AtomicLong();
     private final AtomicLong reachedBarrier = new AtomicLong();
+    private long markOfPositions;
     private OptionalLong stoppedAt = OptionalLong.empty();
 
     /** True if the partitions were taken away during the lease, as when this machine's clock has stood still. */
     private boolean lostDuringLease;
 
-    /** @param onProgress called on any thread when there is more than positions to write to the group */
+    /** @param onProgress called on any thread when a write to the group should not wait for the next heartbeat */
     GroupShare(
             ChangesHandle<K, V> changes,
             Consumer<? super KeyEvent<K, V>> handler,
@@ -64,7 +65,8 @@ final class GroupShare<K, V> {
         this.lease = new ShareLease(platform, validUntil);
         FollowScope all = changes.scope();
         FollowScope own = new FollowScope(span.first(), span.end(), all.prefix(), all.values(), all.listing());
-        this.stream = new KeyEventStream<>(bucket, own, handler, changes.skip(), lease);
+        this.stream = new KeyEventStream<>(
+                bucket, own, new SubscriberCalls<>(bucket, handler, changes.skip(), lease), onProgress);
     }
 
     /** @param isFirst whether no consumer has handled anything before, so that no {@code Missed} is needed */
@@ -130,8 +132,20 @@ final class GroupShare<K, V> {
         return handledRedeliveries;
     }
 
+    /** Returns the positions to save. */
     List<FollowPosition> positions() {
+        markOfPositions = stream.guard().mark();
         return stream.handledPositions();
+    }
+
+    /** Returns true if changes wait for the positions to be saved. */
+    boolean awaitsSave() {
+        return !isStopped() && stream.guard().awaitsSave();
+    }
+
+    /** Called when the group has stored the latest result of {@link #positions}. */
+    void onPositionsSaved(GroupState group) {
+        stream.guard().onSaved(markOfPositions, group.seats().size());
     }
 
     // ---- the end

@@ -1,6 +1,5 @@
 package io.whorl.internal.changes;
 
-import io.whorl.api.CodecException;
 import io.whorl.api.KeyEvent;
 import io.whorl.api.Outcome;
 import io.whorl.api.Subscription;
@@ -17,32 +16,22 @@ import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
-import io.whorl.core.ring.BucketDefinition;
-import io.whorl.core.ring.KeyHash;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.DotSet;
-import io.whorl.core.version.Sibling;
+import io.whorl.internal.changes.FailedChanges.FailedChange;
 import io.whorl.internal.platform.Platform;
-import io.whorl.internal.request.Encoding;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicReferenceArray;
-import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,32 +56,24 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
 
     private static final long MIN_RETRY_NANOS = 100_000_000L;
     private static final long MAX_RETRY_NANOS = 5_000_000_000L;
-    private static final long MAX_FAILED_BYTES = 4 << 20;
-    private static final int BYTES_PER_CHANGE = 256;
     private static final int READS_PER_RETRY = 256;
 
     private final FollowedBucket<K, V> bucket;
     private final Platform platform;
     private final FollowScope scope;
-    private final Consumer<? super KeyEvent<K, V>> subscriber;
-    private final BiConsumer<? super K, ? super CodecException> skip;
-    private final DeliveryGate gate;
-    private final ThrottledWarning subscriberFailure;
-    private final ThrottledWarning decodingFailure;
+    private final SubscriberCalls<K, V> calls;
+    private final HandledPositions positions;
+    private final FailedChanges failed;
     private final ChangeFeed feed;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
-    // By the index of the partition within the scope.
-    private final FollowPosition[] delivered;
-    private final AtomicReferenceArray<FollowPosition> handled;
-    private final int[] failedKeys;
+    /** Stands between the feed and the stream of a group's consumer; null for a plain subscription. */
+    private final FloorGuard guard;
 
     /** The partitions for which the subscriber is due a {@code Missed}. One event covers them all. */
     private final BitSet missed = new BitSet();
 
-    private final Map<ByteKey, FailedChange> failed = new LinkedHashMap<>();
     private final List<RetryWait> retryWaits = new ArrayList<>();
-    private long failedBytes;
     private long retryNanos = MIN_RETRY_NANOS;
     private boolean retryScheduled;
 
@@ -110,6 +91,8 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
     private boolean positionsChanged = true;
 
     private Lane.Timer checkpointTimer;
+    private long checkpointDueAt;
+    private boolean hasChangesSinceCheckpoint;
 
     /** True while the timer waits only to repeat the token, so that an idle stream seldom wakes its thread. */
     private boolean idle;
@@ -117,57 +100,17 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
     /** Waits until the subscriber has handled some failed keys, and is due no {@code Missed}. */
     private record RetryWait(Set<ByteKey> keys, Runnable onHandled) {}
 
-    /**
-     * @param overtaken whether the partition was listed since, so that the key may have been deleted unnoticed
-     * @param needsRead whether the change has only a key, whose state each attempt reads
-     */
-    private record FailedChange(int partition, KeyChange change, boolean overtaken, boolean needsRead) {
-        long bytes() {
-            long bytes = BYTES_PER_CHANGE + change.key().length;
-            for (Sibling sibling : change.state().siblings()) {
-                bytes += sibling.value().length;
-            }
-            return bytes;
-        }
-
-        /** Returns true if the read has seen this state, and has found another one. */
-        boolean isReplacedIn(ReadResult read) {
-            ReadResult state = change.state();
-            return state.siblings().stream().allMatch(old -> read.history().contains(old.dot()))
-                    && (read.siblings().size() < state.siblings().size()
-                            || read.siblings().stream()
-                                    .anyMatch(found -> !state.history().contains(found.dot())));
-        }
-    }
-
-    /** @param skip receives the keys whose values cannot be decoded; null to try them again */
-    KeyEventStream(
-            FollowedBucket<K, V> bucket,
-            FollowScope scope,
-            Consumer<? super KeyEvent<K, V>> subscriber,
-            BiConsumer<? super K, ? super CodecException> skip,
-            DeliveryGate gate) {
-        this.skip = skip;
-        this.gate = gate;
+    /** @param onSaveDue for a group, called when changes wait for its positions to be saved; otherwise null */
+    KeyEventStream(FollowedBucket<K, V> bucket, FollowScope scope, SubscriberCalls<K, V> calls, Runnable onSaveDue) {
         this.bucket = bucket;
         this.platform = bucket.platform();
         this.scope = scope;
-        this.subscriber = subscriber;
-        this.subscriberFailure = new ThrottledWarning(
-                platform,
-                LOG,
-                "A subscriber to the changes of bucket '" + bucket.definition().name()
-                        + "' threw an exception; the event will be delivered again unless the subscription ends");
-        this.decodingFailure = new ThrottledWarning(
-                platform,
-                LOG,
-                "A change of bucket '" + bucket.definition().name()
-                        + "' cannot be decoded. Its subscriber lacks that key until it is written again or deleted");
-        this.delivered = new FollowPosition[scope.partitions()];
-        Arrays.fill(delivered, FollowPosition.UNKNOWN);
-        this.handled = new AtomicReferenceArray<>(delivered);
-        this.failedKeys = new int[scope.partitions()];
-        this.feed = new ChangeFeed(bucket, scope, this);
+        this.calls = calls;
+        this.checkpointDueAt = platform.nanoTime() + CHECKPOINT_NANOS;
+        this.positions = new HandledPositions(scope);
+        this.failed = new FailedChanges(scope);
+        this.guard = onSaveDue == null ? null : new FloorGuard(this, bucket, positions, onSaveDue);
+        this.feed = new ChangeFeed(bucket, scope, guard == null ? this : guard);
     }
 
     /** Returns the feed, which knows the lag and can wait until the subscriber is current. */
@@ -191,27 +134,32 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
     }
 
     void startCheckpoints() {
-        feed.schedule(CHECKPOINT_NANOS, this::checkpoint);
+        feed.schedule(CHECKPOINT_NANOS, () -> {
+            if (checkpointTimer == null) {
+                checkpoint();
+            }
+        });
     }
 
     /**
      * Starts the stream of a group's consumer, without waiting for a replica.
      *
-     * @param positions covers the scope; empty to start from the beginning
+     * @param saved covers the scope; empty to start from the beginning
      */
-    void startUnchecked(Optional<ChangeToken> positions) {
-        positions.ifPresent(start -> {
-            for (int index = 0; index < handled.length(); index++) {
-                handled.set(index, start.positions().get(scope.firstPartition() - start.firstPartition() + index));
-            }
-        });
-        feed.startUnchecked(positions);
+    void startUnchecked(Optional<ChangeToken> saved) {
+        saved.ifPresent(positions::startAt);
+        feed.startUnchecked(saved);
         startCheckpoints();
     }
 
     /** Returns the position up to which the subscriber has handled each partition. Can be called on any thread. */
     List<FollowPosition> handledPositions() {
-        return IntStream.range(0, handled.length()).mapToObj(handled::get).toList();
+        return positions.toList();
+    }
+
+    /** Returns the guard of a group's stream. */
+    FloorGuard guard() {
+        return guard;
     }
 
     @Override
@@ -263,7 +211,11 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
         feed.whenCurrent(timeoutNanos, new Callback<>() {
             @Override
             public void onSuccess(Void delivered) {
-                whenRetried(deadline, callback);
+                if (guard == null) {
+                    whenRetried(deadline, callback);
+                } else {
+                    guard.afterHeld(() -> whenRetried(deadline, callback));
+                }
             }
 
             @Override
@@ -274,7 +226,7 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
     }
 
     private void whenRetried(long deadline, Callback<Void> callback) {
-        RetryWait wait = new RetryWait(new HashSet<>(failed.keySet()), () -> callback.onSuccess(null));
+        RetryWait wait = new RetryWait(new HashSet<>(failed.keys()), () -> callback.onSuccess(null));
         retryWaits.add(wait);
         publishMissed();
         if (retryWaits.contains(wait)) {
@@ -294,7 +246,7 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
     private void endRetryWaits() {
         for (Iterator<RetryWait> waits = retryWaits.iterator(); waits.hasNext(); ) {
             RetryWait wait = waits.next();
-            wait.keys.retainAll(failed.keySet());
+            wait.keys.retainAll(failed.keys());
             if (wait.keys.isEmpty() && missed.isEmpty()) {
                 waits.remove();
                 advanceAllHandled();
@@ -310,9 +262,9 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
      */
     void redeliver(byte[] key, Runnable onHandled) {
         feed.schedule(0, () -> {
-            if (!failed.containsKey(new ByteKey(key))) {
+            if (!failed.keys().contains(new ByteKey(key))) {
                 KeyChange unread = new KeyChange(key, new ReadResult(List.of(), DotSet.empty()));
-                remember(new FailedChange(bucket.partitionOf(key), unread, false, true));
+                failed.add(new FailedChange(bucket.partitionOf(key), unread, false, true));
             }
             retryWaits.add(new RetryWait(new HashSet<>(Set.of(new ByteKey(key))), onHandled));
             updateFailingSince();
@@ -324,17 +276,16 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
 
     @Override
     public void onChanges(int partition, List<KeyChange> changes) {
+        hasChangesSinceCheckpoint = true;
         for (KeyChange change : changes) {
             if (!feed.isRunning()) {
                 return;
             }
-            if (!failed.isEmpty()) {
-                forget(failed.remove(new ByteKey(change.key())));
-            }
+            failed.remove(change.key());
             if (!deliver(change)) {
-                remember(new FailedChange(partition, change, false, false));
+                failed.add(new FailedChange(partition, change, false, false));
                 updateFailingSince();
-                blockWhile(() -> failedBytes > MAX_FAILED_BYTES, this::freeCapacity);
+                blockWhile(failed::isFull, this::freeCapacity);
                 scheduleRetry();
             }
         }
@@ -342,37 +293,13 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
     }
 
     private boolean deliver(KeyChange change) {
-        ReadResult state = withoutExpired(change.state());
-        K key = null;
-        KeyEvent<K, V> event;
-        try {
-            key = bucket.encoding().decodeKey(change.key());
-            event = new KeyEvent.Changed<>(key, bucket.versioned().apply(change.key(), state));
-        } catch (Throwable e) { // Other languages of the JVM throw checked exceptions through a codec.
-            if (state.siblings().isEmpty() && !(e instanceof OutOfMemoryError)) {
-                // The key itself is unreadable, so the subscriber has nothing to remove.
-                return true;
-            }
-            return onUndecodable(change.key(), key, e);
-        }
-        return call(change.key(), subscriber, event);
-    }
-
-    /**
-     * Returns true if the change is skipped.
-     *
-     * @param key null if the key itself cannot be decoded
-     */
-    private boolean onUndecodable(byte[] encodedKey, K key, Throwable thrown) {
-        boolean skips = skip != null && thrown instanceof CodecException;
-        if (skips && key != null) {
-            return call(encodedKey, failure -> skip.accept(key, failure), (CodecException) thrown);
-        }
-        decodingFailure.log(thrown);
-        return skips;
+        return calls.sendChanged(change, feed.clusterMillis());
     }
 
     private boolean readAndDeliver(byte[] key) {
+        if (guard != null && guard.isHolding()) {
+            return false; // the read could overtake a state that is held
+        }
         try {
             return feed.readAtPosition(key).map(this::deliver).orElse(false);
         } catch (WhorlException e) {
@@ -384,39 +311,13 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
         }
     }
 
-    /** A state may have waited for a retry, or for a slow subscriber, since its replica read it. */
-    private ReadResult withoutExpired(ReadResult state) {
-        List<Sibling> live = FeedClock.unexpired(state.siblings(), feed.clusterMillis());
-        return live.size() == state.siblings().size() ? state : new ReadResult(live, state.history());
-    }
-
-    private void remember(FailedChange change) {
-        failed.put(new ByteKey(change.change.key()), change);
-        failedBytes += change.bytes();
-        failedKeys[change.partition - scope.firstPartition()]++;
-    }
-
-    private void forget(FailedChange change) {
-        if (change != null) {
-            failedBytes -= change.bytes();
-            failedKeys[change.partition - scope.firstPartition()]--;
-        }
-    }
-
-    private void forgetFailed(int partition) {
-        for (Iterator<FailedChange> changes = failed.values().iterator(); changes.hasNext(); ) {
-            FailedChange next = changes.next();
-            if (next.partition == partition) {
-                changes.remove();
-                forget(next);
-            }
-        }
-    }
-
     private void scheduleRetry() {
         if (!retryScheduled && !failed.isEmpty()) {
             retryScheduled = true;
             feed.schedule(retryNanos, () -> {
+                if (guard != null && !retryWaits.isEmpty()) {
+                    guard.flush();
+                }
                 retryScheduled = false;
                 retryFailed();
                 scheduleRetry();
@@ -426,13 +327,11 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
 
     private void retryFailed() {
         int before = failed.size();
-        for (Iterator<FailedChange> changes = failed.values().iterator(); changes.hasNext() && feed.isRunning(); ) {
-            FailedChange next = changes.next();
-            if (next.needsRead ? readAndDeliver(next.change.key()) : deliver(next.change)) {
-                changes.remove();
-                forget(next);
-                if (next.overtaken) {
-                    addMissed(next.partition);
+        for (FailedChange next : failed.oldest(before)) {
+            if (feed.isRunning() && (next.needsRead() ? readAndDeliver(next.key()) : deliver(next.change()))) {
+                failed.remove(next.key());
+                if (next.overtaken()) {
+                    addMissed(next.partition());
                 }
             }
         }
@@ -444,7 +343,7 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
 
     private void freeCapacity() {
         retryFailed();
-        if (failedBytes > MAX_FAILED_BYTES) {
+        if (failed.isFull()) {
             forgetReplaced();
         }
     }
@@ -455,13 +354,12 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
      * {@code Missed} follows, because a successor can be lost before the feed receives it.
      */
     private void forgetReplaced() {
-        for (FailedChange next : failed.values().stream().limit(READS_PER_RETRY).toList()) {
-            ByteKey key = new ByteKey(next.change.key());
-            failed.put(key, failed.remove(key)); // to the end of the rotation
+        for (FailedChange next : failed.oldest(READS_PER_RETRY)) {
+            failed.add(next); // to the end of the rotation
             try {
-                if (feed.isRunning() && !next.needsRead && next.isReplacedIn(bucket.read(next.change.key()))) {
-                    forget(failed.remove(key));
-                    addMissed(next.partition);
+                if (feed.isRunning() && !next.needsRead() && next.isReplacedIn(bucket.read(next.key()))) {
+                    failed.remove(next.key());
+                    addMissed(next.partition());
                 }
             } catch (WhorlException e) {
                 LOG.debug(
@@ -496,7 +394,7 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
     public void onListingStart(int partition, ListingCause cause) {
         if (cause == ListingCause.ROLLBACK) {
             // The failed states may be lost writes. The listing delivers all keys that still exist.
-            forgetFailed(partition);
+            failed.removeAllOf(partition);
             // Keys may go back in this listing, which the subscriber must learn first.
             addMissed(partition);
             publishMissed();
@@ -508,9 +406,7 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
     public void onListingEnd(int partition, ListingCause cause) {
         if (cause != ListingCause.INITIAL) {
             addMissed(partition);
-            failed.replaceAll((key, change) -> change.partition == partition && !change.needsRead
-                    ? new FailedChange(partition, change.change, true, false)
-                    : change);
+            failed.markOvertaken(partition);
         }
     }
 
@@ -520,24 +416,11 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
     }
 
     private void publishMissed() {
-        if (!missed.isEmpty() && call(null, subscriber, missedIn((BitSet) missed.clone()))) {
+        if (!missed.isEmpty() && calls.sendMissed(scope.prefix(), missed)) {
             missed.clear();
         }
         missedHasFailed = !missed.isEmpty();
         updateFailingSince();
-    }
-
-    private KeyEvent<K, V> missedIn(BitSet partitions) {
-        // The predicate may be kept for long, so it does not refer to this stream.
-        Encoding<K, V> encoding = bucket.encoding();
-        BucketDefinition definition = bucket.definition();
-        byte[] prefix = scope.prefix();
-        int count = bucket.partitions();
-        return new KeyEvent.Missed<>(key -> {
-            byte[] bytes = encoding.key(key);
-            return ChangesHandle.startsWith(bytes, prefix)
-                    && partitions.get(KeyHash.partition(definition.hash(bytes), count));
-        });
     }
 
     // ---- tokens
@@ -546,27 +429,23 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
     public void onPosition(int partition, FollowPosition position) {
         PlantedBugs bugs = bucket.requests().bugs();
         if (bugs.has(PlantedBug.UNHANDLED_POSITION_SAVED)) {
-            handled.set(partition - scope.firstPartition(), position);
+            positions.onDelivered(partition, position);
+            positions.advance(partition, true);
         }
         if (!feed.isRunning()) {
             return; // onChanges may have left out some of the changes
         }
-        int index = partition - scope.firstPartition();
-        delivered[index] = position;
-        advanceHandled(index);
+        positions.onDelivered(partition, position);
+        advanceHandled(partition);
         onCheckpointDue();
+        // The timer waits behind the results of other partitions, which can take a slow subscriber minutes.
+        if (hasChangesSinceCheckpoint && platform.nanoTime() - checkpointDueAt > 0) {
+            checkpoint();
+        }
     }
 
-    private void advanceHandled(int index) {
-        boolean isHandled = failedKeys[index] == 0 && !missed.get(scope.firstPartition() + index);
-        FollowPosition latest = delivered[index];
-        FollowPosition earlier = handled.get(index);
-        if (isHandled || !latest.known()) {
-            handled.set(index, latest);
-        } else if (earlier.known() && earlier.floor() != latest.floor()) {
-            // The floor must still cover the other keys that the subscriber has received since.
-            handled.set(index, new FollowPosition(earlier.dots(), latest.floor(), true));
-        }
+    private void advanceHandled(int partition) {
+        positions.advance(partition, !failed.hasAnyOf(partition) && !missed.get(partition));
     }
 
     /** Called when the token may have changed, or a {@code Missed} is due. */
@@ -574,13 +453,13 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
         positionsChanged = true;
         if (idle) {
             idle = false;
-            checkpointTimer.cancel();
-            feed.schedule(CHECKPOINT_NANOS, this::checkpoint);
+            scheduleCheckpoint(CHECKPOINT_NANOS);
         }
     }
 
     private void checkpoint() {
         idle = false;
+        hasChangesSinceCheckpoint = false;
         publishMissed();
         String next = positionsChanged ? currentToken() : token;
         boolean changed = !next.equals(token);
@@ -589,13 +468,20 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
         positionsChanged = !failed.isEmpty() || !missed.isEmpty() || (isDue && !sent);
         idle = !positionsChanged && !changed;
         long untilRepeat = tokenSentAt + REPEAT_NANOS - platform.nanoTime();
-        checkpointTimer = feed.schedule(Math.max(CHECKPOINT_NANOS, idle ? untilRepeat : 0), this::checkpoint);
+        scheduleCheckpoint(Math.max(CHECKPOINT_NANOS, idle ? untilRepeat : 0));
+    }
+
+    private void scheduleCheckpoint(long delayNanos) {
+        if (checkpointTimer != null) {
+            checkpointTimer.cancel();
+        }
+        checkpointDueAt = platform.nanoTime() + delayNanos;
+        checkpointTimer = feed.schedule(delayNanos, this::checkpoint);
     }
 
     /** Returns true if the subscriber has taken the token. */
     private boolean publishToken(String next) {
-        boolean sent =
-                feed.isRunning() && (!gate.passesTokens() || call(null, subscriber, new KeyEvent.Reached<K, V>(next)));
+        boolean sent = feed.isRunning() && calls.sendToken(next);
         if (sent) {
             token = next;
             tokenSentAt = platform.nanoTime();
@@ -604,8 +490,8 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
     }
 
     private void advanceAllHandled() {
-        for (int index = 0; index < handled.length(); index++) {
-            advanceHandled(index);
+        for (int partition = scope.firstPartition(); partition < scope.endPartition(); partition++) {
+            advanceHandled(partition);
         }
     }
 
@@ -619,27 +505,7 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
                 handledPositions()));
     }
 
-    // ---- the subscriber
-
-    /**
-     * Calls the application. Returns false if the subscription or the gate is closed, or if the application has thrown.
-     *
-     * @param key the key that the call concerns; null if it concerns many
-     */
-    private <T> boolean call(byte[] key, Consumer<? super T> application, T argument) {
-        if (closed.isDone() || !gate.enter(key)) {
-            return false;
-        }
-        try {
-            application.accept(argument);
-            return true;
-        } catch (Throwable e) { // Other languages of the JVM throw checked exceptions through a Consumer.
-            subscriberFailure.log(e);
-            return false;
-        } finally {
-            gate.exit();
-        }
-    }
+    // ---- the end
 
     @Override
     public void onEnd(Failure failure) {
@@ -655,6 +521,7 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
 
     @Override
     public void close() {
+        calls.close();
         closed.complete(null);
         feed.close();
     }

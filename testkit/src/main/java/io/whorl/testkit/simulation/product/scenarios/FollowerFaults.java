@@ -71,7 +71,7 @@ final class FollowerFaults {
         }
     }
 
-    private static boolean isRepair(Message message) {
+    static boolean isRepair(Message message) {
         return message instanceof ReplicaMessage.Pull || message instanceof HintMessage;
     }
 

@@ -1,6 +1,7 @@
 package io.whorl.testkit.simulation.product.scenarios;
 
 import io.whorl.BucketOperations;
+import io.whorl.api.AsyncBucket;
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
@@ -9,6 +10,7 @@ import io.whorl.api.KeyEvent;
 import io.whorl.api.Quorums;
 import io.whorl.api.Subscription;
 import io.whorl.core.config.NodeOptions;
+import io.whorl.core.message.ReplicaMessage;
 import io.whorl.testkit.simulation.Checker;
 import io.whorl.testkit.simulation.product.Caller;
 import io.whorl.testkit.simulation.product.Callers;
@@ -16,6 +18,7 @@ import io.whorl.testkit.simulation.product.Scenario;
 import io.whorl.testkit.simulation.product.SimulatedCluster;
 import io.whorl.testkit.simulation.product.World;
 import io.whorl.testkit.simulation.world.Kernel;
+import io.whorl.testkit.simulation.world.SimulatedHost;
 import io.whorl.testkit.simulation.world.SplitMixRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,6 +28,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 
 /**
  * Consumers of one group that come, go, die, throw, and finish events long after they have lost their keys. They all write
@@ -32,7 +36,7 @@ import java.util.concurrent.CompletableFuture;
  * new keys among them (G1).
  *
  * <p>A later write of a key would repair the sink, so the writers move on to new keys as time passes. Even so, random faults
- * seldom leave a hand-over unrepaired, so each run ends with two episodes that aim at one.
+ * seldom leave a hand-over unrepaired, so each run ends with three episodes that aim at one.
  */
 public final class GroupScenario implements Scenario {
     private static final String BUCKET = "consumed";
@@ -45,6 +49,8 @@ public final class GroupScenario implements Scenario {
     private static final long MAX_ABSENCE_NANOS = 15 * Kernel.SECOND;
     private static final Duration CATCH_UP = Duration.ofMinutes(4);
     private static final Duration PAST_A_HEARTBEAT = Duration.ofSeconds(4);
+    private static final Duration BEFORE_A_HEARTBEAT = Duration.ofMillis(300);
+    private static final int LOST_KEYS = 12;
     private static final int FINAL_KEYS = 64;
     private static final String REJECTED_KEY = "rejected";
     private static final String LATE_KEY = "late";
@@ -54,7 +60,7 @@ public final class GroupScenario implements Scenario {
     /** Whether the latest write of each key was a delete. Every key has one writer. */
     private final Map<String, Boolean> isDeleted = new TreeMap<>();
 
-    /** The keys of writes that were not acknowledged. Such a write may be handled and then lost, which no group notices. */
+    /** The keys of writes that were not acknowledged. On a {@code Missed}, the handlers cannot tell whether those exist. */
     private final List<String> uncertain = new ArrayList<>();
 
     private final List<GroupConsumer> consumers = new ArrayList<>();
@@ -104,6 +110,8 @@ public final class GroupScenario implements Scenario {
         checkSink(bucket);
         handOverDuringFailure(bucket);
         handOverDuringCall(bucket);
+        dieWithHandledWrites(bucket);
+        bucket = open(cluster.anyNode()).timeout(CATCH_UP);
         checkSink(bucket);
         checkShares(bucket);
         group.stop();
@@ -247,6 +255,38 @@ public final class GroupScenario implements Scenario {
         trap = null;
         trapped.released.complete(null);
         world.sleep(PAST_A_HEARTBEAT);
+    }
+
+    /** A node loses power with the only copy of some writes, which its own consumer may have handled. */
+    private void dieWithHandledWrites(Bucket<String, String> bucket) throws InterruptedException {
+        SimulatedHost victim = cluster.hosts().stream()
+                .filter(host -> living().stream()
+                        .anyMatch(consumer -> consumer.caller.platform() == cluster.platform(host.index())))
+                .findFirst()
+                .orElse(null);
+        if (victim == null) {
+            return;
+        }
+        List<String> keys =
+                IntStream.range(0, LOST_KEYS).mapToObj(i -> "lost-" + i).toList();
+        for (String key : keys) {
+            isDeleted.put(key, false);
+            bucket.put(key, "synced");
+        }
+        checkSink(bucket);
+        world.sleep(PAST_A_HEARTBEAT);
+        cluster.network().conditions().lostMessages =
+                (to, message) -> FollowerFaults.isRepair(message) || message instanceof ReplicaMessage.Replicate;
+        victim.disk().faults().holdSyncsUntil(world.now() + PAST_A_HEARTBEAT.toNanos());
+        AsyncBucket<String, String> own = open(cluster.node(victim.index())).async();
+        keys.forEach(key -> own.put(key, "unsynced"));
+        world.sleep(BEFORE_A_HEARTBEAT);
+        victim.crashAndLoseAllUnsynced();
+        cluster.network().heal();
+        victim.disk().faults().clear();
+        victim.startIfDown();
+        cluster.settle();
+        world.sleep(Duration.ofNanos(MAX_ABSENCE_NANOS));
     }
 
     private void trapAndReplaceConsumer(Bucket<String, String> bucket, String key) throws InterruptedException {

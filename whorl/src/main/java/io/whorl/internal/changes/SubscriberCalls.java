@@ -1,0 +1,131 @@
+package io.whorl.internal.changes;
+
+import io.whorl.api.CodecException;
+import io.whorl.api.KeyEvent;
+import io.whorl.core.changes.KeyChange;
+import io.whorl.core.coordinate.ReadResult;
+import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.KeyHash;
+import io.whorl.core.version.Sibling;
+import io.whorl.internal.request.Encoding;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Builds the events of a {@link KeyEventStream}, and calls the application with them. Each method that sends an event returns
+ * false if the event has to be sent again: the application or a codec has thrown, or the subscription or its gate is closed.
+ * Used on the feed's thread.
+ */
+final class SubscriberCalls<K, V> {
+    private static final Logger LOG = LoggerFactory.getLogger(KeyEventStream.class);
+
+    private final FollowedBucket<K, V> bucket;
+    private final Consumer<? super KeyEvent<K, V>> subscriber;
+    private final BiConsumer<? super K, ? super CodecException> skip;
+    private final DeliveryGate gate;
+    private final ThrottledWarning subscriberFailure;
+    private final ThrottledWarning decodingFailure;
+    private volatile boolean closed;
+
+    /** @param skip receives the keys whose values cannot be decoded; null to try them again */
+    SubscriberCalls(
+            FollowedBucket<K, V> bucket,
+            Consumer<? super KeyEvent<K, V>> subscriber,
+            BiConsumer<? super K, ? super CodecException> skip,
+            DeliveryGate gate) {
+        this.bucket = bucket;
+        this.subscriber = subscriber;
+        this.skip = skip;
+        this.gate = gate;
+        this.subscriberFailure = new ThrottledWarning(
+                bucket.platform(),
+                LOG,
+                "A subscriber to the changes of bucket '" + bucket.definition().name()
+                        + "' threw an exception; the event will be delivered again unless the subscription ends");
+        this.decodingFailure = new ThrottledWarning(
+                bucket.platform(),
+                LOG,
+                "A change of bucket '" + bucket.definition().name()
+                        + "' cannot be decoded. Its subscriber lacks that key until it is written again or deleted");
+    }
+
+    boolean sendChanged(KeyChange change, long clusterMillis) {
+        ReadResult state = withoutExpired(change.state(), clusterMillis);
+        K key = null;
+        KeyEvent<K, V> event;
+        try {
+            key = bucket.encoding().decodeKey(change.key());
+            event = new KeyEvent.Changed<>(key, bucket.versioned().apply(change.key(), state));
+        } catch (Throwable e) { // Other languages of the JVM throw checked exceptions through a codec.
+            if (state.siblings().isEmpty() && !(e instanceof OutOfMemoryError)) {
+                // The key itself is unreadable, so the subscriber has nothing to remove.
+                return true;
+            }
+            return onUndecodable(change.key(), key, e);
+        }
+        return call(change.key(), subscriber, event);
+    }
+
+    /** A state may have waited for a retry, or for a slow subscriber, since its replica read it. */
+    private static ReadResult withoutExpired(ReadResult state, long clusterMillis) {
+        List<Sibling> live = FeedClock.unexpired(state.siblings(), clusterMillis);
+        return live.size() == state.siblings().size() ? state : new ReadResult(live, state.history());
+    }
+
+    /**
+     * Returns true if the change is skipped.
+     *
+     * @param key null if the key itself cannot be decoded
+     */
+    private boolean onUndecodable(byte[] encodedKey, K key, Throwable thrown) {
+        boolean skips = skip != null && thrown instanceof CodecException;
+        if (skips && key != null) {
+            return call(encodedKey, failure -> skip.accept(key, failure), (CodecException) thrown);
+        }
+        decodingFailure.log(thrown);
+        return skips;
+    }
+
+    /** Sends one {@code Missed} for the keys with a prefix in some partitions. */
+    boolean sendMissed(byte[] prefix, BitSet missed) {
+        // The predicate may be kept for long, so it does not refer to this object.
+        Encoding<K, V> encoding = bucket.encoding();
+        BucketDefinition definition = bucket.definition();
+        BitSet partitions = (BitSet) missed.clone();
+        int count = bucket.partitions();
+        return call(null, subscriber, new KeyEvent.Missed<K, V>(key -> {
+            byte[] bytes = encoding.key(key);
+            return ChangesHandle.startsWith(bytes, prefix)
+                    && partitions.get(KeyHash.partition(definition.hash(bytes), count));
+        }));
+    }
+
+    boolean sendToken(String token) {
+        return !gate.passesTokens() || call(null, subscriber, new KeyEvent.Reached<K, V>(token));
+    }
+
+    /** @param key the key that the call concerns; null if it concerns many */
+    private <T> boolean call(byte[] key, Consumer<? super T> application, T argument) {
+        if (closed || !gate.enter(key)) {
+            return false;
+        }
+        try {
+            application.accept(argument);
+            return true;
+        } catch (Throwable e) { // Other languages of the JVM throw checked exceptions through a Consumer.
+            subscriberFailure.log(e);
+            return false;
+        } finally {
+            gate.exit();
+        }
+    }
+
+    /** Lets no further call begin. Can be called on any thread. */
+    void close() {
+        closed = true;
+    }
+}
