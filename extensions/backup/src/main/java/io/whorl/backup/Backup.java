@@ -25,6 +25,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -210,10 +211,33 @@ public final class Backup {
         boolean consistent = new GatedPass(cluster, directory, full, saved).run(planner, selectedBuckets.isEmpty());
         planner.recordLostData(plan);
         BackupManifest manifest = new BackupManifest(
-                plan.begun(), Instant.now(), plan.hintsHeld(), saved, plan.since(), plan.cluster(), consistent);
+                plan.begun(),
+                Instant.now(),
+                plan.hintsHeld(),
+                saved,
+                plan.since(),
+                plan.cluster(),
+                consistent,
+                hasExpiringRegisters(directory, saved));
         manifest.write(directory, BackupManifest.FINISHED);
         OriginFile.delete(directory);
         return report(manifest);
+    }
+
+    /** Reads the files, because an earlier attempt or the second pass may have written them. */
+    private static boolean hasExpiringRegisters(Path directory, List<BackupManifest.SavedBucket> buckets)
+            throws IOException {
+        AtomicBoolean found = new AtomicBoolean();
+        for (int i = 0; i < buckets.size(); i++) {
+            for (int part : buckets.get(i).files().keySet()) {
+                if (buckets.get(i).options().linearizable() && !found.get()) {
+                    PartFile.read(
+                            BackupManifest.file(directory, i, part),
+                            entry -> found.compareAndSet(false, entry.expiry() > 0));
+                }
+            }
+        }
+        return found.get();
     }
 
     private BackupManifest.SavedBucket save(

@@ -33,6 +33,7 @@ import java.util.zip.CRC32C;
  * @param since for a differential backup, the full backup that contains the unchanged values
  * @param cluster the id of the cluster; empty if it had no bucket, or an earlier release made the backup
  * @param transactionsConsistent see {@link BackupReport#transactionsConsistent}
+ * @param hasExpiringRegisters whether a part file has a register with an expiry
  */
 record BackupManifest(
         Instant begun,
@@ -41,7 +42,8 @@ record BackupManifest(
         List<SavedBucket> buckets,
         Optional<FullBackup.BaseReference> since,
         Optional<String> cluster,
-        boolean transactionsConsistent) {
+        boolean transactionsConsistent,
+        boolean hasExpiringRegisters) {
     static final String PLAN = "plan";
     static final String FINISHED = "manifest";
     private static final String HEADER = "whorl-backup 1";
@@ -52,6 +54,9 @@ record BackupManifest(
 
     /** The header of a backup with registers, which earlier releases would restore as ordinary values. */
     private static final String REGISTERS_HEADER = "whorl-backup 3";
+
+    /** The header of a backup with expiring registers, which earlier releases would restore as permanent ones. */
+    private static final String EXPIRING_REGISTERS_HEADER = "whorl-backup 4";
 
     private static final int POSITIONAL_FIELDS = 12;
     private static final String CLUSTER = " cluster=";
@@ -69,7 +74,7 @@ record BackupManifest(
             List<SavedBucket> buckets,
             Optional<FullBackup.BaseReference> since,
             Optional<String> cluster) {
-        this(begun, ended, hintsHeld, buckets, since, cluster, false);
+        this(begun, ended, hintsHeld, buckets, since, cluster, false, false);
     }
 
     /**
@@ -108,6 +113,9 @@ record BackupManifest(
     }
 
     private String header() {
+        if (hasExpiringRegisters) {
+            return EXPIRING_REGISTERS_HEADER;
+        }
         if (buckets.stream().anyMatch(bucket -> bucket.options().linearizable())) {
             return REGISTERS_HEADER;
         }
@@ -212,7 +220,7 @@ record BackupManifest(
     }
 
     private static boolean hasKnownHeader(String text) {
-        return Stream.of(HEADER, DIFFERENTIAL_HEADER, REGISTERS_HEADER)
+        return Stream.of(HEADER, DIFFERENTIAL_HEADER, REGISTERS_HEADER, EXPIRING_REGISTERS_HEADER)
                 .anyMatch(header -> text.startsWith(header + "\n"));
     }
 
@@ -244,7 +252,8 @@ record BackupManifest(
                 buckets,
                 since,
                 Arrays.stream(lines[3].split(CLUSTER)).skip(1).findFirst(),
-                lines[3].contains(CONSISTENT));
+                lines[3].contains(CONSISTENT),
+                lines[0].equals(EXPIRING_REGISTERS_HEADER));
     }
 
     private static BucketOptions options(String[] fields) {

@@ -148,4 +148,18 @@ class RegisterBackupTest {
         assertThat(Files.readString(monday.resolve(BackupManifest.FINISHED))).startsWith("whorl-backup 3\n");
         assertThat(Files.readString(carts.resolve(BackupManifest.FINISHED))).startsWith("whorl-backup 1\n");
     }
+
+    @Test
+    void a_backup_with_an_expiring_register_has_a_format_that_releases_without_expiries_reject() throws IOException {
+        node.registers("holds", Codec.utf8(), Codec.utf8())
+                .expireAfter(Duration.ofDays(1))
+                .putIfAbsent("7F", "dave");
+        Path tuesday = directory.resolve("tuesday");
+
+        Backup.of(node).to(monday);
+        Backup.of(node).since(monday).to(tuesday);
+
+        assertThat(Files.readString(monday.resolve(BackupManifest.FINISHED))).startsWith("whorl-backup 4\n");
+        assertThat(Restore.from(tuesday).withRegisters().into(node)).containsEntry("holds", 1L);
+    }
 }
