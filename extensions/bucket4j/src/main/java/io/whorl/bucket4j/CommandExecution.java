@@ -1,8 +1,10 @@
 package io.whorl.bucket4j;
 
+import io.github.bucket4j.Bandwidth;
 import io.github.bucket4j.distributed.ExpirationAfterWriteStrategy;
 import io.github.bucket4j.distributed.remote.CommandResult;
 import io.github.bucket4j.distributed.remote.MutableBucketEntry;
+import io.github.bucket4j.distributed.remote.RemoteBucketState;
 import io.github.bucket4j.distributed.remote.Request;
 import io.whorl.BucketOperations;
 import io.whorl.internal.handle.ExpiringCompute.ExpiringFunction;
@@ -41,9 +43,20 @@ final class CommandExecution<T> implements ExpiringFunction<byte[]> {
         if (!entry.isStateModified()) {
             return stored;
         }
-        ExpirationAfterWriteStrategy expiry = Objects.requireNonNullElse(request.getExpirationStrategy(), WHEN_FULL);
+        ExpirationAfterWriteStrategy expiry =
+                Objects.requireNonNullElseGet(request.getExpirationStrategy(), () -> defaultExpiry(entry.get()));
         timeToLiveMillis = expiry.calculateTimeToLiveMillis(entry.get(), now);
         return Optional.of(entry.getStateBytes(request.getBackwardCompatibilityVersion()));
+    }
+
+    /** Tokens that were forced in above the capacity would not come back with a new state. */
+    private static ExpirationAfterWriteStrategy defaultExpiry(RemoteBucketState state) {
+        for (Bandwidth limit : state.getConfiguration().getBandwidths()) {
+            if (state.getAvailableTokens() > limit.getCapacity()) {
+                return ExpirationAfterWriteStrategy.none();
+            }
+        }
+        return WHEN_FULL;
     }
 
     /** Bucket4j gives a negative time for a state that never expires. */

@@ -6,11 +6,15 @@ import io.github.bucket4j.distributed.remote.CommandResult;
 import io.github.bucket4j.distributed.remote.Request;
 import io.whorl.BucketOperations;
 import io.whorl.api.Bucket;
+import io.whorl.api.BucketMismatchException;
 import io.whorl.api.Codec;
 import io.whorl.internal.handle.ExpiringCompute;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * A proxy manager for Bucket4j. Each token bucket is one key, which every command changes by {@link Bucket#compute}. For keys
@@ -21,12 +25,15 @@ import java.util.concurrent.CompletableFuture;
  * {@link io.whorl.api.WhorlException}; if its outcome is unknown, it may have consumed its tokens.
  *
  * <p>Unless the configuration says otherwise, the time is that of {@link BucketOperations#clusterTime}, and a key expires
- * ten seconds after its token bucket would be full again.
+ * ten seconds after its token bucket would be full again. A key with more tokens than its capacity does not expire. If the
+ * bucket is dropped, the next command creates it again.
  */
 public final class WhorlProxyManager extends AbstractProxyManager<String> {
     private final BucketOperations whorl;
-    private final Bucket<String, byte[]> states;
-    private final ExpiringCompute<String, byte[]> compute;
+    private final String bucket;
+    private volatile StateBucket states;
+
+    private record StateBucket(Bucket<String, byte[]> handle, ExpiringCompute<String, byte[]> compute) {}
 
     /** Like {@link #WhorlProxyManager(BucketOperations, String, ClientSideConfig)}, with the default configuration. */
     public WhorlProxyManager(BucketOperations whorl, String bucket) {
@@ -44,36 +51,66 @@ public final class WhorlProxyManager extends AbstractProxyManager<String> {
     public WhorlProxyManager(BucketOperations whorl, String bucket, ClientSideConfig config) {
         super(Objects.requireNonNull(config, "config"));
         this.whorl = Objects.requireNonNull(whorl, "whorl");
+        this.bucket = Objects.requireNonNull(bucket, "bucket");
+        this.states = open();
+    }
+
+    private StateBucket open() {
         Bucket<String, byte[]> latest =
                 whorl.bucket(bucket, Codec.utf8(), Codec.bytes()).resolvedBy(siblings -> siblings.get(0));
-        this.states = config.getRequestTimeoutNanos()
+        Bucket<String, byte[]> timed = getClientSideConfig()
+                .getRequestTimeoutNanos()
                 .map(Duration::ofNanos)
                 .map(latest::timeout)
                 .orElse(latest);
-        this.compute = new ExpiringCompute<>(states);
+        return new StateBucket(timed, new ExpiringCompute<>(timed));
+    }
+
+    /** Creates the bucket again after it was dropped, which is how an operator resets all limits. Blocks. */
+    private StateBucket reopen() {
+        StateBucket reopened = open();
+        states = reopened;
+        return reopened;
+    }
+
+    private void call(Consumer<StateBucket> request) {
+        try {
+            request.accept(states);
+        } catch (BucketMismatchException dropped) {
+            request.accept(reopen());
+        }
+    }
+
+    private <T> CompletableFuture<T> callAsync(Function<StateBucket, CompletableFuture<T>> request) {
+        return request.apply(states).exceptionallyCompose(thrown -> {
+            Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+            return cause instanceof BucketMismatchException
+                    ? CompletableFuture.supplyAsync(this::reopen).thenCompose(request)
+                    : CompletableFuture.failedFuture(cause);
+        });
     }
 
     @Override
     protected <T> CommandResult<T> execute(String key, Request<T> request) {
         CommandExecution<T> execution = new CommandExecution<>(whorl, request);
-        compute.await(key, execution);
+        call(current -> current.compute().await(key, execution));
         return execution.result();
     }
 
     @Override
     protected <T> CompletableFuture<CommandResult<T>> executeAsync(String key, Request<T> request) {
         CommandExecution<T> execution = new CommandExecution<>(whorl, request);
-        return compute.start(key, execution).thenApply(state -> execution.result());
+        return callAsync(current -> current.compute().start(key, execution)).thenApply(state -> execution.result());
     }
 
     @Override
     public void removeProxy(String key) {
-        states.delete(key);
+        call(current -> current.handle().delete(key));
     }
 
     @Override
     protected CompletableFuture<Void> removeAsync(String key) {
-        return states.async().delete(key).thenApply(deleted -> null);
+        return callAsync(current -> current.handle().async().delete(key)).thenApply(deleted -> null);
     }
 
     @Override

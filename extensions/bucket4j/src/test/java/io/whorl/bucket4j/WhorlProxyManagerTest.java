@@ -70,6 +70,30 @@ class WhorlProxyManagerTest {
     }
 
     @Test
+    void tokens_above_the_capacity_do_not_expire() {
+        limitOf(0, "dave").forceAddTokens(100);
+
+        cluster.advance(Duration.ofDays(2));
+
+        assertThat(limitOf(1, "dave").getAvailableTokens()).isEqualTo(110);
+    }
+
+    @Test
+    void dropping_the_bucket_resets_all_limits() {
+        ProxyManager<String> limits = new WhorlProxyManager(cluster.node(0), "dropped-limits");
+        BucketProxy limit = limits.builder().build("erin", () -> TEN_A_DAY);
+        AsyncBucketProxy asyncLimit =
+                limits.asAsync().builder().build("erin", () -> CompletableFuture.completedFuture(TEN_A_DAY));
+        assertThat(limit.tryConsume(10)).isTrue();
+
+        cluster.node(0).dropBucket("dropped-limits");
+        assertThat(limit.tryConsume(10)).isTrue();
+        cluster.node(0).dropBucket("dropped-limits");
+        assertThat(asyncLimit.tryConsume(10).join()).isTrue();
+        assertThat(limit.tryConsume(1)).isFalse();
+    }
+
+    @Test
     void the_configuration_can_set_another_expiry() {
         consumeWith("fixed", ExpirationAfterWriteStrategy.fixedTimeToLive(Duration.ofDays(3)));
         consumeWith("never", ExpirationAfterWriteStrategy.none());

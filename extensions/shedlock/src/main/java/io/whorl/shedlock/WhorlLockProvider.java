@@ -3,7 +3,11 @@ package io.whorl.shedlock;
 import io.whorl.BucketOperations;
 import io.whorl.api.Codec;
 import io.whorl.api.Outcome;
+import io.whorl.api.OverloadedException;
+import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.Registers;
+import io.whorl.api.ReplicasFailedException;
+import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.WhorlException;
 import java.time.Duration;
 import java.time.Instant;
@@ -11,6 +15,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
@@ -24,7 +29,7 @@ import net.javacrumbs.shedlock.core.SimpleLock;
  *
  * <p>Times are those of {@link BucketOperations#clusterTime}: the cluster's on a node, and the local clock's in a client.
  * While a majority of the register's replicas is unreachable, the methods throw a {@link WhorlException}, and ShedLock does
- * not run the job.
+ * not run the job. Only {@code unlock} first keeps trying for a minute.
  *
  * <p>{@link io.whorl.api.Locks} would not do here, because it renews a lock beyond {@code lockAtMostFor}, and releases it
  * when its node stops.
@@ -33,6 +38,8 @@ public final class WhorlLockProvider implements ExtensibleLockProvider {
     /** An acquisition with an unknown outcome may hold the lock, and then no instance would run the job. */
     private static final int MAX_ATTEMPTS = 3;
 
+    private static final Duration MAX_UNLOCK_WAIT = Duration.ofMinutes(1);
+    private static final Duration UNLOCK_RETRY_PAUSE = Duration.ofMillis(200);
     private static final Duration MAX_DURATION = ChronoUnit.MILLENNIA.getDuration();
 
     private final BucketOperations whorl;
@@ -126,10 +133,30 @@ public final class WhorlLockProvider implements ExtensibleLockProvider {
         protected void doUnlock() {
             boolean wasInterrupted = Thread.interrupted();
             try {
-                change(lockConfiguration.getName(), this::unlocked);
+                unlockOnceAvailable();
             } finally {
                 if (wasInterrupted) {
                     Thread.currentThread().interrupt();
+                }
+            }
+        }
+
+        /** Outlasts a short outage, after which the job would otherwise be skipped until {@code lockAtMostFor} has passed. */
+        private void unlockOnceAvailable() {
+            long deadline = System.nanoTime() + MAX_UNLOCK_WAIT.toNanos();
+            while (true) {
+                try {
+                    change(lockConfiguration.getName(), this::unlocked);
+                    return;
+                } catch (QuorumUnavailableException
+                        | RequestTimedOutException
+                        | ReplicasFailedException
+                        | OverloadedException e) {
+                    if (System.nanoTime() - deadline >= 0
+                            || Thread.currentThread().isInterrupted()) {
+                        throw e;
+                    }
+                    LockSupport.parkNanos(this, UNLOCK_RETRY_PAUSE.toNanos());
                 }
             }
         }

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -78,6 +79,21 @@ class WhorlLockProviderTest {
         cluster.advance(HOUR.multipliedBy(3));
         assertThat(extending.extend(HOUR, Duration.ZERO)).isEmpty();
         assertThat(lock(2, "most")).isPresent();
+    }
+
+    @Test
+    @Tag("slow")
+    void an_unlock_outlasts_a_short_outage() throws InterruptedException {
+        SimpleLock held = lock(0, "outage").orElseThrow();
+        cluster.isolate(0);
+        Thread unlocking = new Thread(held::unlock);
+        unlocking.start();
+        Waits.await("an attempt has failed").until(() -> LockSupport.getBlocker(unlocking) == held);
+
+        cluster.heal();
+        unlocking.join();
+
+        assertThat(lock(1, "outage")).isPresent();
     }
 
     @Test
