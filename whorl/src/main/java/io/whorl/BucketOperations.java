@@ -124,6 +124,7 @@ public interface BucketOperations {
      * @throws AccessDeniedException if this client lacks the right {@code read} for one of the buckets, or {@code write} for
      *     one that the body has written to
      * @throws IllegalArgumentException if the timeout is not positive
+     * @throws IllegalStateException if the body of another transaction of this node or client makes the call
      */
     default <R> R transact(Duration timeout, Function<? super Transaction, ? extends R> body) {
         throw new UnsupportedOperationException(getClass().getName() + " does not support transactions");

@@ -88,7 +88,8 @@ public record BucketOptions(
         if (linearizable && !(plain && strictAndSynced && readQuorum == majority && writeQuorum == majority)) {
             throw new IllegalArgumentException(
                     "only the number of replicas can be chosen for a bucket of registers: they are always synced to a"
-                            + " majority, " + majority + " of " + replicas + " replicas, and do not expire");
+                            + " majority, " + majority + " of " + replicas
+                            + " replicas. For an expiry, use Registers.expireAfter");
         }
     }
 

@@ -41,6 +41,7 @@ class RegisterExpiryTest {
             long version = seats.get("replaced").orElseThrow().version();
             world.sleep(HOLD.dividedBy(2));
             held.update("renewed", old -> old.orElseThrow() + " again");
+            assertThat(held.compute("read", same -> same).applied()).isFalse();
             seats.update("sold", old -> "sold");
             assertThat(seats.scan().count()).isEqualTo(8);
 

@@ -341,6 +341,63 @@ class TransactionFaultsTest {
         });
     }
 
+    @Test
+    void a_transaction_that_always_conflicts_ends_at_its_timeout_as_not_applied() {
+        run(() -> {
+            Registers<String, Long> accounts = accounts(cluster.node(0));
+
+            assertThatThrownBy(() -> cluster.node(0).transact(Duration.ofSeconds(1), tx -> {
+                        tx.put(accounts, "carol", tx.get(accounts, "alice").orElseThrow());
+                        return accounts.update("alice", old -> old.orElseThrow() + 1);
+                    }))
+                    .isInstanceOfSatisfying(
+                            ReplicasFailedException.class,
+                            e -> assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED));
+            assertThat(accounts.get("carol")).isEmpty();
+        });
+    }
+
+    @Test
+    void the_transactions_of_one_node_take_turns_instead_of_conflicting() {
+        run(() -> {
+            List<CompletableFuture<Void>> done = new ArrayList<>();
+            for (int caller = 0; caller < 4; caller++) {
+                done.add(world.spawn(
+                        cluster.platform(0), "caller-" + caller, () -> transfer(cluster.node(0), "alice", "bob", 1)));
+            }
+            world.await("all transfers are done", () -> done.stream().allMatch(CompletableFuture::isDone));
+
+            assertThat(balance(cluster.node(0), "bob")).isEqualTo(4);
+            assertThat(counter("transaction_conflicts")).isZero();
+        });
+    }
+
+    @Test
+    void contention_until_the_timeout_is_reported_as_a_timeout_of_the_transaction() {
+        run(() -> {
+            List<WhorlException> failures = new ArrayList<>();
+            List<CompletableFuture<Void>> done = new ArrayList<>();
+            for (int caller = 0; caller < 64; caller++) {
+                BucketOperations node = cluster.node(caller % 3);
+                Registers<String, Long> accounts = accounts(node);
+                Duration timeout = Duration.ofMillis(5 + caller);
+                done.add(world.spawn(cluster.platform(caller % 3), "caller-" + caller, () -> {
+                    try {
+                        node.transact(timeout, tx -> move(tx, accounts, "alice", "bob", 1));
+                    } catch (WhorlException e) {
+                        failures.add(e);
+                    }
+                }));
+            }
+            world.await("all transfers have ended", () -> done.stream().allMatch(CompletableFuture::isDone));
+
+            assertThat(failures)
+                    .filteredOn(failure -> failure.outcome() == Outcome.NOT_APPLIED)
+                    .isNotEmpty()
+                    .hasOnlyElementsOfType(ReplicasFailedException.class);
+        });
+    }
+
     /** Returns the virtual time in which the callers make their transfers. */
     private long timeTransfers(int callers, int each) throws InterruptedException {
         long startedAt = world.now();

@@ -1,5 +1,6 @@
 package io.whorl.internal.register;
 
+import io.whorl.api.CodecException;
 import io.whorl.api.Registers;
 import io.whorl.api.Transaction;
 import io.whorl.core.transaction.RegisterAddress;
@@ -59,10 +60,20 @@ final class BufferedTransaction implements Transaction {
         addresses.forEach((key, address) -> {
             byte[] value = used.get(address).value();
             if (value != null) {
-                values.put(key, ops.encoding().decode(value));
+                values.put(key, decode(ops, value));
             }
         });
         return Collections.unmodifiableMap(values);
+    }
+
+    /** Names the bucket, because the caller of {@code transact} may use several. */
+    private static <V> V decode(RegisterOps<?, V> ops, byte[] value) {
+        try {
+            return ops.encoding().decode(value);
+        } catch (CodecException e) {
+            throw new CodecException(
+                    e.outcome(), "transact, bucket '" + ops.bucket().name() + "': " + e.getMessage(), e.getCause());
+        }
     }
 
     @Override

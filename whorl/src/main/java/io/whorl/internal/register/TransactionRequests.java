@@ -1,8 +1,10 @@
 package io.whorl.internal.register;
 
+import io.whorl.api.BucketMismatchException;
 import io.whorl.api.DurationText;
 import io.whorl.api.NodeClosedException;
 import io.whorl.api.Outcome;
+import io.whorl.api.OverloadedException;
 import io.whorl.api.ReplicasFailedException;
 import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.RequestKind;
@@ -131,8 +133,8 @@ final class TransactionRequests {
     /** Returns an exception that says that the transaction was not applied, whatever became of the read. */
     private WhorlException readFailed(WhorlException failure) {
         if (failure.outcome() == Outcome.NOT_APPLIED) {
-            readFailure = failure;
-            return failure;
+            readFailure = failure instanceof OverloadedException overload ? orTimeout(overload) : failure;
+            return readFailure;
         }
         String message = "transact: nothing was written, because a read has failed: " + failure.getMessage();
         if (failure instanceof RequestInterruptedException) {
@@ -161,7 +163,19 @@ final class TransactionRequests {
         }
         List<TransactionEntry> entries =
                 used.stream().map(UsedRegister::toEntry).toList();
-        return send(last.bucket(), new CommitRequest(entries, isRetry)).committed();
+        try {
+            return send(last.bucket(), new CommitRequest(entries, isRetry)).committed();
+        } catch (BucketMismatchException e) {
+            // The coordinator knows only the number of a dropped bucket.
+            List<String> names = used.stream()
+                    .map(register -> register.bucket().name())
+                    .distinct()
+                    .toList();
+            BucketMismatchException named =
+                    new BucketMismatchException("transact on the buckets " + names + ": " + e.getMessage());
+            named.addSuppressed(e);
+            throw named;
+        }
     }
 
     private boolean compareAndSet(UsedRegister register) {
@@ -178,10 +192,24 @@ final class TransactionRequests {
 
     private <R> R send(BucketDefinition bucket, KeyRequest<R> request) {
         long nanos = requireTime();
-        return requests.<R>await(
-                "transact",
-                nanos,
-                (node, callback) -> node.submit(bucket, request, CoordinatorOptions.of(0, nanos), callback));
+        try {
+            return requests.<R>await(
+                    "transact",
+                    nanos,
+                    (node, callback) -> node.submit(bucket, request, CoordinatorOptions.of(0, nanos), callback));
+        } catch (OverloadedException e) {
+            throw orTimeout(e);
+        }
+    }
+
+    /** A request that has waited for other transactions until the deadline reports that as overload. */
+    private WhorlException orTimeout(OverloadedException overload) {
+        if (remainingNanos() > 0) {
+            return overload;
+        }
+        WhorlException timedOut = timedOut("ran out: " + overload.getMessage());
+        timedOut.addSuppressed(overload);
+        return timedOut;
     }
 
     private long requireTime() {

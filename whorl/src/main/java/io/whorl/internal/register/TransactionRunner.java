@@ -42,20 +42,28 @@ public final class TransactionRunner {
         if (dispatcher.isClosed()) {
             throw dispatcher.closedException();
         }
+        if (!dispatcher.threadsInTransaction().add(Thread.currentThread())) {
+            throw new IllegalStateException(
+                    "transact was called inside the body of another transaction. It would commit"
+                            + " on its own, once for each run of that body; pass the outer Transaction to this code instead");
+        }
         long startedAt = dispatcher.recorder().nanoTime();
         R result;
-        try {
-            result = new TransactionRunner(dispatcher, timeoutNanos).runUntilCommitted(body);
+        try (TransactionTurns turns =
+                new TransactionTurns(dispatcher, dispatcher.platform().nanoTime() + timeoutNanos)) {
+            result = new TransactionRunner(dispatcher, timeoutNanos).runUntilCommitted(body, turns);
         } catch (WhorlException e) {
             // Any other exception is the application's way to cancel a transaction.
             dispatcher.recorder().failed(RequestKind.UPDATE, e);
             throw e;
+        } finally {
+            dispatcher.threadsInTransaction().remove(Thread.currentThread());
         }
         dispatcher.recorder().succeeded(RequestKind.UPDATE, startedAt);
         return result;
     }
 
-    private <R> R runUntilCommitted(Function<? super Transaction, ? extends R> body) {
+    private <R> R runUntilCommitted(Function<? super Transaction, ? extends R> body, TransactionTurns turns) {
         while (true) {
             long startedAt = platform.nanoTime();
             BufferedTransaction transaction = new BufferedTransaction(requests);
@@ -71,7 +79,11 @@ public final class TransactionRunner {
             } finally {
                 transaction.end();
             }
-            if (requests.commit(transaction.end(), conflicts > 0)) {
+            List<UsedRegister> used = transaction.end();
+            if (turns.awaitFor(used)) {
+                continue;
+            }
+            if (requests.commit(used, conflicts > 0)) {
                 return result;
             }
             backOff(platform.nanoTime() - startedAt);

@@ -40,6 +40,7 @@ public final class RequestDispatcher {
     private final Set<Runnable> abandonments;
     private final Set<Runnable> stopListeners;
     private final Set<UnawaitedCallback<?>> pending;
+    private final Set<Thread> threadsInTransaction;
     private final UpdateQueues updates;
     private final BulkThrottle bulkThrottle;
     private volatile boolean crashed;
@@ -69,6 +70,7 @@ public final class RequestDispatcher {
         this.abandonments = platform.newConcurrentSet();
         this.stopListeners = platform.newConcurrentSet();
         this.pending = platform.newConcurrentSet();
+        this.threadsInTransaction = platform.newConcurrentSet();
         this.updates = new UpdateQueues(this);
         this.bulkThrottle = new BulkThrottle(platform);
     }
@@ -90,6 +92,11 @@ public final class RequestDispatcher {
         if (Thread.currentThread() != caller) {
             platform.unpark(caller);
         }
+    }
+
+    /** Returns the threads that are in a call of {@code transact}. Each adds and removes itself. */
+    public Set<Thread> threadsInTransaction() {
+        return threadsInTransaction;
     }
 
     public Gateway node() {

@@ -10,11 +10,10 @@ import io.whorl.api.BucketMismatchException;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.ChangeRefusedException;
 import io.whorl.api.Codec;
-import io.whorl.api.Outcome;
+import io.whorl.api.CodecException;
 import io.whorl.api.Registers;
 import io.whorl.api.Transaction;
 import io.whorl.api.ValueTooLargeException;
-import io.whorl.api.WhorlException;
 import io.whorl.core.ring.TransactionBucket;
 import io.whorl.support.Waits;
 import java.time.Duration;
@@ -208,6 +207,30 @@ class TransactionRunnerTest {
         assertThat(registers.get("a")).isEmpty();
     }
 
+    @ParameterizedTest(autoCloseArguments = false)
+    @MethodSource("callers")
+    void rejects_a_transaction_inside_another(BucketOperations whorl) {
+        Registers<String, String> registers = newRegisters(whorl);
+
+        assertThatThrownBy(() -> run(whorl, outer -> run(whorl, inner -> inner.put(registers, "a", "inner"))))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("inside the body of another transaction");
+
+        run(whorl, tx -> tx.put(registers, "b", "later"));
+        assertThat(registers.asMap()).containsOnlyKeys("b");
+    }
+
+    @Test
+    void a_value_that_cannot_be_decoded_is_reported_with_its_bucket() {
+        Registers<String, String> texts = newRegisters(node);
+        texts.putIfAbsent("a", "text");
+        Registers<String, Long> numbers = node.registers(texts.name(), Codec.utf8(), Codec.int64());
+
+        assertThatThrownBy(() -> run(node, tx -> tx.get(numbers, "a")))
+                .isInstanceOf(CodecException.class)
+                .hasMessageContaining("bucket '" + texts.name() + "'");
+    }
+
     @Test
     void a_handle_may_come_from_any_node_or_client_of_the_cluster_but_not_carry_a_token() {
         Registers<String, String> ofNode = newRegisters(node);
@@ -239,7 +262,7 @@ class TransactionRunnerTest {
                     tx.put(kept, "a", "1");
                 }))
                 .isInstanceOf(BucketMismatchException.class)
-                .hasMessageContaining("dropped");
+                .hasMessageContainingAll("dropped", dropped.name());
         assertThat(kept.get("a")).isEmpty();
     }
 
@@ -263,16 +286,7 @@ class TransactionRunnerTest {
     }
 
     @Test
-    void a_transaction_that_always_conflicts_ends_at_its_timeout_as_not_applied() {
-        Registers<String, String> registers = newRegisters(node);
-
-        assertThatThrownBy(() -> node.transact(Duration.ofMillis(50), tx -> {
-                    tx.put(registers, "b", tx.get(registers, "a").orElse(""));
-                    return registers.asMap().put("a", "changed");
-                }))
-                .isInstanceOfSatisfying(
-                        WhorlException.class, e -> assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED));
-        assertThat(registers.get("b")).isEmpty();
+    void rejects_a_timeout_that_is_not_positive() {
         assertThatThrownBy(() -> node.transact(Duration.ZERO, tx -> null))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("timeout must be positive");
