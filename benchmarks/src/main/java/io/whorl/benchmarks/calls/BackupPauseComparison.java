@@ -40,7 +40,7 @@ record BackupPauseComparison(String name, int registers) implements CallComparis
     public void run(List<Whorl> nodes, PairedComparison comparison) {
         Whorl node = nodes.get(0);
         Registers<Long, byte[]> accounts = node.registers("accounts", Codec.int64(), Codec.bytes());
-        fill(accounts.async());
+        fill(accounts.with(TIMEOUT).async());
         transact(node, accounts);
         for (int round = 0; round <= comparison.pairs(); round++) {
             try {

@@ -28,9 +28,9 @@ public final class CallsBenchmark {
             new ImportComparison("import", 1_000_000, 3),
             new ImportComparison("importFewRows", 100_000, 7),
             new RateLimitComparison(),
-            new TransferComparison("transfer", 16, false, 2_000),
+            new TransferComparison("transfer", 16, false, 1_000),
             new TransferComparison("transferOneCaller", 1, false, 300),
-            new TransferComparison("transferOnePair", 16, true, 300),
+            new TransferComparison("transferOnePair", 16, true, 200),
             new WithoutValuesComparison("withoutValues", 2_000),
             new WithoutValuesComparison("withoutValuesFewKeys", 300));
 
