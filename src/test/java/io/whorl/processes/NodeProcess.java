@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * A program that runs one node. Arguments: the listen address, the advertised address, the data directory,
@@ -47,6 +48,7 @@ public final class NodeProcess {
             builder.foundingNodes(Integer.parseInt(arguments[BOOTSTRAP_NODES_ARGUMENT]))
                     .movesAtOnce(MAX_CONCURRENT_MOVES);
         }
+        Optional.ofNullable(Long.getLong("whorl.test.bandwidth")).ifPresent(builder::moveBandwidth);
         String pem = System.getProperty("whorl.test.tls");
         if (pem != null) {
             Tls tls = Tls.pem(Path.of(pem));
@@ -63,6 +65,9 @@ public final class NodeProcess {
                     "connections",
                     () -> Conversation.send(
                             "connected " + node.members().stream().allMatch(ClusterMember::reachable)),
+                    "repair",
+                    () -> Conversation.send(
+                            "repaired " + node.metrics().counters().get("repair_entries")),
                     "certificate",
                     days);
             new Conversation(List.of(node), commands).run();

@@ -102,6 +102,17 @@ final class ProcessCluster implements RequestTargets, AutoCloseable {
         options.set(node, List.of("-Dwhorl.test.tls=" + pem, "-Dwhorl.test.plain=" + acceptingPlain));
     }
 
+    /** Limits the bytes per second that a node receives for moves and repair, from its next start. */
+    void setMoveBandwidth(int node, long bytesPerSecond) {
+        options.set(node, List.of("-Dwhorl.test.bandwidth=" + bytesPerSecond));
+    }
+
+    /** Returns the number of records that a node has merged from pulls and streams since its start. */
+    long repairedEntries(int node) {
+        processes[node].send("repair");
+        return Long.parseLong(processes[node].expect("repaired ").split(" ")[1]);
+    }
+
     /** Returns the number of days until a node's certificate expires. */
     long certificateDays(int node) {
         processes[node].send("certificate");
