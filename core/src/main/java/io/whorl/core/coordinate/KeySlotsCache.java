@@ -1,5 +1,6 @@
 package io.whorl.core.coordinate;
 
+import java.util.Objects;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.ring.ReplicaTable;
@@ -12,6 +13,12 @@ import java.util.Map;
  * Computes the slots of each replica once for one cluster state, because every request and every message looks them up.
  */
 final class KeySlotsCache {
+    /**
+     * A miss computes the slots of this many partitions. If misses were frequent, the JIT compiler would inline the
+     * computation into every method that serves a request, and would need several times as long to compile each of them.
+     */
+    private static final int PARTITIONS_PER_MISS = 256;
+
     private final ClusterState state;
     private final ReplicaTable<KeySlots> byReplica = new ReplicaTable<>();
 
@@ -29,13 +36,19 @@ final class KeySlotsCache {
     }
 
     private KeySlots compute(ReplicaId id, BucketDefinition assumed) {
-        KeySlots computed = KeySlots.of(state, id, assumed);
-        if (computed.bucket().isEmpty()) {
-            return computed;
+        if (state.bucket(id.bucket()).isEmpty()) {
+            return KeySlots.of(state, id, assumed);
         }
-        List<?> content = List.of(id.bucket(), computed.slots().slots(), computed.fallbacks());
-        KeySlots shared = interned.computeIfAbsent(content, absent -> computed);
-        byReplica.put(id, shared);
-        return shared;
+        int first = id.partition() - id.partition() % PARTITIONS_PER_MISS;
+        int end = Math.min(first + PARTITIONS_PER_MISS, state.ring().partitions());
+        for (int partition = first; partition < end; partition++) {
+            ReplicaId neighbour = new ReplicaId(id.bucket(), partition);
+            byReplica.put(neighbour, intern(id.bucket(), KeySlots.of(state, neighbour, assumed)));
+        }
+        return Objects.requireNonNull(byReplica.get(id), "the partition does not exist");
+    }
+
+    private KeySlots intern(long bucket, KeySlots slots) {
+        return interned.computeIfAbsent(List.of(bucket, slots.slots().slots(), slots.fallbacks()), absent -> slots);
     }
 }
