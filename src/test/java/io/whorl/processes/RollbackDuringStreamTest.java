@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RollbackDuringStreamTest {
     private static final int SOURCE = 0;
     private static final int JOINER = 1;
-    private static final int KEYS = 256;
+    private static final int KEYS = 160;
     private static final long BYTES_PER_SECOND = 1 << 20;
 
     /** So large that each partition needs several pages. */

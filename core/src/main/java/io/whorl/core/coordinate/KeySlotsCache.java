@@ -1,6 +1,5 @@
 package io.whorl.core.coordinate;
 
-import java.util.Objects;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.ring.ReplicaTable;
@@ -8,6 +7,7 @@ import io.whorl.core.state.ClusterState;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Computes the slots of each replica once for one cluster state, because every request and every message looks them up.
