@@ -264,6 +264,34 @@ public interface Bucket<K, V> {
         throw new UnsupportedOperationException(getClass().getName() + " does not support scans");
     }
 
+    /**
+     * Returns the stored index on a field of this bucket's JSON values, and creates it, cluster-wide, if it is missing.
+     * Every instance of an application can call this method at startup. The nodes index the existing values in the
+     * background; see {@link Index#awaitBuilt}. For an index that this process knows, the call sends no request.
+     *
+     * @throws IllegalArgumentException if this handle's codec encrypts the values
+     * @throws ChangeRefusedException if the bucket has eight other indexes; or if this is the cluster's first index, and a
+     *     member is disconnected or runs a version without indexes
+     * @throws AccessDeniedException if the index is missing, and this client lacks the right {@code operate}
+     */
+    default <T> Index<T, K, V> index(IndexField<T> field) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not support indexes");
+    }
+
+    /**
+     * Drops the index on a field, cluster-wide. The values remain. Does nothing if the field has no index.
+     *
+     * @throws AccessDeniedException if this client lacks the right {@code operate}
+     */
+    default void dropIndex(IndexField<?> field) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not support indexes");
+    }
+
+    /** Returns the fields that have an index, oldest first, including those that other processes have created. */
+    default List<IndexField<?>> indexes() {
+        throw new UnsupportedOperationException(getClass().getName() + " does not support indexes");
+    }
+
     /** Returns the changes of this bucket from now on. Nothing is sent before {@link Changes#subscribe}. */
     default Changes<K, V> changes() {
         throw new UnsupportedOperationException(getClass().getName() + " does not support change streams");
@@ -368,7 +396,8 @@ public interface Bucket<K, V> {
 
     /**
      * Returns the asynchronous form of this handle, with the same options and resolver. It has every read and write of
-     * this interface except {@link #scanVersions}. It lacks {@link #holders}, which sends no request.
+     * this interface except {@link #scanVersions}. It lacks {@link #holders}, which sends no request. For a query on
+     * an {@link #index}, call {@link Scan#async}.
      */
     AsyncBucket<K, V> async();
 }

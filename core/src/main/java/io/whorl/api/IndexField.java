@@ -26,7 +26,9 @@ public final class IndexField<T> {
         /** Numbers, compared exactly: {@code 1}, {@code 1.0} and {@code 1e0} are equal. */
         NUMBER,
         /** Strings with an ISO 8601 date, time and offset, such as {@code 2026-03-01T12:00:00Z}. */
-        INSTANT
+        INSTANT,
+        /** Like {@link #NUMBER}, and also strings that hold a JSON number, such as {@code "12.50"}. */
+        NUMERIC_TEXT
     }
 
     private final TermType type;
@@ -49,6 +51,11 @@ public final class IndexField<T> {
     /** Returns a field of numbers. Throws like {@link #text}. */
     public static IndexField<Number> number(String pointer) {
         return new IndexField<>(TermType.NUMBER, pointer);
+    }
+
+    /** Returns a field of numbers that may be in quotes, as in an imported table. Throws like {@link #text}. */
+    public static IndexField<Number> numericText(String pointer) {
+        return new IndexField<>(TermType.NUMERIC_TEXT, pointer);
     }
 
     /** Returns a field of instants. Throws like {@link #text}. */
@@ -107,6 +114,7 @@ public final class IndexField<T> {
     /** Returns the pointer and the type, such as {@code /total (number)}. */
     @Override
     public String toString() {
-        return (pointer.isEmpty() ? "\"\"" : pointer) + " (" + type.name().toLowerCase(Locale.ROOT) + ")";
+        String typeName = type.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+        return (pointer.isEmpty() ? "\"\"" : pointer) + " (" + typeName + ")";
     }
 }

@@ -123,4 +123,9 @@ public interface Scan<K, V> {
      * @throws IllegalArgumentException if {@code parts} is less than 1
      */
     List<Scan<K, V>> split(int parts);
+
+    /** Returns the asynchronous form of this scan, with the same options and position. */
+    default AsyncScan<K, V> async() {
+        throw new UnsupportedOperationException("only the scans of a Whorl node or client support this");
+    }
 }

@@ -3,6 +3,11 @@ package io.whorl.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import java.util.stream.Stream;
+import java.util.List;
+import io.whorl.core.field.TermCodec;
+import io.whorl.core.field.JsonFieldReader;
+import io.whorl.api.IndexField;
 import com.sun.management.ThreadMXBean;
 import io.netty.buffer.Unpooled;
 import io.whorl.api.CausalContext;
@@ -46,7 +51,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("slow")
 class FuzzTest {
-    private static final int FORMATS = 8;
+    private static final int FORMATS = 9;
     private static final int CASES = Math.max(1, Integer.getInteger("whorl.fuzz.cases", 100_000) / FORMATS);
     private static final long SEED = Long.getLong("whorl.fuzz.seed", 1);
 
@@ -154,6 +159,30 @@ class FuzzTest {
                 () -> HandshakeCodec.hello(RawPeer.hello(random.nextLong(), "cluster"), Handshake.VERSIONS),
                 bytes -> {
                     HandshakeCodec.decode(bytes);
+                    return null;
+                },
+                MalformedBytesException.class);
+    }
+
+    /** The reader of indexed fields runs on lanes, so no value may make it throw. */
+    @Test
+    void json_values() {
+        List<JsonFieldReader> readers = Stream.of(IndexField.TermType.values())
+                .map(type -> new JsonFieldReader(IndexField.of(type, "/a/1/b")))
+                .toList();
+        byte[] json = """
+                {"x":null,"a":[true,{"\\u0062":["é\\n\\ud83d\\ude00😀",-1.50e+3,0.01,false,{},
+                "2026-02-28T12:00:00.25+01:00[Europe/Paris]","-12026-02-28 12:00Z"]}]}""".getBytes(StandardCharsets.UTF_8);
+        assertThat(readers).allSatisfy(reader -> assertThat(reader.terms(json)).hasSizeGreaterThan(1));
+        fuzz(
+                "JSON values",
+                json::clone,
+                bytes -> {
+                    for (JsonFieldReader reader : readers) {
+                        for (byte[] term : reader.terms(bytes)) {
+                            assertThat(TermCodec.keyOf(TermCodec.entry(term, json))).isEqualTo(json);
+                        }
+                    }
                     return null;
                 },
                 MalformedBytesException.class);

@@ -31,7 +31,7 @@ class InternalPackagesTest {
             List.of("changes"),
             List.of("bucket"),
             List.of("scan", "update"),
-            List.of("bulk"),
+            List.of("bulk", "index"),
             List.of("handle"),
             List.of("register", "raw"),
             List.of("catalog", "admin", "status"),

@@ -120,6 +120,12 @@ public enum PlantedBug {
     STAGED_TERMS_MISSED,
     /** Only the newest sibling of a key has index entries. */
     LATEST_SIBLING_INDEXED,
+    /** A query takes the candidates of a partition from one replica. */
+    CANDIDATES_OF_ONE,
+    /** A query returns a candidate whose key has a value, although that value lacks the term. */
+    CANDIDATE_UNCHECKED,
+    /** The candidates of a partition extend to the latest end of any replica's page. */
+    MERGED_PAST_EARLIEST_END,
     /** A replica that is opened takes its indexes for built. */
     UNBUILT_INDEX_SERVED,
     /** A salvage keeps the index entries and build marks of its replica. */

@@ -136,6 +136,9 @@ public final class ChangeSubmitter {
         if (change instanceof ChangeBucket bucket) {
             return ClusterLevel.of(bucket.options());
         }
+        if (change instanceof ClusterChange.CreateIndex || change instanceof ClusterChange.DropIndex) {
+            return ClusterLevel.INDEXES;
+        }
         return change instanceof ClusterChange.LimitMoveBandwidth ? ClusterLevel.TRANSACTIONS : ClusterLevel.FIRST;
     }
 

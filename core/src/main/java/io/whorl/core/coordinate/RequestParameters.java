@@ -61,6 +61,12 @@ public record RequestParameters(
                 replicaId, bucket, key, quorum, true, allowsSingleReplica, zones, deadlineNanos, synced);
     }
 
+    /** Returns these parameters for another partition of the bucket. */
+    public RequestParameters inPartition(int partition) {
+        ReplicaId other = new ReplicaId(replicaId.bucket(), partition);
+        return new RequestParameters(other, bucket, key, quorum, strict, allowsSingleReplica, zones, deadlineNanos, synced);
+    }
+
     /** Returns the key's slots in the shard's current epoch. */
     public ReplicaSlots slots(ShardContext shard) {
         return shard.slots(replicaId, bucket).slots();

@@ -210,6 +210,11 @@ public final class ShardContext implements ReplicaContext {
         return storage.replicas.serving(id);
     }
 
+    /** Returns true if this node's replica is empty, and therefore not open. */
+    public boolean isIdle(ReplicaId id) {
+        return storage.replicas.isIdle(id);
+    }
+
     /** Returns the hints that this node stores as a fallback node. */
     public HintStore hints() {
         return storage.hints;

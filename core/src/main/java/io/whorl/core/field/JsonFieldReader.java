@@ -178,11 +178,12 @@ public final class JsonFieldReader {
                     switch (type) {
                         case TEXT -> scanner.string(start);
                         case INSTANT -> InstantParser.term(scanner.string(start));
+                        case NUMERIC_TEXT -> TermCodec.parseNumber(scanner.string(start));
                         case NUMBER -> null;
                     };
                 case 't', 'f' -> type == TermType.TEXT ? (first == 't' ? TRUE : FALSE).clone() : null;
                 case 'n' -> null;
-                default -> type == TermType.NUMBER ? TermCodec.number(value, start, scanner.position()) : null;
+                default -> type == TermType.NUMBER || type == TermType.NUMERIC_TEXT ? TermCodec.number(value, start, scanner.position()) : null;
             };
         }
     }

@@ -45,7 +45,7 @@ public final class TermCodec {
     public static <T> byte[] exact(IndexField<T> field, T term) {
         return switch (field.type()) {
             case TEXT -> text((String) term);
-            case NUMBER -> number((Number) term);
+            case NUMBER, NUMERIC_TEXT -> number((Number) term);
             case INSTANT -> instant(((Instant) term).getEpochSecond(), ((Instant) term).getNano());
         };
     }
@@ -74,7 +74,7 @@ public final class TermCodec {
     }
 
     private static byte[] number(Number number) {
-        byte[] term = parseNumber(number.toString());
+        byte[] term = parseNumber(number.toString().getBytes(StandardCharsets.US_ASCII));
         if (term == null) {
             throw new IllegalArgumentException("a term must be a finite decimal number with an exponent of at most "
                     + MAX_EXPONENT + ", but was " + number);
@@ -82,10 +82,11 @@ public final class TermCodec {
         return term;
     }
 
-    private static byte[] parseNumber(String text) {
-        byte[] bytes = text.getBytes(StandardCharsets.US_ASCII);
+    /** Returns the exact term of a text that is one JSON number and nothing else, or null. */
+    static byte[] parseNumber(byte[] bytes) {
         JsonScanner scanner = new JsonScanner(bytes);
-        return scanner.skipNumber() && scanner.position() == bytes.length ? number(bytes, 0, bytes.length) : null;
+        boolean isNumber = scanner.position() == 0 && scanner.skipNumber() && scanner.position() == bytes.length;
+        return isNumber ? number(bytes, 0, bytes.length) : null;
     }
 
     /** Returns the exact term of a valid JSON number, or null if its exponent is out of range. */

@@ -162,7 +162,8 @@ public final class HintDispatcher {
                     TOO_LARGE,
                     STALE_EPOCH,
                     MOVING,
-                    FROZEN -> true;
+                    FROZEN,
+INDEX_NOT_BUILT -> true;
             case OVERLOADED, STORAGE_FULL, TOO_LATE, CLOSING, HINTS_FULL -> false;
         };
     }

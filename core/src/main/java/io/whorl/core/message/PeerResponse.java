@@ -11,7 +11,7 @@ public sealed interface PeerResponse extends Message
                 HintMessage.HandoffResponse,
                 RepairMessage.SummaryResponse,
                 RepairMessage.PushResponse,
-                FollowMessage.FollowResponse {
+                FollowMessage.FollowResponse, IndexMessage.ScanIndexResponse {
     @Override
     default Urgency urgency() {
         return Urgency.RESPONSE;

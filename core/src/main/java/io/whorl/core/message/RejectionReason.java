@@ -40,5 +40,7 @@ public enum RejectionReason {
      * The request contains dots of frozen or retired actors, and the sender may have lost those dots since. The sender
      * must report on the freeze first.
      */
-    FROZEN
+    FROZEN,
+    /** The replica has not built the requested index yet, or knows that it was dropped. */
+    INDEX_NOT_BUILT
 }

@@ -1,5 +1,6 @@
 package io.whorl.core.node;
 
+import io.whorl.core.message.IndexMessage;
 import io.whorl.core.admission.Inbox;
 import io.whorl.core.message.Delivery;
 import io.whorl.core.message.Delivery.DeliverySource;
@@ -25,6 +26,16 @@ final class DeliveryBatch {
             byLane[index] = shards.all().get(index).inbox.newMessageTask();
         }
         byLane[index].add(new Delivery(source, envelope));
+    }
+
+    /** Adds the part of a request that concerns each lane. */
+    void addToEachLane(Envelope envelope, IndexMessage.ScanIndex scan) {
+        for (int lane = 0; lane < byLane.length; lane++) {
+            scan.part(lane, byLane.length)
+                    .ifPresent(part -> add(
+                            new Envelope(envelope.toIncarnation(), envelope.epoch(), envelope.asOf(), part),
+                            part.replica().partition()));
+        }
     }
 
     /** Returns the delivery of an envelope's message, or of a part of that message. */

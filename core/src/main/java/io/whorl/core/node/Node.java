@@ -1,5 +1,7 @@
 package io.whorl.core.node;
 
+import io.whorl.core.state.ClusterChange;
+import io.whorl.api.IndexField;
 import io.whorl.api.BucketOptions;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
@@ -65,7 +67,7 @@ public final class Node implements Gateway, ShutdownControl {
         this.cluster = new ClusterHost(context, connections, liveness, outbox, shards, hintBudget);
         this.changeSubmitter = new ChangeSubmitter(context, cluster);
         this.router =
-                new RequestRouter(context, shards, changeSubmitter, new ConnectionWait(context, connections, outbox));
+                new RequestRouter(context, shards, changeSubmitter, connections, new ConnectionWait(context, connections, outbox));
         this.monitor = new NodeMonitor(context, connections, liveness, outbox, shards, cluster, hintBudget);
     }
 
@@ -169,6 +171,16 @@ public final class Node implements Gateway, ShutdownControl {
     public void createBucket(
             String name, BucketOptions options, long timeoutNanos, Callback<BucketDefinition> callback) {
         changeSubmitter.createBucket(name, options, timeoutNanos, callback);
+    }
+
+    @Override
+    public void createIndex(BucketDefinition bucket, IndexField<?> field, long timeoutNanos, Callback<ClusterState> callback) {
+        changeSubmitter.change(new ClusterChange.CreateIndex(bucket.number(), field), timeoutNanos, callback);
+    }
+
+    @Override
+    public void dropIndex(BucketDefinition bucket, long index, long timeoutNanos, Callback<ClusterState> callback) {
+        changeSubmitter.change(new ClusterChange.DropIndex(bucket.number(), index), timeoutNanos, callback);
     }
 
     /**

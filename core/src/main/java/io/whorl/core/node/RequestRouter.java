@@ -1,5 +1,15 @@
 package io.whorl.core.node;
 
+import java.util.TreeMap;
+import java.util.Map;
+import java.util.ArrayList;
+import java.util.List;
+import io.whorl.core.config.NodeOptions;
+import io.whorl.core.runtime.ConnectionTable;
+import io.whorl.core.request.KeyRequest.CandidateRequest;
+import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Failure;
+import io.whorl.core.message.CandidatePage;
 import io.whorl.api.Outcome;
 import io.whorl.core.cluster.ChangeSubmitter;
 import io.whorl.core.coordinate.CoordinatorOptions;
@@ -24,9 +34,11 @@ final class RequestRouter {
     private final NodeContext context;
     private final ShardGroup shards;
     private final ChangeSubmitter changes;
+    private final ConnectionTable connections;
     private final ConnectionWait connectionWait;
 
-    RequestRouter(NodeContext context, ShardGroup shards, ChangeSubmitter changes, ConnectionWait connectionWait) {
+    RequestRouter(NodeContext context, ShardGroup shards, ChangeSubmitter changes, ConnectionTable connections, ConnectionWait connectionWait) {
+this.connections = connections;
         this.context = context;
         this.shards = shards;
         this.changes = changes;
@@ -41,6 +53,10 @@ final class RequestRouter {
                 && state.bucket(TransactionBucket.NAME).isEmpty()) {
             changes.createTransactionBucket(
                     options, callback, remaining -> route(context.newestState(), bucket, request, remaining, callback));
+        } else if (state != null && request instanceof CandidateRequest candidates) {
+            @SuppressWarnings("unchecked") // the result type of a CandidateRequest
+            Callback<List<CandidatePage>> caller = (Callback<List<CandidatePage>>) callback;
+            routeToEachLane(state, bucket, candidates, options, caller);
         } else if (state == null || state.level() >= request.requiredLevel()) {
             route(state, bucket, request, options, callback);
         } else {
@@ -72,6 +88,38 @@ final class RequestRouter {
                     remaining ->
                             shards.owning(partition).followers.submit(bucket, partition, query, remaining, callback));
         }
+    }
+
+    private void routeToEachLane(
+            ClusterState state,
+            BucketDefinition bucket,
+            CandidateRequest request,
+            CoordinatorOptions options,
+            Callback<List<CandidatePage>> callback) {
+        if (request.index() == null && !doAllSupportIndexes(state)) {
+            callback.onFailure(Failure.of(
+                    FailureType.CHANGE_REFUSED,
+                    Outcome.NOT_APPLIED,
+                    "every member must run " + ClusterLevel.describeVersion(ClusterLevel.INDEXES) + " for this"));
+            return;
+        }
+        Map<Integer, List<Integer>> byLane = new TreeMap<>();
+        for (int partition : request.partitions()) {
+            byLane.computeIfAbsent(partition % shards.size(), lane -> new ArrayList<>())
+                    .add(partition);
+        }
+        CandidateGathering gathering = new CandidateGathering(byLane.size(), callback);
+        for (List<Integer> partitions : byLane.values()) {
+            route(state, bucket, new CandidateRequest(request.index(), partitions, request.range()), options, gathering);
+        }
+    }
+
+    private boolean doAllSupportIndexes(ClusterState state) {
+        return state.level() >= ClusterLevel.INDEXES
+                || (context.options().get(NodeOptions.LEVEL) >= ClusterLevel.INDEXES
+                        && state.members().stream()
+                                .allMatch(member -> member.id().equals(context.id())
+                                        || connections.level(member.id()).orElse(0) >= ClusterLevel.INDEXES));
     }
 
     /** @param state null while this node belongs to no cluster */

@@ -1,5 +1,6 @@
 package io.whorl.core.node;
 
+import io.whorl.core.message.IndexMessage;
 import io.whorl.core.cluster.MembershipHost;
 import io.whorl.core.cluster.ReadinessTracker;
 import io.whorl.core.config.NodeOptions;
@@ -235,7 +236,9 @@ final class TransportListener implements Transport.Sink {
         if (!carriesState) {
             checkEpoch(from, envelope);
         }
-        if (envelope.message() instanceof ReplicaMessage message) {
+        if (envelope.message() instanceof IndexMessage.ScanIndex scan) {
+            batch.addToEachLane(envelope, scan);
+        } else if (envelope.message() instanceof ReplicaMessage message) {
             batch.add(envelope, message.replica().partition());
         } else if (envelope.message() instanceof RegisterMessage message) {
             batch.add(envelope, message.replica().partition());

@@ -1,5 +1,6 @@
 package io.whorl.core.request;
 
+import io.whorl.api.IndexField;
 import io.whorl.api.BucketOptions;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.message.Callback;
@@ -59,6 +60,12 @@ public interface Gateway {
      * differ.
      */
     void createBucket(String name, BucketOptions options, long timeoutNanos, Callback<BucketDefinition> callback);
+
+    /** Creates an index unless the field has one. The callback receives a state from after the change. */
+    void createIndex(BucketDefinition bucket, IndexField<?> field, long timeoutNanos, Callback<ClusterState> callback);
+
+    /** Drops the index with this number, if it exists. The callback receives a state from after the change. */
+    void dropIndex(BucketDefinition bucket, long index, long timeoutNanos, Callback<ClusterState> callback);
 
     /**
      * Sends a follower's query to a replica of the partition. A poll is answered only at the next change, or after ten

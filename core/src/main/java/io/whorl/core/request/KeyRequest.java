@@ -1,5 +1,9 @@
 package io.whorl.core.request;
 
+import io.whorl.core.coordinate.read.CandidateScan;
+import io.whorl.core.ring.IndexDefinition;
+import io.whorl.core.message.CandidateRange;
+import io.whorl.core.message.CandidatePage;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.RequestParameters;
@@ -107,6 +111,8 @@ public sealed interface KeyRequest<R> {
         T batch(BatchRequest request);
 
         T scan(ScanRequest request);
+
+        T candidates(CandidateRequest request);
 
         T explain(ExplainRequest request);
 
@@ -339,6 +345,56 @@ public sealed interface KeyRequest<R> {
         @Override
         public <T> T accept(KeyRequestVisitor<T> visitor) {
             return visitor.scan(this);
+        }
+    }
+
+    /**
+     * Lists the first entries of a range of an index, in several partitions. The node splits the request among its lanes.
+     * See {@link CandidateScan#begin} for the index and the result.
+     *
+     * @param partitions at least one, in ascending order
+     */
+    record CandidateRequest(IndexDefinition index, List<Integer> partitions, CandidateRange range)
+            implements KeyRequest<List<CandidatePage>> {
+        @Override
+        public int partition(BucketDefinition bucket, Ring ring) {
+            return partitions.get(0);
+        }
+
+        @Override
+        public long bytes() {
+            return range.from().length;
+        }
+
+        /** An index has raised the level already, and a listing of keys is not worth raising it. */
+        @Override
+        public int requiredLevel() {
+            return ClusterLevel.FIRST;
+        }
+
+        @Override
+        public RequestType type() {
+            return RequestType.QUERY;
+        }
+
+        @Override
+        public void start(ShardRequests shard, PendingRequest<List<CandidatePage>> pending) {
+            RequestParameters parameters =
+                    shard.parameters(pending, range.from()).withoutFallbacks();
+            shard.afterEarlierWrites(
+                    pending,
+                    parameters,
+                    () -> CandidateScan.begin(shard.context(), parameters, index, partitions, range, pending));
+        }
+
+        @Override
+        public long newestTimestamp(List<CandidatePage> result) {
+            return 0;
+        }
+
+        @Override
+        public <T> T accept(KeyRequestVisitor<T> visitor) {
+            return visitor.candidates(this);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.whorl.core.shard;
 
+import io.whorl.core.coordinate.read.CandidateReader;
+import io.whorl.core.message.IndexMessage;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.commit.GroupCommit;
@@ -76,7 +78,7 @@ public final class ReplicaService {
 
     /** @param delivery a delivery whose epoch is not newer than the lane's */
     void serve(Delivery delivery, PeerRequest request) {
-        if (request instanceof ReplicaMessage.ScanKeys) {
+        if (request instanceof ReplicaMessage.ScanKeys || request instanceof IndexMessage.ScanIndex) {
             serveRead(delivery, request);
         } else if (request instanceof ReplicaMessage.ReplicateAll) {
             replicate(delivery, request);
@@ -105,10 +107,14 @@ public final class ReplicaService {
      * lost and regained.
      */
     private boolean isStale(Delivery delivery, PeerRequest request) {
+        return isStale(delivery, request.replica().partition());
+    }
+
+    private boolean isStale(Delivery delivery, int partition) {
         if (bugs.has(PlantedBug.STALE_EPOCH_ACCEPTED)) {
             return false;
         }
-        return shard.isStale(delivery.epoch(), request.replica().partition());
+        return shard.isStale(delivery.epoch(), partition);
     }
 
     private void rejectStale(Delivery delivery, PeerRequest request) {
@@ -231,6 +237,8 @@ public final class ReplicaService {
         }
         if (request instanceof ReplicaMessage.Read read) {
             read(delivery, read);
+        } else if (request instanceof IndexMessage.ScanIndex scan) {
+            scanIndex(delivery, scan);
         } else {
             scan(delivery, (ReplicaMessage.ScanKeys) request);
         }
@@ -249,6 +257,18 @@ public final class ReplicaService {
                     scan,
                     ReplicaHealth.HEALTHY,
                     replica -> shard.respond(delivery, QuorumScan.execute(replica, scan)));
+        }
+    }
+
+    private void scanIndex(Delivery delivery, IndexMessage.ScanIndex scan) {
+        IndexMessage.ScanIndexResponse response =
+                CandidateReader.execute(shard, scan, partition -> isStale(delivery, partition));
+        shard.respond(delivery, response);
+        if (response.rejects(RejectionReason.STALE_EPOCH)) {
+            epochExchange.exchange(delivery.from(), delivery.epoch(), shard.now());
+        }
+        if (response.rejects(RejectionReason.IN_DOUBT)) {
+            onQuarantine.run();
         }
     }
 

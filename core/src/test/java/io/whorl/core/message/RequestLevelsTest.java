@@ -30,7 +30,9 @@ class RequestLevelsTest {
             ClusterLevel.STRUCTURES,
             List.of(ReplicaMessage.ReplicateAll.class, ReplicaMessage.ForwardAll.class),
             ClusterLevel.CHANGES,
-            List.of(FollowMessage.Follow.class));
+            List.of(FollowMessage.Follow.class),
+ClusterLevel.INDEXES,
+List.of(IndexMessage.ScanIndex.class));
 
     @Test
     void every_request_to_a_replica_belongs_to_a_cluster_level() {

@@ -83,6 +83,10 @@ public enum Checker {
     FOLLOWER_DIVERGED("P4"),
     /** P3: a follower receives an older state of a key than before, without an announcement. */
     FOLLOWER_WENT_BACK("P3"),
+    /** P4: up to its build mark, a replica's index entries are not exactly the terms of its stored values. */
+    INDEX_DIVERGED("P4"),
+    /** P3: a query on an index returns other keys than a filtered scan would, or in another order. */
+    WRONG_QUERY("P3"),
     /** P2: a handle, stream, view or mirror reaches a bucket or cluster other than the one for which it was made. */
     WRONG_BUCKET("P2"),
     /** P5: a lock has two owners, its tokens do not rise, or it stays taken without an owner. */

@@ -26,7 +26,7 @@ import java.util.List;
 
 /** Encodes and decodes the messages about one replica. Used through {@link MessageCodec}. */
 final class ReplicaMessageCodec {
-    private static final EnumNames<RejectionReason, Wire.Refusal> REJECTION_REASONS =
+    static final EnumNames<RejectionReason, Wire.Refusal> REJECTION_REASONS =
             new EnumNames<>(RejectionReason.class, Wire.Refusal.class, "REFUSAL");
 
     static final List<MessageKind> KINDS = List.of(

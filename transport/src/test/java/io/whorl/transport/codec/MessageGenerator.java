@@ -1,5 +1,10 @@
 package io.whorl.transport.codec;
 
+import io.whorl.core.ring.ClusterLevel;
+import io.whorl.core.message.CandidateRange;
+import io.whorl.core.message.CandidatePage;
+import io.whorl.core.message.IndexMessage;
+import io.whorl.api.IndexField;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Conflicts;
 import io.whorl.api.Durability;
@@ -151,6 +156,13 @@ public final class MessageGenerator {
                     dots(),
                     flag() ? null : bytes(),
                     flag() ? null : new ReplicaMessage.CountReport(dots(), upTo(3) - 1)),
+            () -> new IndexMessage.ScanIndex(
+                    number(), 1 + upTo(9), number(), positive(), List.of(upTo(3), 4 + upTo(3)),
+                    new CandidateRange(bytes(), flag() ? null : bytes(), flag(), upTo(100)), positive()),
+            () -> new IndexMessage.ScanIndexResponse(
+                    number(), replica(),
+                    List.of(CandidatePage.empty(upTo(3)), new CandidatePage(4 + upTo(3), keys(2), flag())),
+                    List.of(new IndexMessage.RejectedPartition(upTo(7), oneOf(RejectionReason.values())))),
             () -> new FollowMessage.Follow(
                     number(),
                     replica(),
@@ -565,6 +577,10 @@ public final class MessageGenerator {
                 flag() ? Optional.empty() : Optional.of(Duration.ofMillis(1 + upTo(1 << 20))));
     }
 
+    private IndexField<?> field() {
+        return IndexField.of(oneOf(IndexField.TermType.values()), "/a~1b/" + upTo(9));
+    }
+
     private Ballot ballot() {
         return new Ballot(1 + upTo(1 << 20), node());
     }
@@ -579,6 +595,8 @@ public final class MessageGenerator {
             new ClusterChange.Relocate(node(), member().address()),
             new ClusterChange.Reweigh(node(), 1 + upTo(9)),
             new ClusterChange.LimitMoveBandwidth(positive()),
+            new ClusterChange.CreateIndex(1 + upTo(9), field()),
+            new ClusterChange.DropIndex(1 + upTo(9), positive()),
             new ClusterChange.Leave(node()),
             new ClusterChange.CompleteLeave(node()),
             new ClusterChange.Remove(node()),
@@ -605,6 +623,10 @@ public final class MessageGenerator {
         for (int i = upTo(2); i > 0; i--) {
             state = state.after(new ClusterChange.CreateBucket("bucket-" + i, options()))
                     .state();
+        }
+        if (flag()) {
+            state = state.withLevel(ClusterLevel.INDEXES);
+            state = state.after(new ClusterChange.CreateIndex(2, field())).state();
         }
         return state;
     }

@@ -1,5 +1,6 @@
 package io.whorl.internal.call;
 
+import io.whorl.core.message.CandidateRange;
 import io.whorl.api.Batch;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Transaction;
@@ -26,6 +27,9 @@ import java.util.List;
  */
 final class CallValidator {
     private static final int MAX_KEY_BYTES = 64 << 10;
+    /** A bound of a range of candidates has a key and a stored term, which is much shorter. */
+    private static final int MAX_BOUND_BYTES = 2 * MAX_KEY_BYTES;
+
     private static final int MAX_VALUE_BYTES = 8 << 20;
     private static final int MAX_SCAN_KEYS = 1 << 20;
     private static final long MAX_TIME_TO_LIVE_MILLIS = Duration.ofDays(36_525).toMillis();
@@ -66,6 +70,27 @@ final class CallValidator {
             require(i == 0 || isBefore(range.keys().get(i - 1), range.keys().get(i)), "unsorted keys");
         }
         return range;
+    }
+
+    static void validateCandidates(BucketDefinition bucket, List<Integer> asked, CandidateRange range, int partitions) {
+        require(bucket != null && range != null, "no bucket or no range");
+        require(
+                range.from().length <= MAX_BOUND_BYTES && (range.to() == null || range.to().length <= MAX_BOUND_BYTES),
+                "a key out of bounds");
+        require(asked != null && !asked.isEmpty(), "no partitions");
+        int previous = -1;
+        for (Integer partition : asked) {
+            require(partition != null && partition >= 0 && partition < partitions, "a partition that does not exist");
+            require(partition > previous, "unsorted partitions");
+            previous = partition;
+        }
+    }
+
+    static void validateIndexChange(BucketDefinition bucket, boolean namesIndex) {
+        require(bucket != null && namesIndex, "no bucket or no index");
+        require(
+                !bucket.options().counters() && !bucket.options().linearizable(),
+                "an index of a bucket of counters or registers");
     }
 
     static void validateFollow(BucketDefinition bucket, FollowQuery query, int partition, int partitions) {

@@ -1,5 +1,10 @@
 package io.whorl.internal.call;
 
+import io.whorl.core.request.KeyRequest.CandidateRequest;
+import io.whorl.core.ring.IndexDefinition;
+import io.whorl.core.message.CandidateRange;
+import io.whorl.core.message.CandidatePage;
+import io.whorl.api.IndexField;
 import io.whorl.api.BucketOptions;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.ReadResult;
@@ -121,6 +126,11 @@ public sealed interface DataCall<R> extends ClientCall<R> {
             }
 
             @Override
+            public DataCall<List<CandidatePage>> candidates(CandidateRequest scan) {
+                return new CandidateCall(bucket, scan.index(), scan.partitions(), scan.range(), options);
+            }
+
+            @Override
             public DataCall<List<KeyInspection.NodeCopy>> explain(ExplainRequest explain) {
                 return new ExplainCall(bucket, explain.key(), options);
             }
@@ -227,6 +237,71 @@ public sealed interface DataCall<R> extends ClientCall<R> {
         public void submit(
                 Gateway member, BucketDefinition definition, long timeoutNanos, Callback<ScanResult> callback) {
             new ScanCall(bucket, partition, range, options).submit(member, definition, timeoutNanos, callback);
+        }
+    }
+
+    /** See {@link CandidateRequest}. */
+    @WireName("ScanIndex")
+    record CandidateCall(
+            long bucket, IndexDefinition index, List<Integer> partitions, CandidateRange range, CoordinatorOptions options)
+            implements DataCall<List<CandidatePage>> {
+        @Override
+        public Set<Right> rights() {
+            return Set.of(Right.READ);
+        }
+
+        @Override
+        public void submit(
+                Gateway member, BucketDefinition definition, long timeoutNanos, Callback<List<CandidatePage>> callback) {
+            CallValidator.validateCandidates(
+                    definition, partitions, range, member.state().orElseThrow().ring().partitions());
+            member.submit(
+                    definition,
+                    new CandidateRequest(index, partitions, range),
+                    CallValidator.validateOptions(options, timeoutNanos),
+                    callback);
+        }
+    }
+
+    /** See {@link Gateway#createIndex}. */
+    @WireName("CreateIndex")
+    record CreateIndexCall(long bucket, IndexField<?> field) implements DataCall<ClusterState> {
+        @Override
+        public Set<Right> rights() {
+            return Set.of(Right.OPERATE);
+        }
+
+        @Override
+        public boolean isIdempotent() {
+            return true;
+        }
+
+        @Override
+        public void submit(
+                Gateway member, BucketDefinition definition, long timeoutNanos, Callback<ClusterState> callback) {
+            CallValidator.validateIndexChange(definition, field != null);
+            member.createIndex(definition, field, timeoutNanos, callback);
+        }
+    }
+
+    /** See {@link Gateway#dropIndex}. */
+    @WireName("DropIndex")
+    record DropIndexCall(long bucket, long index) implements DataCall<ClusterState> {
+        @Override
+        public Set<Right> rights() {
+            return Set.of(Right.OPERATE);
+        }
+
+        @Override
+        public boolean isIdempotent() {
+            return true;
+        }
+
+        @Override
+        public void submit(
+                Gateway member, BucketDefinition definition, long timeoutNanos, Callback<ClusterState> callback) {
+            CallValidator.validateIndexChange(definition, index >= 1);
+            member.dropIndex(definition, index, timeoutNanos, callback);
         }
     }
 

@@ -14,7 +14,8 @@ import java.util.function.Function;
 /**
  * Translates calls and results for clients that do not support the cluster's level. Raising the level waits for the
  * members but not for the clients, so such a client must keep working: it gets a cluster state in a format that it can
- * decode and without the bucket of transaction records, and its changes leave alone the bucket options that it does not know.
+ * decode, without indexes and without the bucket of transaction records. Its changes leave alone the bucket options that
+ * it does not know.
  */
 public final class OlderClients {
     private OlderClients() {}
@@ -26,6 +27,7 @@ public final class OlderClients {
         }
         List<BucketDefinition> buckets = state.applicationBuckets().stream()
                 .map(bucket -> clientLevel < ClusterLevel.CHANGES ? withoutLimits(bucket) : bucket)
+.map(bucket -> clientLevel < ClusterLevel.INDEXES ? bucket.withIndexes(List.of()) : bucket)
                 .toList();
         return new ClusterState(
                 state.id(),

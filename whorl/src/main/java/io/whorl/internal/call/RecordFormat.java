@@ -1,5 +1,6 @@
 package io.whorl.internal.call;
 
+import io.whorl.api.IndexField;
 import io.whorl.api.Latencies;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.state.ClusterState;
@@ -117,6 +118,8 @@ public final class RecordFormat {
             out.bytes(ClusterStateCodec.encode(state));
         } else if (value instanceof BucketDefinition bucket) {
             writeRecord(out, WireBucket.class, new WireBucket(bucket.number(), bucket.name(), bucket.options()));
+        } else if (value instanceof IndexField<?> field) {
+            writeRecord(out, WireField.class, new WireField(field.type(), field.pointer()));
         } else if (value instanceof Latencies latencies) {
             writeRecord(out, Histogram.class, Histogram.of(latencies));
         } else {
@@ -224,6 +227,9 @@ public final class RecordFormat {
         } else if (raw == BucketDefinition.class) {
             WireBucket bucket = (WireBucket) readRecord(in, WireBucket.class);
             return new BucketDefinition(bucket.number, bucket.name, bucket.options);
+        } else if (raw == IndexField.class) {
+            WireField field = (WireField) readRecord(in, WireField.class);
+            return IndexField.of(field.type, field.pointer);
         } else if (raw == Latencies.class) {
             return ((Histogram) readRecord(in, Histogram.class)).latencies();
         }
@@ -306,6 +312,8 @@ public final class RecordFormat {
     }
 
     private record WireBucket(long number, String name, io.whorl.api.BucketOptions options) {}
+
+    private record WireField(IndexField.TermType type, String pointer) {}
 
     private record Histogram(List<Long> upTo, List<Long> counts, long maxNanos) {
         static Histogram of(Latencies latencies) {

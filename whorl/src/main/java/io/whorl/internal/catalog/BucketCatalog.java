@@ -1,5 +1,7 @@
 package io.whorl.internal.catalog;
 
+import java.util.List;
+import io.whorl.api.Index;
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketMismatchException;
 import io.whorl.api.BucketOptions;
@@ -76,6 +78,14 @@ public final class BucketCatalog {
         return new BucketHandle<>(view(name, keys, values, false));
     }
 
+    /** See {@link io.whorl.internal.handle.IndexDirectory}. */
+    public <K> List<Index<?, K, byte[]>> knownIndexes(String name, Codec<K> keys) {
+        Optional<ClusterState> known = requests.node().state();
+        return known.flatMap(state -> state.bucket(name))
+                .map(bucket -> new BucketHandle<>(view(known.get(), bucket, keys, Codec.bytes())).indexesAsOpened())
+                .orElse(List.of());
+    }
+
     public <K> Counters<K> counters(String name, Codec<K> keys) {
         return new CountersHandle<>(view(name, keys, Codec.int64(), true));
     }
@@ -140,6 +150,11 @@ public final class BucketCatalog {
                             : "sets or composite keys: open it with sets(..) or with Codec.composite")
                     + ", or use another name");
         }
+        return view(state, definition, keys, values);
+    }
+
+    private <K, V> BucketView<K, V> view(
+            ClusterState state, BucketDefinition definition, Codec<K> keys, Codec<V> values) {
         return new BucketView<>(
                 requests,
                 state.id().value(),

@@ -1,5 +1,7 @@
 package io.whorl.internal.client;
 
+import io.whorl.internal.handle.IndexDirectory;
+import io.whorl.api.Index;
 import io.whorl.ClusterMember;
 import io.whorl.NodeOperations;
 import io.whorl.WhorlClient;
@@ -55,7 +57,7 @@ import org.slf4j.LoggerFactory;
  * Implements {@link WhorlClient} with the same handles as a node has, on top of a gateway that forwards requests to
  * members.
  */
-public final class ConnectedClient implements WhorlClient, OnPlatform {
+public final class ConnectedClient implements WhorlClient, OnPlatform, IndexDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectedClient.class);
     private static final long DRAIN_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long CONNECT_ALL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -276,6 +278,11 @@ public final class ConnectedClient implements WhorlClient, OnPlatform {
     @Override
     public SortedMap<String, String> bucketIds() {
         return buckets.ids();
+    }
+
+    @Override
+    public <K> List<Index<?, K, byte[]>> knownIndexes(String bucket, Codec<K> keys) {
+        return buckets.knownIndexes(bucket, keys);
     }
 
     @Override

@@ -230,7 +230,12 @@ public final class MemberConnections implements Transport.Sink {
 
     /** Fetches the latest cluster state, and adopts it before invoking the callback. */
     void refresh(long timeoutNanos, Callback<ClusterState> callback) {
-        call(new StateCall(), List.of(), timeoutNanos, new Callback<>() {
+        call(new StateCall(), List.of(), timeoutNanos, adopting(callback));
+    }
+
+    /** Returns a callback that adopts the state that it receives, and then passes on the newest known state. */
+    Callback<ClusterState> adopting(Callback<ClusterState> callback) {
+        return new Callback<>() {
             @Override
             public void onSuccess(ClusterState newest) {
                 adopt(newest);
@@ -241,7 +246,7 @@ public final class MemberConnections implements Transport.Sink {
             public void onFailure(Failure failure) {
                 callback.onFailure(failure);
             }
-        });
+        };
     }
 
     private void adopt(ClusterState newest) {

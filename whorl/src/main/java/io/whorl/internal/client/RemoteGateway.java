@@ -1,5 +1,6 @@
 package io.whorl.internal.client;
 
+import io.whorl.api.IndexField;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Outcome;
 import io.whorl.core.admission.AdmissionController;
@@ -215,6 +216,18 @@ final class RemoteGateway implements Gateway {
     public void createBucket(
             String name, BucketOptions options, long timeoutNanos, Callback<BucketDefinition> callback) {
         connections.call(new CreateBucketCall(name, options), List.of(), timeoutNanos, callback);
+    }
+
+    @Override
+    public void createIndex(BucketDefinition bucket, IndexField<?> field, long timeoutNanos, Callback<ClusterState> callback) {
+        DataCall<ClusterState> call = new DataCall.CreateIndexCall(bucket.number(), field);
+        connections.call(call, bucket, List.of(), timeoutNanos, connections.adopting(callback));
+    }
+
+    @Override
+    public void dropIndex(BucketDefinition bucket, long index, long timeoutNanos, Callback<ClusterState> callback) {
+        DataCall<ClusterState> call = new DataCall.DropIndexCall(bucket.number(), index);
+        connections.call(call, bucket, List.of(), timeoutNanos, connections.adopting(callback));
     }
 
     /**

@@ -1,5 +1,8 @@
 package io.whorl.internal.handle;
 
+import io.whorl.internal.index.BucketIndexes;
+import io.whorl.api.IndexField;
+import io.whorl.api.Index;
 import io.whorl.api.AsyncBucket;
 import io.whorl.api.Batch;
 import io.whorl.api.Bucket;
@@ -145,6 +148,26 @@ public final class BucketHandle<K, V> implements Bucket<K, V> {
     @Override
     public Scan<K, Versioned<V>> scanVersions() {
         return BucketScanSource.scan(view, view::fetched);
+    }
+
+    @Override
+    public <T> Index<T, K, V> index(IndexField<T> field) {
+        return new BucketIndexes<>(view).open(field);
+    }
+
+    @Override
+    public void dropIndex(IndexField<?> field) {
+        new BucketIndexes<>(view).drop(field);
+    }
+
+    @Override
+    public List<IndexField<?>> indexes() {
+        return new BucketIndexes<>(view).list();
+    }
+
+    /** Returns the indexes that the bucket had when it was opened. */
+    public List<Index<?, K, V>> indexesAsOpened() {
+        return new BucketIndexes<>(view).asOpened();
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.whorl.internal.node;
 
+import io.whorl.internal.handle.IndexDirectory;
+import io.whorl.api.Index;
 import io.whorl.ClusterMember;
 import io.whorl.StopReason;
 import io.whorl.Whorl;
@@ -76,7 +78,7 @@ import java.util.function.Supplier;
  * A running node. Wires the protocol's {@link Node} to its environment, and passes each call of the API to the component
  * that serves it.
  */
-public final class EmbeddedNode extends ClusterOperationsDelegate implements OnPlatform {
+public final class EmbeddedNode extends ClusterOperationsDelegate implements OnPlatform, IndexDirectory {
     private final Config config;
     private final Platform platform;
     private final Address address;
@@ -242,6 +244,11 @@ public final class EmbeddedNode extends ClusterOperationsDelegate implements OnP
     @Override
     public SortedMap<String, String> bucketIds() {
         return buckets.ids();
+    }
+
+    @Override
+    public <K> List<Index<?, K, byte[]>> knownIndexes(String bucket, Codec<K> keys) {
+        return buckets.knownIndexes(bucket, keys);
     }
 
     @Override

@@ -1,5 +1,8 @@
 package io.whorl.internal.raw;
 
+import io.whorl.internal.handle.IndexDirectory;
+import java.util.List;
+import io.whorl.api.Index;
 import io.whorl.BucketOperations;
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
@@ -48,6 +51,21 @@ public record RawBucket<K>(BucketOperations cluster, String name, BucketOptions 
         return cluster.registers(name, new StoredKeyCodec(false), Codec.bytes());
     }
 
+    /** See {@link IndexDirectory}. */
+    public List<Index<?, K, byte[]>> knownIndexes() {
+        return cluster instanceof IndexDirectory directory ? directory.knownIndexes(name, keys) : List.of();
+    }
+
+    /** Returns true if the bucket is of a kind that can have indexes. */
+    public boolean holdsValues() {
+        return !options.counters() && !options.linearizable();
+    }
+
+    /** Opens a bucket that {@link #holdsValues}. */
+    public Bucket<K, byte[]> values() {
+        return cluster.bucket(name, keys, Codec.bytes());
+    }
+
     /** Opens the bucket as its kind, and returns the result of the function for that kind. */
     public <R> R open(
             Function<Bucket<K, byte[]>, R> ifValues,
@@ -66,7 +84,7 @@ public record RawBucket<K>(BucketOperations cluster, String name, BucketOptions 
     public <R> R open(Function<Bucket<K, byte[]>, R> ifValues, Function<Counters<K>, R> ifCounters) {
         return options.counters()
                 ? ifCounters.apply(cluster.counters(name, keys))
-                : ifValues.apply(cluster.bucket(name, keys, Codec.bytes()));
+                : ifValues.apply(values());
     }
 
     /**

@@ -27,6 +27,7 @@ final class BucketCounter {
     private final long deadline;
     private final long halfTime;
     private final List<ScanPosition> unfinished;
+    private final PartitionSurvey survey;
     private Optional<ScanPosition> rest;
     private long keys;
 
@@ -39,6 +40,7 @@ final class BucketCounter {
         this.deadline = now + source.timeoutNanos();
         this.halfTime = now + source.timeoutNanos() / 2;
         this.unfinished = new ArrayList<>(before.unfinished());
+        this.survey = new PartitionSurvey(source.view(), bounds);
         this.rest = before.rest().filter(this::isWithinBounds);
         this.keys = before.keys();
     }
@@ -62,7 +64,11 @@ final class BucketCounter {
                 add(starts.get(i), responses.get(i));
             }
             if (unfinished.isEmpty() && rest.isPresent() && halfTime - platform.nanoTime() >= 0) {
-                count(gateway, callback);
+                int next = rest.get().partition();
+                survey.afterRound(starts.size(), keys, next, deadline - platform.nanoTime(), gateway, () -> {
+                    rest = startFrom(next);
+                    count(gateway, callback);
+                });
             } else {
                 callback.onSuccess(new PartialCount(keys, List.copyOf(unfinished), rest));
             }
@@ -79,9 +85,14 @@ final class BucketCounter {
         while (starts.size() < size && rest.isPresent()) {
             ScanPosition start = rest.get();
             starts.add(start);
-            rest = Optional.of(source.start(bounds, start.partition() + 1)).filter(this::isWithinBounds);
+            rest = startFrom(start.partition() + 1);
         }
         return starts;
+    }
+
+    /** Returns the start of the first partition from this one on that may have keys. */
+    private Optional<ScanPosition> startFrom(int partition) {
+        return Optional.of(source.start(bounds, survey.skipEmpty(partition))).filter(this::isWithinBounds);
     }
 
     private void add(ScanPosition start, ScanResult response) {

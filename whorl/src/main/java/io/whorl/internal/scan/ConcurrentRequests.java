@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
  *
  * @param <T> the response to one request
  */
-final class ConcurrentRequests<T> {
+public final class ConcurrentRequests<T> {
     private final Callback<?> caller;
     private final Consumer<List<T>> onResponses;
     private final AtomicReferenceArray<T> responses;
@@ -36,7 +36,7 @@ final class ConcurrentRequests<T> {
      * @param caller receives the first failure, if there is one
      * @param onResponses otherwise receives the responses, in the order of the requests
      */
-    static <T> void send(
+    public static <T> void send(
             List<RequestSender<T>> requests, Gateway gateway, Callback<?> caller, Consumer<List<T>> onResponses) {
         if (requests.isEmpty()) {
             onResponses.accept(List.of());

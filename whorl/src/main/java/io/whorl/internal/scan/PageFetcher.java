@@ -9,11 +9,10 @@ import io.whorl.internal.request.RequestSender;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 
 /**
  * Fetches one page of a scan. It reads the partitions in order until the page is full, and doubles the number of
- * concurrent requests as long as the partitions return few keys. Its steps run one at a time, on whichever thread
+ * concurrent requests as long as the partitions return few keys. A {@link PartitionSurvey} skips empty ones. Its steps run one at a time, on whichever thread
  * delivers a response. A subclass makes the requests and adds their responses to the page.
  *
  * @param <E> an entry as the replicas return it
@@ -32,6 +31,7 @@ public abstract class PageFetcher<E, T> {
     private final long deadline;
     private final long halfTime;
     private final List<E> entries = new ArrayList<>();
+    private final PartitionSurvey survey;
     private long bytes;
     private boolean isCutShort;
 
@@ -41,6 +41,7 @@ public abstract class PageFetcher<E, T> {
         this.bounds = bounds;
         this.limit = limit;
         this.platform = source.requests().platform();
+        this.survey = new PartitionSurvey(source instanceof BucketScanSource<?, ?> bucket ? bucket.view() : null, bounds);
         long now = platform.nanoTime();
         this.deadline = now + source.timeoutNanos();
         this.halfTime = now + source.timeoutNanos() / 2;
@@ -103,55 +104,65 @@ public abstract class PageFetcher<E, T> {
 
     /** One round of concurrent requests to consecutive partitions. */
     private final class PartitionRound {
-        private final ScanPosition start;
+        private final List<ScanPosition> starts = new ArrayList<>();
         private final Gateway gateway;
         private final Callback<RawPage<E>> callback;
-        private final int count;
         private final int maxKeys = maxKeys(limit - entries.size());
 
-        PartitionRound(ScanPosition start, int count, Gateway gateway, Callback<RawPage<E>> callback) {
-            this.start = start;
+        PartitionRound(ScanPosition start, int maxPartitions, Gateway gateway, Callback<RawPage<E>> callback) {
             this.gateway = gateway;
             this.callback = callback;
-            this.count = count;
+            for (ScanPosition next = start; starts.size() < maxPartitions && next.partition() < bounds.end(); next = following(next)) {
+                starts.add(next);
+            }
         }
 
         void send() {
             long timeoutNanos = Math.max(1, deadline - platform.nanoTime());
-            List<RequestSender<T>> requests = IntStream.range(0, count)
-                    .mapToObj(index -> request(startOf(index), maxKeys, timeoutNanos))
+            List<RequestSender<T>> requests = starts.stream()
+                    .map(start -> request(start, maxKeys, timeoutNanos))
                     .toList();
             ConcurrentRequests.send(requests, gateway, callback, this::addResponses);
         }
 
-        private ScanPosition startOf(int index) {
-            return index == 0 ? start : source.start(bounds, start.partition() + index);
+        private ScanPosition following(ScanPosition position) {
+            return source.start(bounds, survey.skipEmpty(position.partition() + 1));
         }
 
         private void addResponses(List<T> responses) {
+            int count = starts.size();
             for (int i = 0; i < count; i++) {
-                Optional<ScanPosition> next = add(responses.get(i), startOf(i), maxKeys);
+                Optional<ScanPosition> next = add(responses.get(i), starts.get(i), maxKeys);
                 if (next.isPresent()) {
                     PlantedBugs bugs = source.requests().bugs();
                     if (bugs.has(PlantedBug.SCAN_SKIPS_REST_OF_PARTITION)) {
-                        continueAt(startOf(i + 1), 1);
+                        continueAt(following(starts.get(i)), 1);
                         return;
                     }
                     continueAt(next.get(), 1);
                     return;
                 }
             }
-            continueAt(startOf(count), Math.min(MAX_CONCURRENT_PARTITIONS, 2 * count));
+            ScanPosition last = starts.get(count - 1);
+            Runnable proceed = () -> continueAt(following(last), Math.min(MAX_CONCURRENT_PARTITIONS, 2 * count));
+            if (isOver()) {
+                proceed.run();
+            } else {
+                survey.afterRound(count, entries.size(), last.partition() + 1, deadline - platform.nanoTime(), gateway, proceed);
+            }
+        }
+
+        private boolean isOver() {
+            return isCutShort || isFull() || isLate();
         }
 
         private void continueAt(ScanPosition next, int concurrency) {
-            int partitionsLeft = bounds.end() - next.partition();
-            if (partitionsLeft <= 0) {
+            if (next.partition() >= bounds.end()) {
                 callback.onSuccess(new RawPage<>(entries, Optional.empty()));
-            } else if (isCutShort || isFull() || isLate()) {
+            } else if (isOver()) {
                 callback.onSuccess(new RawPage<>(entries, Optional.of(next)));
             } else {
-                new PartitionRound(next, Math.min(concurrency, partitionsLeft), gateway, callback).send();
+                new PartitionRound(next, concurrency, gateway, callback).send();
             }
         }
     }

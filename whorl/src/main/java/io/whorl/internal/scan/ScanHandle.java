@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  */
 public record ScanHandle<K, E, V>(ScanSource<K, E, V> source, ScanBounds bounds, ScanPosition position, int limit)
         implements Scan<K, V> {
-    private static final int MAX_PAGE_KEYS = 1_000;
+    public static final int MAX_PAGE_KEYS = 1_000;
 
     /** Returns a scan of all keys. */
     public static <K, E, V> ScanHandle<K, E, V> of(ScanSource<K, E, V> source) {
@@ -78,9 +78,15 @@ public record ScanHandle<K, E, V>(ScanSource<K, E, V> source, ScanBounds bounds,
     }
 
     private void requireTokenDirection() {
-        if (position != null && position.descending() != bounds.descending()) {
+        if (position != null) {
+            requireSameDirection(position.descending(), bounds.descending());
+        }
+    }
+
+    public static void requireSameDirection(boolean tokenDescends, boolean scanDescends) {
+        if (tokenDescends != scanDescends) {
             throw new IllegalArgumentException(
-                    position.descending()
+                    tokenDescends
                             ? "the token belongs to a descending scan, but this scan is ascending; add descending()"
                             : "the token belongs to an ascending scan, but this scan is descending");
         }
@@ -88,10 +94,14 @@ public record ScanHandle<K, E, V>(ScanSource<K, E, V> source, ScanBounds bounds,
 
     @Override
     public ScanHandle<K, E, V> limit(int keys) {
+        return new ScanHandle<>(source, bounds, position, requirePageSize(keys));
+    }
+
+    public static int requirePageSize(int keys) {
         if (keys < 1 || keys > MAX_PAGE_KEYS) {
             throw new IllegalArgumentException("a page has 1 to " + MAX_PAGE_KEYS + " keys, not " + keys);
         }
-        return new ScanHandle<>(source, bounds, position, keys);
+        return keys;
     }
 
     @Override
@@ -203,11 +213,15 @@ public record ScanHandle<K, E, V>(ScanSource<K, E, V> source, ScanBounds bounds,
         });
     }
 
-    @Override
-    public List<Scan<K, V>> split(int parts) {
+    public static void requireParts(int parts) {
         if (parts < 1) {
             throw new IllegalArgumentException("a scan is split into at least one part, not " + parts);
         }
+    }
+
+    @Override
+    public List<Scan<K, V>> split(int parts) {
+        requireParts(parts);
         int first = startPosition().partition();
         long remaining = bounds.end() - first;
         long count = Math.min(parts, remaining);
@@ -220,7 +234,7 @@ public record ScanHandle<K, E, V>(ScanSource<K, E, V> source, ScanBounds bounds,
         return split;
     }
 
-    /** Returns the asynchronous form of this scan. */
+    @Override
     public AsyncScan<K, V> async() {
         return new AsyncScanHandle<>(this);
     }

@@ -21,7 +21,7 @@ import java.util.stream.StreamSupport;
  *
  * @param <T> an entry or a key
  */
-final class ScanSpliterator<K, V, T> extends Spliterators.AbstractSpliterator<T> {
+public final class ScanSpliterator<K, V, T> extends Spliterators.AbstractSpliterator<T> {
     private final Function<Scan<K, V>, FetchedPage<T>> fetch;
 
     /** The remainder of the scan; null after the last page. */
@@ -38,7 +38,7 @@ final class ScanSpliterator<K, V, T> extends Spliterators.AbstractSpliterator<T>
     }
 
     /** Returns a lazy stream, which fetches the first page when the first entry is needed. */
-    static <K, V> Stream<Map.Entry<K, V>> stream(Scan<K, V> scan) {
+    public static <K, V> Stream<Map.Entry<K, V>> stream(Scan<K, V> scan) {
         return lazily(scan, remainder -> {
             Page<K, V> page = remainder.page();
             return new FetchedPage<>(page.entries(), page.next());
@@ -46,7 +46,7 @@ final class ScanSpliterator<K, V, T> extends Spliterators.AbstractSpliterator<T>
     }
 
     /** Returns a lazy stream of the keys. */
-    static <K, V> Stream<K> keys(Scan<K, V> scan) {
+    public static <K, V> Stream<K> keys(Scan<K, V> scan) {
         return lazily(scan, remainder -> {
             KeyPage<K> page = remainder.keyPage();
             return new FetchedPage<>(page.keys(), page.next());

@@ -12,10 +12,13 @@ import java.util.zip.CRC32C;
  * numbers, so a position behind a key also {@linkplain TaggedBound names its cluster}. A token without that tag is
  * accepted in any cluster.
  */
-final class ScanToken {
+public final class ScanToken {
     private static final byte ASCENDING_FORMAT = 1;
     /** A format of its own, so that a version without descending scans rejects the token. */
     private static final byte DESCENDING_FORMAT = 2;
+
+    /** The format of the tokens of queries on indexes, whose content differs. */
+    public static final byte INDEX_FORMAT = 3;
 
     private static final int HEADER_BYTES = 1 + Long.BYTES + Integer.BYTES;
 
@@ -25,13 +28,37 @@ final class ScanToken {
         byte[] from = position.isBehindKey()
                 ? new TaggedBound(position.from(), tag(cluster, bucket)).encode(position.descending())
                 : position.from();
-        ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + from.length + Integer.BYTES)
+        return seal(ByteBuffer.allocate(HEADER_BYTES + from.length)
                 .put(position.descending() ? DESCENDING_FORMAT : ASCENDING_FORMAT)
                 .putLong(bucket.number())
                 .putInt(position.partition())
-                .put(from);
+                .put(from).array());
+    }
+
+    /** Returns the text of a token with this content. */
+    public static String seal(byte[] content) {
+        ByteBuffer bytes = ByteBuffer.allocate(content.length + Integer.BYTES).put(content);
         bytes.putInt(checksum(bytes.array()));
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.array());
+    }
+
+    /**
+     * Returns the content of a token.
+     *
+     * @throws IllegalArgumentException if the token is damaged, or its content is shorter than {@code minBytes}
+     */
+    public static ByteBuffer open(String token, int minBytes) {
+        byte[] bytes;
+        try {
+            bytes = Base64.getUrlDecoder().decode(Objects.requireNonNull(token, "token"));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(invalidToken("it is damaged"), e);
+        }
+        if (bytes.length < minBytes + Integer.BYTES
+                || ByteBuffer.wrap(bytes).getInt(bytes.length - Integer.BYTES) != checksum(bytes)) {
+            throw new IllegalArgumentException(invalidToken("it is damaged"));
+        }
+        return ByteBuffer.wrap(bytes, 0, bytes.length - Integer.BYTES);
     }
 
     /**
@@ -40,18 +67,11 @@ final class ScanToken {
      * @throws IllegalArgumentException if the text is not a scan token of this bucket in this cluster
      */
     static ScanPosition parse(String token, long cluster, BucketDefinition bucket) {
-        byte[] bytes;
-        try {
-            bytes = Base64.getUrlDecoder().decode(Objects.requireNonNull(token, "token"));
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(invalidToken("it is damaged"), e);
-        }
-        if (bytes.length < HEADER_BYTES + Integer.BYTES
-                || ByteBuffer.wrap(bytes).getInt(bytes.length - Integer.BYTES) != checksum(bytes)) {
-            throw new IllegalArgumentException(invalidToken("it is damaged"));
-        }
-        ByteBuffer in = ByteBuffer.wrap(bytes);
+        ByteBuffer in = open(token, HEADER_BYTES);
         byte format = in.get();
+        if (format == INDEX_FORMAT) {
+            throw foreignToken("a query on an index");
+        }
         if (format != ASCENDING_FORMAT && format != DESCENDING_FORMAT) {
             throw new IllegalArgumentException(invalidToken("it was created by another version"));
         }
@@ -59,7 +79,7 @@ final class ScanToken {
             throw foreignToken("another bucket than '" + bucket.name() + "', or to one that was dropped");
         }
         int partition = in.getInt();
-        byte[] from = new byte[bytes.length - HEADER_BYTES - Integer.BYTES];
+        byte[] from = new byte[in.remaining()];
         in.get(from);
         boolean descending = format == DESCENDING_FORMAT;
         Optional<TaggedBound> tagged = TaggedBound.decode(from, descending);
@@ -74,7 +94,8 @@ final class ScanToken {
         return cluster ^ bucket.fingerprint();
     }
 
-    private static IllegalArgumentException foreignToken(String owner) {
+    /** Returns the exception for an intact token that belongs to something else. */
+    public static IllegalArgumentException foreignToken(String owner) {
         return new IllegalArgumentException(
                 "not a token of this scan: it belongs to " + owner + "; start the scan again without a token");
     }

@@ -3,6 +3,8 @@ package io.whorl.internal.call;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.whorl.core.message.CandidateRange;
+import io.whorl.api.IndexField;
 import io.whorl.api.BucketOptions;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.read.QuorumScan.ScanRange;
@@ -93,6 +95,9 @@ class AccessGateTest {
                 new RegisterScanCall(1, 0, new RegisterRange(KEY, KEY, 1, true), REQUEST_OPTIONS),
                 new DataCall.CommitCall(
                         1, List.of(new TransactionEntry(1, 0, KEY, null, true, KEY, 0)), false, REQUEST_OPTIONS),
+                new DataCall.CandidateCall(1, null, List.of(0), CandidateRange.probe(), REQUEST_OPTIONS),
+                new DataCall.CreateIndexCall(1, IndexField.text("/a")),
+                new DataCall.DropIndexCall(1, 2),
                 new CreateBucketCall("carts", OPTIONS),
                 new StatusCall(),
                 new MetricsCall(),

@@ -2,6 +2,8 @@ package io.whorl.internal.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.core.state.ClusterChange;
+import io.whorl.api.IndexField;
 import io.whorl.api.BucketOptions;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.BucketDefinition;
@@ -58,6 +60,17 @@ class OlderClientsTest {
     void a_client_of_level_7_gets_all_bucket_options_from_a_cluster_of_level_8() {
         assertThat(OlderClients.translateResult(state(LIMITED, ClusterLevel.TRANSACTIONS), ClusterLevel.CHANGES))
                 .isEqualTo(state(LIMITED, ClusterLevel.CHANGES));
+    }
+
+    @Test
+    void a_client_of_level_7_gets_no_indexes() {
+        ClusterState indexed = state(PLAIN, ClusterLevel.INDEXES)
+                .after(new ClusterChange.CreateIndex(1, IndexField.text("/title")))
+                .state();
+        assertThat(indexed.buckets().get(0).indexes()).hasSize(1);
+
+        ClusterState translated = (ClusterState) OlderClients.translateResult(indexed, ClusterLevel.CHANGES);
+        assertThat(translated.buckets()).isEqualTo(state(PLAIN, ClusterLevel.CHANGES).buckets());
     }
 
     @Test

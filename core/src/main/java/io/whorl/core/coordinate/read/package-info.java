@@ -3,6 +3,7 @@
  *
  * <p>{@link io.whorl.core.coordinate.read.QuorumGet} reads one key and repairs the replicas that were behind.
  * {@link io.whorl.core.coordinate.read.QuorumScan} reads a key range of one partition.
+ * {@link io.whorl.core.coordinate.read.CandidateScan} reads a range of an index in several partitions.
  * {@link io.whorl.core.coordinate.read.KeyInspection} finds out what each node has of a key, without merging it.
  *
  * <p>Imports {@code coordinate} and what that imports.

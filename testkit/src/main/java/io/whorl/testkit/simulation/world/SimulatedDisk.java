@@ -1,5 +1,6 @@
 package io.whorl.testkit.simulation.world;
 
+import java.util.function.Consumer;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.spi.WriteBatch.BatchOperation;
@@ -24,6 +25,7 @@ public final class SimulatedDisk {
     private final NavigableMap<byte[], byte[]> originalRecords = new TreeMap<>(Arrays::compareUnsigned);
 
     private final DiskFaultState faults = new DiskFaultState();
+    private Consumer<WriteBatch> afterBatch = batch -> {};
     private long applied;
     /** The number of batches whose effects are on the disk. */
     private long batchCount;
@@ -79,7 +81,13 @@ public final class SimulatedDisk {
         }
         batchCount++;
         unsynced.addLast(new UnsyncedBatch(++applied, undoEntries));
+        afterBatch.accept(batch);
         return applied;
+    }
+
+    /** Sets the check that runs whenever a batch has been applied. */
+    public void afterEachBatch(Consumer<WriteBatch> check) {
+        afterBatch = check;
     }
 
     private void apply(BatchOperation change, List<UndoEntry> undoEntries) {

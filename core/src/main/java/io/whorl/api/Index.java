@@ -1,0 +1,72 @@
+package io.whorl.api;
+
+import java.time.Duration;
+
+/**
+ * A stored index, which finds the entries of a bucket by a field of their JSON values. Obtained from
+ * {@link Bucket#index}. Immutable: {@link #from} and {@link #to} return a new index with narrower bounds.
+ *
+ * <pre>{@code
+ * Index<Number, String, Order> byTotal = orders.index(IndexField.number("/total"));
+ * Page<String, Order> largest = byTotal.from(100).scan().descending().pageSize(10).page();
+ * }</pre>
+ *
+ * <p>A query returns the entries of {@link Bucket#scan} whose field has a term within the bounds. It uses the options of
+ * the bucket's handle, and checks each result against a quorum read. Without a resolver, a key's latest value counts;
+ * with a resolver, any sibling does.
+ *
+ * <p>Results are ordered by term, and then by encoded key. Only the first 256 bytes of a term count for the order. A key
+ * with several terms is returned once, at the first of them. A key whose terms change during the query may be missed, or
+ * returned twice.
+ *
+ * <p>The scans of an index support {@link Scan#descending}, pages, tokens, streams and {@link Scan#async}. A token
+ * contains a term. {@link Scan#keys} and {@link Scan#count} read the values too. {@link Scan#prefix}, {@link Scan#from}
+ * and {@link Scan#to} throw {@link IllegalArgumentException}, and {@link Scan#split} returns one part. In addition to the
+ * exceptions of a scan, a query throws:
+ *
+ * <ul>
+ *   <li>{@link ReplicasFailedException} if the index is not built within the timeout. No result is ever partial
+ *   <li>{@link BucketMismatchException} if the index was dropped
+ * </ul>
+ *
+ * @param <T> the type of the terms
+ * @param <K> the type of the keys
+ * @param <V> the type of the values
+ */
+public interface Index<T, K, V> {
+
+    /** Returns the indexed field. */
+    IndexField<T> field();
+
+    /**
+     * Returns a scan of the entries that have this term.
+     *
+     * @throws IllegalArgumentException if the term is a number that is not finite
+     */
+    Scan<K, V> find(T term);
+
+    /** Returns this index, limited to the terms from {@code first} on, inclusive. Throws like {@link #find}. */
+    Index<T, K, V> from(T first);
+
+    /** Returns this index, limited to the terms below {@code end}. Throws like {@link #find}. */
+    Index<T, K, V> to(T end);
+
+    /** Returns a scan of the entries that have a term within the bounds, in the order of the terms. */
+    Scan<K, V> scan();
+
+    /**
+     * Returns the progress of the build, from 0 to 1: the share of the partitions in which R replicas have built the
+     * index. Queries succeed once it is 1. Blocks and fails like a query.
+     */
+    double progress();
+
+    /**
+     * Waits until the index is built for the values that existed when it was created. Unavailable replicas do not end
+     * the wait.
+     *
+     * @throws RequestTimedOutException if the index is not built in time; the build continues
+     * @throws BucketMismatchException if the index or the bucket was dropped
+     * @throws IllegalArgumentException if the timeout is not positive
+     */
+    void awaitBuilt(Duration timeout);
+}

@@ -1,0 +1,176 @@
+package io.whorl.core.coordinate.read;
+
+import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.coordinate.RequestParameters;
+import io.whorl.core.coordinate.ShardContext;
+import io.whorl.core.message.CandidatePage;
+import io.whorl.core.message.RejectionReason;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.state.ClusterState;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+
+/** One attempt of a {@link CandidateScan} in one partition: which nodes it asks, and what they have answered. */
+final class CandidateQuorum {
+    private final ShardContext shard;
+    private final RequestParameters params;
+    private final long slotsEpoch;
+    private final List<NodeId> unasked = new ArrayList<>(3);
+    private final List<NodeId> awaited = new ArrayList<>(2);
+    private final List<CandidatePage> pages = new ArrayList<>(2);
+    private int required;
+    private int hedges;
+    private RejectionReason lastRejection;
+    private boolean unbuilt;
+
+    /** Whether a node was overloaded, or has rejected the request because its slot is moving. */
+    private boolean rejectedBriefly;
+
+    /** A node whose replica is catching up after a power loss; null if there is none. */
+    private NodeId catchingUp;
+
+    /** Orders the replica nodes as {@link QuorumScan} does: this node first, and silent nodes last. */
+    CandidateQuorum(ShardContext shard, RequestParameters params) {
+        this.shard = shard;
+        this.params = params;
+        this.slotsEpoch = params.slotsEpoch(shard.state());
+        this.required = params.scanQuorum(shard);
+        int responsive = 0;
+        for (NodeId node : params.slots(shard).readers()) {
+            if (node.equals(shard.self())) {
+                unasked.add(0, node);
+                responsive++;
+            } else if (shard.isReachable(node)) {
+                unasked.add(shard.peers().isSilent(node) ? unasked.size() : responsive++, node);
+            }
+        }
+        PlantedBugs bugs = shard.bugs();
+        if (bugs.has(PlantedBug.CANDIDATES_OF_ONE)) {
+            required = 1;
+        }
+    }
+
+    RequestParameters params() {
+        return params;
+    }
+
+    int required() {
+        return required;
+    }
+
+    int responded() {
+        return pages.size();
+    }
+
+    /** Returns how many nodes have responded, or may still do so. */
+    int possible() {
+        return pages.size() + awaited.size() + unasked.size();
+    }
+
+    boolean haveSlotsChanged(ClusterState state) {
+        return params.slotsEpoch(state) != slotsEpoch;
+    }
+
+    // ---- asking
+
+    /** Returns a node that has to be asked, which then counts as awaited; null if there is none. */
+    NodeId nextNode() {
+        if (unasked.isEmpty() || isComplete() || pages.size() + awaited.size() >= required + hedges) {
+            return null;
+        }
+        NodeId next = unasked.remove(0);
+        awaited.add(next);
+        return next;
+    }
+
+    /** Lets one more node be asked, because the others are late. */
+    void hedge() {
+        hedges++;
+    }
+
+    boolean awaits(NodeId node) {
+        return awaited.contains(node);
+    }
+
+    void onPage(NodeId node, CandidatePage page) {
+        if (awaited.remove(node)) {
+            pages.add(page);
+        }
+    }
+
+    void onRejected(NodeId node, RejectionReason reason) {
+        if (awaited.remove(node)) {
+            lastRejection = reason;
+            switch (reason) {
+                case INDEX_NOT_BUILT -> unbuilt = true;
+                case NOT_CAUGHT_UP -> catchingUp = node;
+                case OVERLOADED, STALE_EPOCH, MOVING -> rejectedBriefly = true;
+                default -> {}
+            }
+        }
+    }
+
+    void onDisconnected(NodeId node) {
+        required = Math.min(required, params.scanQuorum(shard));
+        awaited.remove(node);
+    }
+
+    // ---- the outcome
+
+    boolean isComplete() {
+        return pages.size() >= required;
+    }
+
+    /** Returns true if a replica has not built the index yet. */
+    boolean isUnbuilt() {
+        return unbuilt;
+    }
+
+    /** Returns true if an attempt after this delay may succeed where this one cannot, and there is time for it. */
+    boolean isWorthRetrying(long delayNanos) {
+        return unbuilt || rejectedBriefly
+                ? 2 * delayNanos < params.remainingNanos(shard)
+                : catchingUp != null && CatchUpForecast.isWorthWaiting(shard, params, catchingUp, delayNanos);
+    }
+
+    /** Describes the last rejection; empty if there was none. */
+    String lastRejection() {
+        return lastRejection == null
+                ? ""
+                : "a replica of partition " + params.replicaId().partition() + " responded with " + lastRejection;
+    }
+
+    /**
+     * Returns the union of the pages, up to the earliest end of one: its replica has not looked beyond that. An entry
+     * that a replica lacks says nothing about the key, which may have another term there.
+     */
+    CandidatePage union(boolean descending) {
+        if (pages.stream().allMatch(page -> page.entries().isEmpty())) {
+            return pages.get(0);
+        }
+        Comparator<byte[]> ascending = Arrays::compareUnsigned;
+        Comparator<byte[]> order = descending ? ascending.reversed() : ascending;
+        NavigableSet<byte[]> entries = new TreeSet<>(order);
+        List<byte[]> ends = new ArrayList<>();
+        for (CandidatePage page : pages) {
+            entries.addAll(page.entries());
+            if (page.more()) {
+                ends.add(page.last());
+            }
+        }
+        PlantedBugs bugs = shard.bugs();
+        if (bugs.has(PlantedBug.MERGED_PAST_EARLIEST_END)) {
+            order = order.reversed();
+        }
+        return new CandidatePage(
+                params.replicaId().partition(),
+                List.copyOf(ends.isEmpty() ? entries : entries.headSet(Collections.min(ends, order), true)),
+                !ends.isEmpty());
+    }
+}

@@ -1,0 +1,165 @@
+package io.whorl.core.field;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.api.IndexField;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The samples here define stored bytes. A change that makes one of them fail would orphan the entries of existing indexes. */
+class JsonFieldReaderTest {
+
+    private static List<String> hex(IndexField<?> field, byte[] json) {
+        return new JsonFieldReader(field)
+                .terms(json).stream().map(HexFormat.of()::formatHex).toList();
+    }
+
+    private static List<String> hex(IndexField<?> field, String json) {
+        return hex(field, json.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static List<String> texts(String pointer, String json) {
+        return hex(IndexField.text(pointer), json).stream()
+                .map(term -> new String(HexFormat.of().parseHex(term), StandardCharsets.UTF_8))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            /a     | {"a":"x"}                                 | [x]
+            /a     | ` {"b" : 1 , "a" : "x" } `                | [x]
+            /a/b   | {"b":"no","a":{"c":{"b":"no"},"b":"x"}}   | [x]
+            /a     | {"a":["x",true,1,null,["no"],{"a":"no"},"x"]} | [x, true, x]
+            /a/1   | {"a":["no","x","no"]}                     | [x]
+            /a/1   | {"a":{"1":"x"}}                           | [x]
+            /a/01  | {"a":["no","no"]}                         | []
+            /1/0/a | [[{"a":"no"}],[{"a":"x"},{"a":"no"}]]     | [x]
+            /a/b   | {"a":[{"b":"no"}]}                        | []
+            /a     | {"a":{"b":"no"}}                          | []
+            /a     | {"a":"no","a":"x"}                        | [x]
+            /a     | {"a":"no","a":null}                       | []
+            /a/b   | {"a":{"b":"no"},"a":{}}                   | []
+            /a~1b/~0 | {"a/b":{"~":"x"}}                       | [x]
+            /~01   | {"/":"no","~1":"x"}                       | [x]
+            /      | {"":"x"}                                  | [x]
+            ``     | "x"                                       | [x]
+            ``     | ["x",false]                               | [x, false]
+            /a     | {"\\u0061":"\\"\\\\\\/\\u00e9"}           | ["\\/é]
+            /é     | {"\\u00E9":"\\ud83d\\ude00"}              | [😀]
+            /a     | {"a":[],"b":{}}                           | []
+            """)
+    void finds_the_texts_at_a_pointer(String pointer, String json, String terms) {
+        assertThat(texts(pointer, json)).hasToString(terms);
+    }
+
+    @Test
+    void numeric_text_takes_numbers_with_and_without_quotes() {
+        assertThat(hex(IndexField.numericText(""), "[\"12.50\",-3,\"1e3\",\"\",\" 1\",\"1 \",\"01\",\"1,5\",\"\\ufeff1\",true]"))
+                .hasSize(3)
+                .isEqualTo(hex(IndexField.number(""), "[12.5,-3,1000,\"7\"]"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "", "01", "1.", ".5", "+1", "-", "1e", "NaN", "tru", "nulll", "'x'", "\"x", "\"\\x\"", "\"\\u12g4\"",
+                "\"\\u12", "\"\t\"", "[1,]", "[,1]", "[1 2]", "[1}", "{\"x\"}", "{x:1}", "{\"x\":1,}", "1} {", "1}]",
+                "/**/1"
+            })
+    void a_value_that_is_malformed_anywhere_has_no_term(String member) {
+        assertThat(texts("/a", "{\"a\":\"x\",\"b\":1}")).containsExactly("x");
+        assertThat(texts("/a", "{\"a\":\"x\",\"b\":" + member + "}")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "22c3a922, [c3a9]",
+        "efbbbf227822, [78]",
+        "225c756438303022, [eda080]",
+        "225c753030303022, [00]",
+        "22c32822, []",
+        "22c08022, []",
+        "22eda08022, []",
+        "22f490808022, []",
+        "228022, []",
+        "22e282, []"
+    })
+    void accepts_only_well_formed_utf8(String json, String terms) {
+        assertThat(hex(IndexField.text(""), HexFormat.of().parseHex(json))).hasToString(terms);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0, [80]",
+        "-0.0e7, [80]",
+        "0e99999999999999999999, [80]",
+        "120, [8180833132]",
+        "1.200E+2, [8180833132]",
+        "0.05, [81807f35]",
+        "-120, [7f7f7ccecdff]",
+        "9007199254740993, [81809039303037313939323534373430393933]",
+        "1e29999, [81f5b031]",
+        "1e30000, []",
+        "1e-99999999999999999999, []",
+        "\"1\", []",
+        "true, []"
+    })
+    void encodes_numbers_exactly(String json, String terms) {
+        assertThat(hex(IndexField.number(""), json)).hasToString(terms);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "2026-03-01T12:00:00Z, 2026-03-01T12:00:00Z",
+        "2026-03-01t12:00z, 2026-03-01T12:00:00Z",
+        "2026-03-01 12:00:00.5+01, 2026-03-01T11:00:00.5Z",
+        "2026-03-01T12:00:00-0130, 2026-03-01T13:30:00Z",
+        "2026-03-01T12:00:00+00:00:30, 2026-03-01T11:59:30Z",
+        "2026-03-01T12:00:00+01:00[Europe/Paris], 2026-03-01T11:00:00Z",
+        "2024-02-29T23:59:60.1234567899Z, 2024-02-29T23:59:59.123456789Z",
+        "-0001-01-01T00:00:00Z, -0001-01-01T00:00:00Z",
+        "+12026-03-01T12:00:00Z, +12026-03-01T12:00:00Z",
+        "2026-02-29T12:00:00Z,",
+        "2026-00-01T12:00:00Z,",
+        "2026-13-01T12:00:00Z,",
+        "2026-03-01T24:00:00Z,",
+        "2026-03-01T12:00:00,",
+        "2026-03-01T12:00:00.Z,",
+        "2026-03-01T12:00:00Z[,",
+        "2026-03-01,"
+    })
+    void reads_instants_with_an_offset(String text, Instant expected) {
+        IndexField<Instant> field = IndexField.instant("");
+        assertThat(InstantParser.parse(text)).isEqualTo(expected);
+        assertThat(hex(field, "\"" + text + "\""))
+                .isEqualTo(
+                        expected == null
+                                ? List.of()
+                                : List.of(HexFormat.of().formatHex(TermCodec.exact(field, expected))));
+    }
+
+    @Test
+    void only_the_first_thousand_elements_are_terms() {
+        String json = IntStream.range(0, 1_001)
+                .mapToObj(i -> "\"" + i + "\"")
+                .collect(Collectors.joining(",", "[", "]"));
+        assertThat(texts("", json)).hasSize(1_000).endsWith("999");
+        assertThat(texts("/1000", json)).containsExactly("1000");
+    }
+
+    @Test
+    void a_value_that_is_nested_too_deeply_has_no_term() {
+        assertThat(texts("/0", "[\"x\"," + "[".repeat(999) + "]".repeat(1_000))).containsExactly("x");
+        assertThat(texts("/0", "[\"x\"," + "[".repeat(1_000) + "]".repeat(1_001)))
+                .isEmpty();
+        assertThat(texts("/0", "[".repeat(1_000_000))).isEmpty();
+    }
+}

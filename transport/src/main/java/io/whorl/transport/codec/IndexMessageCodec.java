@@ -1,0 +1,118 @@
+package io.whorl.transport.codec;
+
+import com.google.protobuf.ByteString;
+import io.whorl.core.message.CandidatePage;
+import io.whorl.core.message.CandidateRange;
+import io.whorl.core.message.IndexMessage.RejectedPartition;
+import io.whorl.core.message.IndexMessage.ScanIndex;
+import io.whorl.core.message.IndexMessage.ScanIndexResponse;
+import io.whorl.core.ring.Ring;
+import io.whorl.transport.wire.Wire;
+import io.whorl.transport.wire.Wire.Envelope.MessageCase;
+import java.util.List;
+
+/** Encodes and decodes the messages of queries on indexes. Used through {@link MessageCodec}. */
+final class IndexMessageCodec {
+    static final List<MessageKind> KINDS = List.of(
+            MessageKind.of(
+                    ScanIndex.class,
+                    MessageCase.SCAN_INDEX,
+                    (m, out) -> out.setScanIndex(encode(m)),
+                    in -> decode(in.getScanIndex())),
+            MessageKind.of(
+                    ScanIndexResponse.class,
+                    MessageCase.SCAN_INDEX_ANSWER,
+                    (m, out) -> out.setScanIndexAnswer(encode(m)),
+                    in -> decode(in.getScanIndexAnswer())));
+
+    private IndexMessageCodec() {}
+
+    private static Wire.ScanIndex.Builder encode(ScanIndex m) {
+        Wire.ScanIndex.Builder scan = Wire.ScanIndex.newBuilder()
+                .setRequest(m.request())
+                .setBucket(m.bucket())
+                .setFingerprint(m.fingerprint())
+                .setIndex(m.index())
+                .addAllPartitions(m.partitions())
+                .setFrom(FieldCodec.bytes(m.range().from()))
+                .setDescending(m.range().descending())
+                .setMaxEntries(m.range().maxEntries())
+                .setTimeoutNanos(m.timeoutNanos());
+        return m.range().to() == null
+                ? scan
+                : scan.setTo(FieldCodec.bytes(m.range().to()));
+    }
+
+    private static Wire.ScanIndexAnswer.Builder encode(ScanIndexResponse m) {
+        Wire.ScanIndexAnswer.Builder answer =
+                Wire.ScanIndexAnswer.newBuilder().setRequest(m.request()).setReplica(FieldCodec.replica(m.replica()));
+        for (CandidatePage page : m.pages()) {
+            Wire.CandidatePage.Builder out = Wire.CandidatePage.newBuilder()
+                    .setPartition(page.partition())
+                    .setMore(page.more());
+            page.entries().forEach(entry -> out.addEntries(FieldCodec.bytes(entry)));
+            answer.addPages(out);
+        }
+        for (RejectedPartition rejection : m.rejections()) {
+            answer.addRefusals(Wire.RefusedPartition.newBuilder()
+                    .setPartition(rejection.partition())
+                    .setReason(ReplicaMessageCodec.REJECTION_REASONS.encode(rejection.reason())));
+        }
+        return answer;
+    }
+
+    private static ScanIndex decode(Wire.ScanIndex m) {
+        List<Integer> partitions = List.copyOf(m.getPartitionsList());
+        FieldCodec.require(m.getBucket() >= 1, "a bucket");
+        FieldCodec.require(!partitions.isEmpty(), "partitions");
+        int previous = -1;
+        for (int partition : partitions) {
+            if (partition(partition) <= previous) {
+                throw FieldCodec.malformed("partitions that are not in ascending order", "each once, in order");
+            }
+            previous = partition;
+        }
+        if (Integer.compareUnsigned(m.getMaxEntries(), CandidateRange.MAX_ENTRIES) > 0) {
+            throw FieldCodec.malformed("a request for too many entries", "at most " + CandidateRange.MAX_ENTRIES);
+        }
+        return new ScanIndex(
+                m.getRequest(),
+                m.getBucket(),
+                m.getFingerprint(),
+                FieldCodec.nonNegative(m.getIndex(), "an index number"),
+                partitions,
+                new CandidateRange(
+                        m.getFrom().toByteArray(),
+                        m.hasTo() ? m.getTo().toByteArray() : null,
+                        m.getDescending(),
+                        m.getMaxEntries()),
+                m.getTimeoutNanos());
+    }
+
+    private static ScanIndexResponse decode(Wire.ScanIndexAnswer m) {
+        return new ScanIndexResponse(
+                m.getRequest(),
+                FieldCodec.replica(m.hasReplica(), m.getReplica()),
+                m.getPagesList().stream().map(IndexMessageCodec::decode).toList(),
+                m.getRefusalsList().stream()
+                        .map(refusal -> new RejectedPartition(
+                                partition(refusal.getPartition()),
+                                ReplicaMessageCodec.REJECTION_REASONS.decode(refusal.getReason())))
+                        .toList());
+    }
+
+    private static CandidatePage decode(Wire.CandidatePage m) {
+        FieldCodec.require(!m.getMore() || m.getEntriesCount() > 0, "the entries of a continued page");
+        return new CandidatePage(
+                partition(m.getPartition()),
+                m.getEntriesList().stream().map(ByteString::toByteArray).toList(),
+                m.getMore());
+    }
+
+    private static int partition(int partition) {
+        if (partition < 0 || partition >= Ring.MAX_PARTITIONS) {
+            throw FieldCodec.malformed("partition " + partition, "0 to " + (Ring.MAX_PARTITIONS - 1));
+        }
+        return partition;
+    }
+}

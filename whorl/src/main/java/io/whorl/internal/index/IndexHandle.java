@@ -1,0 +1,117 @@
+package io.whorl.internal.index;
+
+import io.whorl.api.DurationText;
+import io.whorl.api.Index;
+import io.whorl.api.IndexField;
+import io.whorl.api.Outcome;
+import io.whorl.api.OverloadedException;
+import io.whorl.api.QuorumUnavailableException;
+import io.whorl.api.ReplicasFailedException;
+import io.whorl.api.RequestInterruptedException;
+import io.whorl.api.RequestTimedOutException;
+import io.whorl.api.Scan;
+import io.whorl.api.WhorlException;
+import io.whorl.core.field.TermCodec;
+import io.whorl.core.message.CandidateRange;
+import io.whorl.internal.platform.Platform;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+
+/** The handle of an index, with the bounds that the caller has set. */
+record IndexHandle<T, K, V>(IndexField<T> field, IndexQuery<K, V> query) implements Index<T, K, V> {
+    private static final long MIN_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long MAX_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /** A longer timeout is as good as none, and would overflow in sums of nanoseconds. */
+    private static final Duration MAX_WAIT = Duration.ofDays(36_500);
+
+    @Override
+    public Scan<K, V> find(T term) {
+        return IndexScan.of(query.only(exact(term, "term")));
+    }
+
+    @Override
+    public Index<T, K, V> from(T first) {
+        return new IndexHandle<>(field, query.startingAt(exact(first, "first")));
+    }
+
+    @Override
+    public Index<T, K, V> to(T end) {
+        return new IndexHandle<>(field, query.endingAt(exact(end, "end")));
+    }
+
+    private byte[] exact(T term, String name) {
+        return TermCodec.exact(field, Objects.requireNonNull(term, name));
+    }
+
+    @Override
+    public Scan<K, V> scan() {
+        return IndexScan.of(query);
+    }
+
+    @Override
+    public double progress() {
+        return (double) builtPartitions(query.view().readNanos())
+                / query.partitions().size();
+    }
+
+    private int builtPartitions(long timeoutNanos) {
+        return query.view()
+                .requests()
+                .await(
+                        "checking the index",
+                        timeoutNanos,
+                        query.request(query.partitions(), CandidateRange.probe(), timeoutNanos))
+                .size();
+    }
+
+    @Override
+    public void awaitBuilt(Duration timeout) {
+        if (Objects.requireNonNull(timeout, "timeout").isNegative() || timeout.isZero()) {
+            throw new IllegalArgumentException("timeout must be positive, but was " + DurationText.of(timeout));
+        }
+        Platform platform = query.view().requests().platform();
+        long deadline = platform.nanoTime() + (timeout.compareTo(MAX_WAIT) < 0 ? timeout : MAX_WAIT).toNanos();
+        int built = 0;
+        WhorlException lastFailure = null;
+        long pauseNanos = MIN_POLL_NANOS;
+        for (long left = deadline - platform.nanoTime(); left > 0; left = deadline - platform.nanoTime()) {
+            try {
+                built = builtPartitions(Math.min(left, query.view().readNanos()));
+                lastFailure = null;
+            } catch (QuorumUnavailableException | ReplicasFailedException | OverloadedException | RequestTimedOutException e) {
+                lastFailure = e;
+            }
+            if (built == query.partitions().size()) {
+                return;
+            }
+            pause(platform, Math.min(pauseNanos, deadline - platform.nanoTime()));
+            pauseNanos = Math.min(MAX_POLL_NANOS, 2 * pauseNanos);
+        }
+        throw notBuilt(timeout, built, lastFailure);
+    }
+
+    private void pause(Platform platform, long nanos) {
+        platform.parkNanos(this, Math.max(1, nanos));
+        if (Thread.currentThread().isInterrupted()) {
+            throw new RequestInterruptedException(
+                    Outcome.NOT_APPLIED, "the calling thread was interrupted while it waited for an index");
+        }
+    }
+
+    private RequestTimedOutException notBuilt(Duration timeout, int built, WhorlException lastFailure) {
+        int partitions = query.partitions().size();
+        return new RequestTimedOutException(
+                built,
+                partitions,
+                "the index of " + query + " is built in " + built + " of " + partitions + " partitions after "
+                        + DurationText.of(timeout) + "; the build continues"
+                        + (lastFailure == null ? "" : ". The last check failed: " + lastFailure.getMessage()));
+    }
+
+    @Override
+    public String toString() {
+        return "Index[" + query + "]";
+    }
+}

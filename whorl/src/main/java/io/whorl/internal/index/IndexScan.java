@@ -1,0 +1,200 @@
+package io.whorl.internal.index;
+
+import io.whorl.api.AsyncScan;
+import io.whorl.api.CodecException;
+import io.whorl.api.KeyPage;
+import io.whorl.api.Page;
+import io.whorl.api.RequestKind;
+import io.whorl.api.Scan;
+import io.whorl.internal.bucket.BucketView;
+import io.whorl.internal.index.IndexPageFetcher.IndexMatch;
+import io.whorl.internal.index.IndexPageFetcher.MatchPage;
+import io.whorl.internal.request.Op;
+import io.whorl.internal.request.RequestSender;
+import io.whorl.internal.request.SingleRequest;
+import io.whorl.internal.scan.ScanHandle;
+import io.whorl.internal.scan.ScanSpliterator;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * An immutable query on an index, which also backs the asynchronous form.
+ *
+ * @param position where the query resumes; null to start at the beginning
+ * @param limit the maximum number of keys per page
+ */
+record IndexScan<K, V>(IndexQuery<K, V> query, IndexToken position, int limit) implements Scan<K, V> {
+
+    static <K, V> IndexScan<K, V> of(IndexQuery<K, V> query) {
+        return new IndexScan<>(query, null, ScanHandle.MAX_PAGE_KEYS);
+    }
+
+    @Override
+    public IndexScan<K, V> prefix(K prefix) {
+        throw noKeyBounds("prefix");
+    }
+
+    @Override
+    public IndexScan<K, V> from(K first) {
+        throw noKeyBounds("from");
+    }
+
+    @Override
+    public IndexScan<K, V> to(K end) {
+        throw noKeyBounds("to");
+    }
+
+    private static IllegalArgumentException noKeyBounds(String method) {
+        return new IllegalArgumentException("the scan of an index is ordered by terms, so Scan." + method
+                + " cannot limit its keys; limit the terms with Index.from and Index.to before calling scan()");
+    }
+
+    @Override
+    public IndexScan<K, V> descending() {
+        return new IndexScan<>(query.reversed(), position, limit).withTokenDirectionChecked();
+    }
+
+    @Override
+    public IndexScan<K, V> limit(int keys) {
+        return new IndexScan<>(query, position, ScanHandle.requirePageSize(keys));
+    }
+
+    /** An ascending scan may still become a descending one, so its token is checked only when it is read. */
+    @Override
+    public IndexScan<K, V> after(String token) {
+        IndexScan<K, V> resumed = new IndexScan<>(query, IndexToken.parse(token, query), limit);
+        return query.descending() ? resumed.withTokenDirectionChecked() : resumed;
+    }
+
+    private IndexScan<K, V> withTokenDirectionChecked() {
+        if (position != null) {
+            ScanHandle.requireSameDirection(position.descending(), query.descending());
+        }
+        return this;
+    }
+
+    @Override
+    public Page<K, V> page() {
+        return pageOp().await();
+    }
+
+    Op<Page<K, V>> pageOp() {
+        return fetch(page -> {
+            List<Map.Entry<K, V>> entries = new ArrayList<>(page.matches().size());
+            Optional<String> next = decode(
+                    page,
+                    match -> Map.entry(
+                            key(match), query.view().resolve(match.result()).orElseThrow()),
+                    entries);
+            return new Page<>(entries, next);
+        });
+    }
+
+    @Override
+    public KeyPage<K> keyPage() {
+        return keyPageOp().await();
+    }
+
+    Op<KeyPage<K>> keyPageOp() {
+        return fetch(page -> {
+            List<K> keys = new ArrayList<>(page.matches().size());
+            Optional<String> next = decode(page, this::key, keys);
+            return new KeyPage<>(keys, next);
+        });
+    }
+
+    private <R> Op<R> fetch(Function<MatchPage, R> decode) {
+        BucketView<K, V> view = query.view();
+        return Op.counted(view.requests(), RequestKind.GET, () -> {
+            withTokenDirectionChecked();
+            byte[] behind = position == null ? null : position.entry();
+            RequestSender<MatchPage> fetcher =
+                    (gateway, callback) -> new IndexPageFetcher(query, behind, limit, gateway, callback).start();
+            return new SingleRequest<>(view.requests(), "query", view.readNanos(), fetcher, decode);
+        });
+    }
+
+    private K key(IndexMatch match) {
+        return query.view().encoding().decodeKey(match.key());
+    }
+
+    /**
+     * Adds a page's matches to {@code decoded}, and returns the token that continues behind them. As in a plain scan, a
+     * page ends before an entry that cannot be decoded, and the page that begins with that entry fails.
+     */
+    private <T> Optional<String> decode(MatchPage page, Function<IndexMatch, T> decoder, List<T> decoded) {
+        IndexMatch previous = null;
+        for (IndexMatch match : page.matches()) {
+            try {
+                decoded.add(decoder.apply(match));
+            } catch (CodecException e) {
+                if (previous == null) {
+                    BucketView<K, V> view = query.view();
+                    throw view.encoding().undecodableEntry(view.definition().name(), match.key(), token(match.entry()), e);
+                }
+                return Optional.of(token(previous.entry()));
+            }
+            previous = match;
+        }
+        return page.last().map(this::token);
+    }
+
+    private String token(byte[] entry) {
+        return new IndexToken(entry, query.descending()).toText(query);
+    }
+
+    @Override
+    public Stream<Map.Entry<K, V>> stream() {
+        return ScanSpliterator.stream(withTokenDirectionChecked());
+    }
+
+    @Override
+    public Stream<K> keys() {
+        return ScanSpliterator.keys(withTokenDirectionChecked());
+    }
+
+    /**
+     * One step of a count.
+     *
+     * @param rest the scan that has not been counted yet; empty at the end
+     */
+    record CountStep<K, V>(long keys, Optional<IndexScan<K, V>> rest) {}
+
+    @Override
+    public long count() {
+        CountStep<K, V> step = new CountStep<>(0, Optional.of(this));
+        while (step.rest().isPresent()) {
+            step = step.rest().get().countPage(step.keys()).await();
+        }
+        return step.keys();
+    }
+
+    /** Returns the operation that adds the keys of the next page to a count, without decoding them. */
+    Op<CountStep<K, V>> countPage(long before) {
+        return limit(ScanHandle.MAX_PAGE_KEYS)
+                .fetch(page -> new CountStep<>(
+                        before + page.matches().size(),
+                        page.last()
+                                .map(entry -> new IndexScan<>(query, new IndexToken(entry, query.descending()), limit))));
+    }
+
+    @Override
+    public List<Scan<K, V>> split(int parts) {
+        ScanHandle.requireParts(parts);
+        return List.of(this);
+    }
+
+    @Override
+    public AsyncScan<K, V> async() {
+        return new AsyncIndexScan<>(this);
+    }
+
+    @Override
+    public String toString() {
+        return "Scan[" + query + "]";
+    }
+}

@@ -1,0 +1,88 @@
+package io.whorl.internal.scan;
+
+import io.whorl.core.message.Callback;
+import io.whorl.core.message.CandidatePage;
+import io.whorl.core.message.CandidateRange;
+import io.whorl.core.message.Failure;
+import io.whorl.core.request.Gateway;
+import io.whorl.core.request.KeyRequest.CandidateRequest;
+import io.whorl.internal.bucket.BucketView;
+import java.util.BitSet;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * Lets one page of a scan, or one step of a count, skip the partitions that have no key within its bounds. Each
+ * partition costs a scan one request. Once most of them have turned out to be empty, a survey asks about all the others
+ * at once, with one message to each node.
+ *
+ * <p>A survey reads R replicas of each partition, as the scan would. If it fails, for example because a member runs an
+ * older version, the scan reads every partition.
+ */
+final class PartitionSurvey {
+    private static final int MIN_SAMPLED_PARTITIONS = 7;
+    private static final int MIN_REMAINING_PARTITIONS = 16;
+
+    /** A survey pays if the scan has found fewer keys than one for this many partitions. */
+    private static final int MIN_PARTITIONS_PER_KEY = 4;
+
+    /** A survey may take this fraction of the remaining time, so that the scan can still do without it. */
+    private static final int TIMEOUT_DIVISOR = 4;
+
+    /** Null for a bucket that cannot be surveyed. */
+    private final BucketView<?, ?> view;
+
+    private final ScanBounds bounds;
+    private int sampled;
+    private boolean done;
+
+    /** The partitions that may have keys; null if that is not known. */
+    private BitSet occupied;
+
+    PartitionSurvey(BucketView<?, ?> view, ScanBounds bounds) {
+        this.view = view;
+        this.bounds = bounds;
+        this.done = view == null;
+    }
+
+    /** Returns the first partition from this one on that may have keys, or the end of the bounds. */
+    int skipEmpty(int partition) {
+        int next = occupied == null ? partition : occupied.nextSetBit(partition);
+        return next < 0 ? bounds.end() : next;
+    }
+
+    /**
+     * Surveys the partitions from {@code next} on if that pays, and then continues.
+     *
+     * @param partitions how many partitions the scan has read since the last call
+     * @param keys how many keys it has found in all
+     */
+    void afterRound(int partitions, long keys, int next, long remainingNanos, Gateway gateway, Runnable proceed) {
+        sampled += partitions;
+        if (done
+                || sampled < MIN_SAMPLED_PARTITIONS
+                || keys * MIN_PARTITIONS_PER_KEY >= sampled
+                || bounds.end() - next < MIN_REMAINING_PARTITIONS) {
+            proceed.run();
+            return;
+        }
+        done = true;
+        CandidateRequest request = new CandidateRequest(
+                null,
+                IntStream.range(next, bounds.end()).boxed().toList(),
+                new CandidateRange(bounds.from(), bounds.to(), false, 1));
+        view.submit(gateway, request, view.reading(Math.max(1, remainingNanos / TIMEOUT_DIVISOR)), new Callback<>() {
+            @Override
+            public void onSuccess(List<CandidatePage> pages) {
+                occupied = new BitSet();
+                pages.forEach(page -> occupied.set(page.partition()));
+                proceed.run();
+            }
+
+            @Override
+            public void onFailure(Failure failure) {
+                proceed.run();
+            }
+        });
+    }
+}
