@@ -199,12 +199,14 @@ public final class Backup {
         BackupManifest plan = planner.plan(full);
         AtomicLong keys = new AtomicLong();
         List<BackupManifest.SavedBucket> saved = new ArrayList<>();
+        List<SavedIndex> indexes = new ArrayList<>();
         try (BackupWorkerPool workers = BackupWorkerPool.withHalfOfProcessors("whorl-backup")) {
             for (int i = 0; i < plan.buckets().size(); i++) {
                 BackupManifest.SavedBucket bucket = plan.buckets().get(i);
                 // Opening a dropped bucket would create an empty one, so check first. If the bucket is dropped after it
                 // has been opened, its handle fails.
                 planner.requireUnchanged(bucket.name());
+                indexes.addAll(SavedIndex.of(cluster, bucket.name(), bucket.options()));
                 saved.add(save(directory, i, bucket, full, workers, keys));
             }
         }
@@ -218,7 +220,8 @@ public final class Backup {
                 plan.since(),
                 plan.cluster(),
                 consistent,
-                hasExpiringRegisters(directory, saved));
+                hasExpiringRegisters(directory, saved),
+                indexes);
         manifest.write(directory, BackupManifest.FINISHED);
         OriginFile.delete(directory);
         return report(manifest);

@@ -1,5 +1,6 @@
 package io.whorl.backup;
 
+import java.util.stream.Collectors;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Conflicts;
 import io.whorl.api.Durability;
@@ -34,6 +35,7 @@ import java.util.zip.CRC32C;
  * @param cluster the id of the cluster; empty if it had no bucket, or an earlier release made the backup
  * @param transactionsConsistent see {@link BackupReport#transactionsConsistent}
  * @param hasExpiringRegisters whether a part file has a register with an expiry
+ * @param indexes the indexes of the saved buckets; empty in a plan
  */
 record BackupManifest(
         Instant begun,
@@ -43,7 +45,8 @@ record BackupManifest(
         Optional<FullBackup.BaseReference> since,
         Optional<String> cluster,
         boolean transactionsConsistent,
-        boolean hasExpiringRegisters) {
+        boolean hasExpiringRegisters,
+        List<SavedIndex> indexes) {
     static final String PLAN = "plan";
     static final String FINISHED = "manifest";
     private static final String HEADER = "whorl-backup 1";
@@ -74,7 +77,7 @@ record BackupManifest(
             List<SavedBucket> buckets,
             Optional<FullBackup.BaseReference> since,
             Optional<String> cluster) {
-        this(begun, ended, hintsHeld, buckets, since, cluster, false, false);
+        this(begun, ended, hintsHeld, buckets, since, cluster, false, false, List.of());
     }
 
     /**
@@ -98,6 +101,7 @@ record BackupManifest(
         Path file = directory.resolve(name);
         // Earlier releases take the rest of the line for the id of the cluster, so that comes last.
         String text = text((transactionsConsistent ? CONSISTENT : "")
+                + indexes.stream().map(SavedIndex::toNamedField).collect(Collectors.joining())
                 + cluster.map(id -> CLUSTER + id).orElse(""));
         Files.writeString(DurableFiles.temporaryPath(file), text + "checksum " + checksum(text) + "\n");
         DurableFiles.finish(file);
@@ -253,7 +257,8 @@ record BackupManifest(
                 since,
                 Arrays.stream(lines[3].split(CLUSTER)).skip(1).findFirst(),
                 lines[3].contains(CONSISTENT),
-                lines[0].equals(EXPIRING_REGISTERS_HEADER));
+                lines[0].equals(EXPIRING_REGISTERS_HEADER),
+                SavedIndex.parseAll(lines[3]));
     }
 
     private static BucketOptions options(String[] fields) {

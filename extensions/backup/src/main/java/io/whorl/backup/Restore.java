@@ -1,5 +1,6 @@
 package io.whorl.backup;
 
+import io.whorl.internal.raw.RawBucket;
 import io.whorl.BucketOperations;
 import io.whorl.Whorl;
 import io.whorl.api.BucketMismatchException;
@@ -189,6 +190,10 @@ public final class Restore {
                 for (int i : bucketIndexes) {
                     BackupManifest.SavedBucket saved = manifest.buckets().get(i);
                     String name = targetName.orElse(saved.name());
+                    manifest.indexes().stream()
+                            .filter(index -> index.bucket().equals(saved.name()))
+                            .forEach(index -> index.restore(
+                                    RawBucket.withStoredKeys(cluster, name, currentOptions(cluster, name))));
                     long before = totalKeys.get();
                     restore(cluster, name, i, saved, full, log, workers, totalKeys);
                     restored.put(name, totalKeys.get() - before);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whorl.api.IndexField;
 import io.whorl.Whorl;
 import io.whorl.WhorlBuilder;
 import io.whorl.WhorlClient;
@@ -92,6 +93,23 @@ class BackupTest {
         assertThat(orders(node).get(CompositeKey.of("alice", 17L)))
                 .hasValueSatisfying(order -> assertThat(order).hasSize(100_000));
         assertThat(node.counters("visits", Codec.utf8()).get("home")).isEqualTo(41);
+    }
+
+    @Test
+    void a_restore_creates_the_indexes_that_the_bucket_had_at_the_last_backup() {
+        Path tuesday = directory.resolve("tuesday");
+        List<IndexField<?>> fields = List.of(IndexField.text(""), IndexField.numericText("/é: cluster=\n"));
+        try (Whorl node = builder().partitions(4).start()) {
+            carts(node).put("alice", "\"book\"");
+            Backup.of(node).to(monday);
+            fields.forEach(field -> carts(node).index(field));
+            Backup.of(node).since(monday).to(tuesday);
+        }
+        try (Whorl node = builder().partitions(2).start()) {
+            Restore.from(tuesday).into(node);
+            assertThat(carts(node).indexes()).isEqualTo(fields);
+            assertThat(carts(node).index(IndexField.text("")).find("book").keys()).containsExactly("alice");
+        }
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.within;
 
+import io.whorl.api.IndexField;
 import io.whorl.BucketOperations;
 import io.whorl.Whorl;
 import io.whorl.api.Bucket;
@@ -88,6 +89,20 @@ class MirrorTest {
         assertThatExceptionOfType(BackupException.class)
                 .isThrownBy(() -> mirror.to(target))
                 .withMessageContainingAll(messages);
+    }
+
+    @Test
+    void the_spare_gets_the_earlier_and_the_later_indexes_of_the_source() {
+        carts(source).put("alice", "[\"book\",12]");
+        carts(source).index(IndexField.text("/0"));
+        try (RunningMirror mirror = Mirror.of(source).to(spare)) {
+            mirror.awaitCurrent(Waits.LIMIT);
+            carts(source).index(IndexField.number("/1")).awaitBuilt(LONG);
+            mirror.awaitCurrent(Waits.LIMIT);
+        }
+
+        assertThat(carts(spare).indexes()).containsExactly(IndexField.text("/0"), IndexField.number("/1"));
+        assertThat(carts(spare).index(IndexField.number("/1")).find(12).keys()).containsExactly("alice");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.whorl.cli;
 
+import io.whorl.cli.data.IndexCommand;
 import io.whorl.cli.backup.BackupCommand;
 import io.whorl.cli.backup.ExportCommand;
 import io.whorl.cli.backup.ImportCommand;
@@ -68,6 +69,7 @@ final class RootCommand implements CommandContext {
             ScanCommand.class,
             WatchCommand.class,
             BucketCommand.class,
+            IndexCommand.class,
             GroupCommand.class,
             PlanCommand.class,
             LeaveCommand.class,

@@ -1,5 +1,6 @@
 package io.whorl.console;
 
+import io.whorl.api.Index;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.BucketSize;
 import io.whorl.api.WhorlException;
@@ -26,7 +27,11 @@ final class BucketDirectory {
      * @param keys the estimated number of keys in the whole bucket; empty if unknown
      * @param bytes the estimated size of one copy of the whole bucket; empty if unknown
      */
-    record BucketReport(String name, BucketOptions options, Optional<Long> keys, Optional<Long> bytes) {}
+    record BucketReport(
+            String name, BucketOptions options, Optional<Long> keys, Optional<Long> bytes, List<IndexReport> indexes) {}
+
+    /** @param percentBuilt empty if unknown */
+    record IndexReport(String field, Optional<Long> percentBuilt) {}
 
     BucketDirectory(ClusterSource source, Executor executor) {
         this.source = source;
@@ -45,8 +50,24 @@ final class BucketDirectory {
                         bucket.getValue(),
                         extrapolate(members, bucket.getKey(), BucketSize::keys),
                         // RocksDB estimates 0 for a few recent writes.
-                        extrapolate(members, bucket.getKey(), BucketSize::bytes).filter(bytes -> bytes > 0)))
+                        extrapolate(members, bucket.getKey(), BucketSize::bytes).filter(bytes -> bytes > 0),
+                        indexes(bucket.getKey(), bucket.getValue())))
                 .toList();
+    }
+
+    private List<IndexReport> indexes(String bucket, BucketOptions options) {
+        return RawBucket.withStoredKeys(source.buckets(), bucket, options).knownIndexes().stream()
+                .map(index -> new IndexReport(index.field().toString(), percentBuilt(index)))
+                .toList();
+    }
+
+    /** An outage, or a client without the right to read, is no reason to hide the buckets. */
+    private static Optional<Long> percentBuilt(Index<?, ?, ?> index) {
+        try {
+            return Optional.of((long) (100 * index.progress()));
+        } catch (WhorlException e) {
+            return Optional.empty();
+        }
     }
 
     /** Members that run an older version cannot report sizes, which is no reason to hide the buckets. */

@@ -4,6 +4,7 @@ import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whorl.api.IndexField;
 import io.whorl.BucketOperations;
 import io.whorl.WhorlClient;
 import io.whorl.api.Bucket;
@@ -201,12 +202,13 @@ class ConsoleTest {
     }
 
     @Test
-    void reports_the_number_of_keys_on_a_node_and_on_a_client() throws Exception {
+    void reports_the_number_of_keys_and_the_indexes_on_a_node_and_on_a_client() throws Exception {
         carts(cluster.node(0)).putAll(Map.of("a", "1", "b", "2", "c", "3"));
+        carts(cluster.node(0)).index(IndexField.number(""));
         cluster.awaitConvergence();
         for (BucketOperations source : List.of(cluster.node(2), cluster.client())) {
             start(source, false);
-            awaitReport("api/buckets", "\"name\":\"carts\"", "\"keys\":3,");
+            awaitReport("api/buckets", "\"name\":\"carts\"", "\"keys\":3,", "(number)\",\"percentBuilt\":100");
             console.close();
         }
     }

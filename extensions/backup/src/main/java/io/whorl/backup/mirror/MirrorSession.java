@@ -2,6 +2,7 @@ package io.whorl.backup.mirror;
 
 import static io.whorl.backup.mirror.MirrorSourceException.fromSource;
 
+import io.whorl.internal.raw.RawBucket;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Changes;
 import io.whorl.api.KeyEvent;
@@ -74,6 +75,7 @@ public final class MirrorSession implements AutoCloseable {
     private final MirrorProgress progress;
     private final MirroredBucket<?> source;
     private final MirroredBucket<?> spare;
+    private final MirroredIndexes indexes;
     private final LossGuard losses;
     private final SpareComparison comparison;
     private final ChangeBuffer buffer;
@@ -147,6 +149,8 @@ public final class MirrorSession implements AutoCloseable {
             checkpoint = checkpoint.at("", DueComparison.NONE);
         }
         this.comparison = new SpareComparison(platform, source, spare, new SessionForComparison());
+        this.indexes = new MirroredIndexes(RawBucket.withStoredKeys(guard.source(), name, options), spare);
+        indexes.copyNew();
         this.losses = new LossGuard(guard.source(), name, checkpoint.comparison(), guard.bugs());
         if (checkpoint.needsComparison()) {
             requireNoReportedLoss();
@@ -262,6 +266,7 @@ public final class MirrorSession implements AutoCloseable {
             }
             if (isAwaited) {
                 requireUnchangedBuckets();
+                indexes.copyNew();
             }
             Optional<RuntimeException> problem = problem();
             if (problem.isPresent()) {
@@ -282,6 +287,7 @@ public final class MirrorSession implements AutoCloseable {
         if (now - checkedAt > CHECK_INTERVAL_NANOS) {
             checkedAt = now;
             requireUnchangedBuckets();
+            indexes.copyNew();
             lookForLossDuringOutage();
         }
     }

@@ -1,5 +1,6 @@
 package io.whorl.backup.mirror;
 
+import io.whorl.api.IndexField;
 import io.whorl.api.AsyncBucket;
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
@@ -32,6 +33,10 @@ final class MirroredValues extends MirroredBucket<byte[]> {
     MirroredValues(Platform platform, Bucket<ByteBuffer, byte[]> bucket, BucketOptions options) {
         super(platform, options);
         this.bucket = bucket;
+    }
+
+    void createIndex(IndexField<?> field) {
+        bucket.index(field);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.whorl.cli.data;
 
+import java.util.Map;
+import picocli.CommandLine.Mixin;
 import io.whorl.WhorlClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -15,6 +17,9 @@ public final class KeysCommand extends ListingCommand {
             description = "Keys are in Base64, for keys that are not text.")
     private boolean base64;
 
+    @Mixin
+    private IndexQueryFlags query;
+
     @Override
     ValueFormat keyFormat() {
         return ValueFormat.of(base64);
@@ -22,6 +27,6 @@ public final class KeysCommand extends ListingCommand {
 
     @Override
     void list(WhorlClient client, String name, BucketAdapter bucket) {
-        new EntryPrinter(this, name, keyFormat(), ValueFormat.TEXT).printKeys(select(bucket::keys, key -> key));
+        new EntryPrinter(this, name, keyFormat(), ValueFormat.TEXT).printKeys(query.isGiven() ? select(query).map(Map.Entry::getKey) : select(bucket::keys, key -> key));
     }
 }

@@ -1,5 +1,7 @@
 package io.whorl.cli.data;
 
+import java.util.Map;
+import io.whorl.internal.raw.RawBucket;
 import io.whorl.WhorlClient;
 import io.whorl.api.BucketOptions;
 import io.whorl.cli.command.ClusterCommand;
@@ -34,6 +36,7 @@ abstract class ListingCommand extends ClusterCommand {
     private long limit = Long.MAX_VALUE;
 
     private boolean composite;
+    private RawBucket<RawKey> raw;
 
     /** Returns the format of the keys, in the arguments and in the output. */
     abstract ValueFormat keyFormat();
@@ -56,6 +59,7 @@ abstract class ListingCommand extends ClusterCommand {
             throw new IllegalArgumentException(
                     "the keys of bucket '" + bucketName + "' have one part; select them with --prefix TEXT");
         }
+        raw = RawBucket.withKeyParts(client, bucketName, options);
         list(client, bucketName, BucketAdapter.open(client, bucketName, options));
         return 0;
     }
@@ -70,6 +74,14 @@ abstract class ListingCommand extends ClusterCommand {
         return scan.apply(keyPrefix())
                 .filter(item -> selected.test(keyOf.apply(item)))
                 .limit(limit);
+    }
+
+    /** Returns the entries that a query of an index selects. */
+    Stream<Map.Entry<RawKey, RawValue>> select(IndexQueryFlags query) {
+        if (firstPart != null || !prefix.isEmpty()) {
+            throw new IllegalArgumentException("--index selects by --equals, --from and --to, not by KEY or --prefix");
+        }
+        return query.entries(raw, limit).limit(limit);
     }
 
     /** Returns the part of the selection that the nodes apply. */

@@ -1,5 +1,6 @@
 package io.whorl.cli.data;
 
+import picocli.CommandLine.Mixin;
 import io.whorl.WhorlClient;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -10,13 +11,16 @@ import picocli.CommandLine.Option;
         name = "scan",
         description = "Lists the keys and values of a bucket, separated by tabs. They are not sorted. If a key has"
                 + " siblings, prints the latest; --json prints all.",
-        footer = {"", "Examples:", "  whorl scan carts --limit 20", "  whorl scan orders alice --json"})
+        footer = {"", "Examples:", "  whorl scan carts --limit 20", "  whorl scan orders alice --json", "  whorl scan orders --index /total --from 100"})
 public final class ScanCommand extends ListingCommand {
     @Option(names = "--key-base64", description = "Keys are in Base64, for keys that are not text.")
     private boolean keyBase64;
 
     @Option(names = "--base64", description = "Print the values in Base64, for values that are not text.")
     private boolean base64;
+
+    @Mixin
+    private IndexQueryFlags query;
 
     @Override
     ValueFormat keyFormat() {
@@ -26,6 +30,6 @@ public final class ScanCommand extends ListingCommand {
     @Override
     void list(WhorlClient client, String name, BucketAdapter bucket) {
         new EntryPrinter(this, name, keyFormat(), ValueFormat.of(base64))
-                .printEntries(select(bucket::entries, Map.Entry::getKey), true);
+                .printEntries(query.isGiven() ? select(query) : select(bucket::entries, Map.Entry::getKey), true);
     }
 }

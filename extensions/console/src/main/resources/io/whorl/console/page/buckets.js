@@ -64,8 +64,9 @@ export function bucketsView({ filter = '', sort, order }) {
   return { element, refresh };
 }
 
-function isMatch({ name, options }, filter) {
-  const text = [name, contents(options), ...optionLabels(options)].join(' ').toLowerCase();
+function isMatch({ name, options, indexes }, filter) {
+  const text = [name, contents(options), ...optionLabels(options), ...indexes.map(indexLabel)]
+    .join(' ').toLowerCase();
   return filter.toLowerCase().split(/\s+/).every(word => text.includes(word));
 }
 
@@ -89,12 +90,12 @@ function bucketTable(buckets, { sort, order }) {
     { keys: buckets.map(bucket => bucket.name), heading });
 }
 
-function bucketRow({ name, options, keys, bytes: size }) {
+function bucketRow({ name, options, keys, bytes: size, indexes }) {
   return [
     h('a.name', { href: route('keys', { bucket: name }) }, name),
     contents(options),
     `${options.replicas} / ${options.readQuorum} / ${options.writeQuorum}`,
-    h('div.pills', {}, optionLabels(options).map(label => pill(label))),
+    h('div.pills', {}, [...optionLabels(options), ...indexes.map(indexLabel)].map(label => pill(label))),
     count(keys),
     bytes(size),
   ];
@@ -109,6 +110,10 @@ export function contents(options) {
     return 'counters';
   }
   return options.partitionKeys ? 'two-part keys or sets' : 'values';
+}
+
+function indexLabel({ field, percentBuilt }) {
+  return `index ${field}${percentBuilt !== null && percentBuilt < 100 ? `, ${percentBuilt}% built` : ''}`;
 }
 
 function optionLabels(options) {

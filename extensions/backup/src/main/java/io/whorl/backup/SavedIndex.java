@@ -1,0 +1,58 @@
+package io.whorl.backup;
+
+import io.whorl.backup.bucket.RequestRetrier;
+import io.whorl.BucketOperations;
+import io.whorl.api.AccessDeniedException;
+import io.whorl.api.BucketOptions;
+import io.whorl.api.ChangeRefusedException;
+import io.whorl.api.IndexField;
+import io.whorl.internal.raw.RawBucket;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The definition of an index in a backup. Its entries are not saved, because the nodes derive them from the values. */
+record SavedIndex(String bucket, IndexField<?> field) {
+    private static final Logger LOG = LoggerFactory.getLogger(Restore.class);
+    private static final String PREFIX = "index=";
+
+    /** Returns the indexes of an existing bucket. */
+    static List<SavedIndex> of(BucketOperations cluster, String name, BucketOptions options) {
+        RawBucket<ByteBuffer> bucket = RawBucket.withStoredKeys(cluster, name, options);
+        List<IndexField<?>> fields =
+                bucket.holdsValues() ? RequestRetrier.retry(() -> bucket.values().indexes()) : List.of();
+        return fields.stream().map(field -> new SavedIndex(name, field)).toList();
+    }
+
+    /** Returns the named field of the manifest, with its leading space. */
+    String toNamedField() {
+        return " " + PREFIX + bucket + ":" + field.type() + ":"
+                + HexFormat.of().formatHex(field.pointer().getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Returns the indexes among the named fields of a line. */
+    static List<SavedIndex> parseAll(String line) {
+        return Arrays.stream(line.split(" "))
+                .filter(named -> named.startsWith(PREFIX))
+                .map(named -> named.substring(PREFIX.length()).split(":", -1))
+                .map(parts -> new SavedIndex(
+                        parts[0],
+                        IndexField.of(
+                                IndexField.TermType.valueOf(parts[1]),
+                                new String(HexFormat.of().parseHex(parts[2]), StandardCharsets.UTF_8))))
+                .toList();
+    }
+
+    /** Creates the index unless it exists. A refusal is only logged, because the data matters more. */
+    void restore(RawBucket<?> target) {
+        try {
+            RequestRetrier.retry(() -> target.values().index(field));
+        } catch (ChangeRefusedException | AccessDeniedException e) {
+            LOG.warn("The index on {} of bucket '{}' is not restored: {}", field, target.name(), e.getMessage());
+        }
+    }
+}

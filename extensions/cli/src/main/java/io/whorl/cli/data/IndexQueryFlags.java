@@ -1,0 +1,92 @@
+package io.whorl.cli.data;
+
+import io.whorl.api.Index;
+import io.whorl.api.IndexField.TermType;
+import io.whorl.api.Scan;
+import io.whorl.cli.data.RawValue.SiblingValues;
+import io.whorl.core.field.InstantParser;
+import io.whorl.internal.raw.RawBucket;
+import io.whorl.internal.raw.RawKey;
+import java.math.BigDecimal;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options with which a listing queries an index. */
+final class IndexQueryFlags {
+    private static final int MAX_PAGE_SIZE = 256;
+
+    @Option(
+            names = "--index",
+            paramLabel = "POINTER",
+            description = "List by the index on this field, in its order. Shows only the latest value of a key.")
+    private String pointer;
+
+    @Mixin
+    private TermTypeFlag type;
+
+    @Option(names = "--equals", paramLabel = "TERM", description = "Only the values whose indexed field is TERM.")
+    private String term;
+
+    @Option(names = "--from", paramLabel = "TERM", description = "Only those whose indexed field is at least TERM.")
+    private String from;
+
+    @Option(names = "--to", paramLabel = "TERM", description = "Only those whose indexed field is less than TERM.")
+    private String to;
+
+    @Option(names = "--descending", description = "Begin with the highest term of the index.")
+    private boolean descending;
+
+    /** Returns true if the listing is a query. */
+    boolean isGiven() {
+        if (pointer == null && (term != null || from != null || to != null || descending || type.given().isPresent())) {
+            throw new IllegalArgumentException("--equals, --from, --to, --descending and --type need --index POINTER");
+        }
+        return pointer != null;
+    }
+
+    /** @param limit how many entries the caller will probably take */
+    Stream<Map.Entry<RawKey, RawValue>> entries(RawBucket<RawKey> bucket, long limit) {
+        Scan<RawKey, byte[]> scan = scan(type.requireIndex(bucket, pointer));
+        return (descending ? scan.descending() : scan)
+                .pageSize((int) Math.max(1, Math.min(limit, MAX_PAGE_SIZE))).stream()
+                        .map(entry -> Map.entry(entry.getKey(), new SiblingValues(List.of(entry.getValue()))));
+    }
+
+    private <T> Scan<RawKey, byte[]> scan(Index<T, RawKey, byte[]> index) {
+        Index<T, RawKey, byte[]> above = from == null ? index : index.from(parse(index, "--from", from));
+        Index<T, RawKey, byte[]> within = to == null ? above : above.to(parse(index, "--to", to));
+        return term == null ? within.scan() : within.find(parse(index, "--equals", term));
+    }
+
+    @SuppressWarnings("unchecked") // The type of the terms determines T.
+    private static <T> T parse(Index<T, ?, ?> index, String option, String text) {
+        TermType termType = index.field().type();
+        return (T)
+                switch (termType) {
+                    case TEXT -> text;
+                    case NUMBER, NUMERIC_TEXT -> number(option, text);
+                    case INSTANT -> instant(option, text);
+                };
+    }
+
+    private static BigDecimal number(String option, String text) {
+        try {
+            return new BigDecimal(text);
+        } catch (NumberFormatException e) {
+            throw new IllegalArgumentException(option + " must be a number for this index, but was '" + text + "'");
+        }
+    }
+
+    private static Instant instant(String option, String text) {
+        Instant instant = InstantParser.parse(text);
+        if (instant == null) {
+            throw new IllegalArgumentException(
+                    option + " must be an instant such as 2026-03-01T12:00:00Z for this index, but was '" + text + "'");
+        }
+        return instant;
+    }
+}
