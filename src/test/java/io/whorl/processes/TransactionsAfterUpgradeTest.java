@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.whorl.WhorlClient;
 import io.whorl.api.ChangeRefusedException;
 import io.whorl.api.Codec;
+import io.whorl.api.IndexField;
 import io.whorl.api.Registers;
 import io.whorl.backup.Backup;
 import io.whorl.support.Waits;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Uses transactions and expiring registers next to a node and a client of the last release without them (T8). */
+/** Uses transactions, expiring registers and an index next to a node and a client of the last release without them (T8). */
 @Tag("slow")
 class TransactionsAfterUpgradeTest {
     private static final int ABORTED_ATTEMPTS = 40;
@@ -56,6 +57,7 @@ class TransactionsAfterUpgradeTest {
                 cluster.startUntilServing(1);
                 await("the first transaction").ignoreExceptions().untilAsserted(() -> sell("free", "free"));
 
+                createIndex();
                 assertReadsOnlyCommittedValues(older);
                 assertRestoresOnlyPermanentRegisters(older);
             } finally {
@@ -64,7 +66,14 @@ class TransactionsAfterUpgradeTest {
         }
     }
 
+    private void createIndex() {
+        client.bucket("orders", Codec.utf8(), Codec.utf8()).index(IndexField.text("/customer"));
+    }
+
     private void assertRejected() {
+        assertThatExceptionOfType(ChangeRefusedException.class)
+                .isThrownBy(this::createIndex)
+                .withMessageContaining("upgrade");
         assertThatExceptionOfType(ChangeRefusedException.class)
                 .isThrownBy(() -> sell("uncommitted", "uncommitted"))
                 .withMessageContaining("upgrade");

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import org.junit.jupiter.api.Tag;
 import io.whorl.BucketOperations;
 import io.whorl.EncryptedCodec;
 import io.whorl.api.Bucket;
@@ -33,6 +32,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests stored indexes through the public API. The simulator's scenario {@code index} adds the faults. */
@@ -94,8 +94,11 @@ class IndexTest {
         List<String> descending = new ArrayList<>(keys(20, 100));
         Collections.reverse(descending);
         for (int pageSize : new int[] {3, 80, 1_000}) {
-            Scan<String, String> scan =
-                    orders.index(TOTAL).from(9.5).to(new BigDecimal("50.0")).scan().pageSize(pageSize);
+            Scan<String, String> scan = orders.index(TOTAL)
+                    .from(9.5)
+                    .to(new BigDecimal("50.0"))
+                    .scan()
+                    .pageSize(pageSize);
             assertThat(scan.stream().map(Map.Entry::getKey)).containsExactlyElementsOf(keys(20, 100));
             assertThat(scan.descending().keys()).containsExactlyElementsOf(descending);
             assertThat(scan.count()).isEqualTo(80);
@@ -108,7 +111,12 @@ class IndexTest {
     void a_token_resumes_only_its_own_index_and_direction_but_through_any_member() {
         Scan<String, String> scan = orders.index(TOTAL).scan().pageSize(3);
         String token = scan.page().next().orElseThrow();
-        assertThat(bucket(CLUSTER.client(), "orders").index(TOTAL).to(3).scan().after(token).keys())
+        assertThat(bucket(CLUSTER.client(), "orders")
+                        .index(TOTAL)
+                        .to(3)
+                        .scan()
+                        .after(token)
+                        .keys())
                 .containsExactlyElementsOf(keys(3, 6));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> orders.index(CUSTOMER).scan().after(token))
@@ -120,7 +128,8 @@ class IndexTest {
                 .isThrownBy(() -> orders.scan().after(token))
                 .withMessageContaining("a query on an index");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> scan.after(orders.scan().pageSize(1).page().next().orElseThrow()))
+                .isThrownBy(
+                        () -> scan.after(orders.scan().pageSize(1).page().next().orElseThrow()))
                 .withMessageContaining("uses no index");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> scan.after(token.substring(4)))
@@ -199,8 +208,8 @@ class IndexTest {
                 .scan();
         Page<String, String> first = scan.page();
         assertThat(first.entries()).extracting(Map.Entry::getKey).isEqualTo(keys(0, 2));
-        CodecException failure =
-                catchThrowableOfType(CodecException.class, scan.after(first.next().orElseThrow())::page);
+        CodecException failure = catchThrowableOfType(
+                CodecException.class, scan.after(first.next().orElseThrow())::page);
         assertThat(scan.after(failure.resumeToken().orElseThrow()).keys()).containsExactlyElementsOf(keys(3, 6));
     }
 

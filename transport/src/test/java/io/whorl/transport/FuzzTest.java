@@ -3,14 +3,12 @@ package io.whorl.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import java.util.stream.Stream;
-import java.util.List;
-import io.whorl.core.field.TermCodec;
-import io.whorl.core.field.JsonFieldReader;
-import io.whorl.api.IndexField;
 import com.sun.management.ThreadMXBean;
 import io.netty.buffer.Unpooled;
 import io.whorl.api.CausalContext;
+import io.whorl.api.IndexField;
+import io.whorl.core.field.JsonFieldReader;
+import io.whorl.core.field.TermCodec;
 import io.whorl.core.message.ClusterMessage;
 import io.whorl.core.message.Envelope;
 import io.whorl.core.state.ClusterState;
@@ -33,11 +31,13 @@ import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.FutureTask;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -180,7 +180,8 @@ class FuzzTest {
                 bytes -> {
                     for (JsonFieldReader reader : readers) {
                         for (byte[] term : reader.terms(bytes)) {
-                            assertThat(TermCodec.keyOf(TermCodec.entry(term, json))).isEqualTo(json);
+                            assertThat(TermCodec.keyOf(TermCodec.entry(term, json)))
+                                    .isEqualTo(json);
                         }
                     }
                     return null;

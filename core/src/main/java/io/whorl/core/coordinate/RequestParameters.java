@@ -64,7 +64,8 @@ public record RequestParameters(
     /** Returns these parameters for another partition of the bucket. */
     public RequestParameters inPartition(int partition) {
         ReplicaId other = new ReplicaId(replicaId.bucket(), partition);
-        return new RequestParameters(other, bucket, key, quorum, strict, allowsSingleReplica, zones, deadlineNanos, synced);
+        return new RequestParameters(
+                other, bucket, key, quorum, strict, allowsSingleReplica, zones, deadlineNanos, synced);
     }
 
     /** Returns the key's slots in the shard's current epoch. */

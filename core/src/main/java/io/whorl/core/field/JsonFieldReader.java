@@ -183,7 +183,10 @@ public final class JsonFieldReader {
                     };
                 case 't', 'f' -> type == TermType.TEXT ? (first == 't' ? TRUE : FALSE).clone() : null;
                 case 'n' -> null;
-                default -> type == TermType.NUMBER || type == TermType.NUMERIC_TEXT ? TermCodec.number(value, start, scanner.position()) : null;
+                default ->
+                    type == TermType.NUMBER || type == TermType.NUMERIC_TEXT
+                            ? TermCodec.number(value, start, scanner.position())
+                            : null;
             };
         }
     }

@@ -163,7 +163,7 @@ public final class HintDispatcher {
                     STALE_EPOCH,
                     MOVING,
                     FROZEN,
-INDEX_NOT_BUILT -> true;
+                    INDEX_NOT_BUILT -> true;
             case OVERLOADED, STORAGE_FULL, TOO_LATE, CLOSING, HINTS_FULL -> false;
         };
     }

@@ -9,7 +9,12 @@ import io.whorl.core.ring.ReplicaId;
  * at all.
  */
 public sealed interface PeerRequest extends Message
-        permits ReplicaRequest, RepairMessage.Push, StoreHint, HintMessage.HandoffRequest, FollowMessage.Follow, IndexMessage.ScanIndex {
+        permits ReplicaRequest,
+                RepairMessage.Push,
+                StoreHint,
+                HintMessage.HandoffRequest,
+                FollowMessage.Follow,
+                IndexMessage.ScanIndex {
     /** Returns the replica that the request is addressed to. */
     ReplicaId replica();
 

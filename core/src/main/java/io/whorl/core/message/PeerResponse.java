@@ -11,7 +11,8 @@ public sealed interface PeerResponse extends Message
                 HintMessage.HandoffResponse,
                 RepairMessage.SummaryResponse,
                 RepairMessage.PushResponse,
-                FollowMessage.FollowResponse, IndexMessage.ScanIndexResponse {
+                FollowMessage.FollowResponse,
+                IndexMessage.ScanIndexResponse {
     @Override
     default Urgency urgency() {
         return Urgency.RESPONSE;

@@ -13,7 +13,11 @@ import java.util.function.UnaryOperator;
  * identifies the bucket's definition as the sender knows it.
  */
 public sealed interface ReplicaMessage extends Message
-        permits ReplicaMessage.ReplicaRequest, ReplicaMessage.ReplicaResponse, HintMessage, FollowMessage, IndexMessage {
+        permits ReplicaMessage.ReplicaRequest,
+                ReplicaMessage.ReplicaResponse,
+                HintMessage,
+                FollowMessage,
+                IndexMessage {
 
     /** Returns the replica that the message is about. */
     ReplicaId replica();

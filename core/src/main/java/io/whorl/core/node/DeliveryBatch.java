@@ -1,10 +1,10 @@
 package io.whorl.core.node;
 
-import io.whorl.core.message.IndexMessage;
 import io.whorl.core.admission.Inbox;
 import io.whorl.core.message.Delivery;
 import io.whorl.core.message.Delivery.DeliverySource;
 import io.whorl.core.message.Envelope;
+import io.whorl.core.message.IndexMessage;
 import io.whorl.core.message.Message;
 import io.whorl.core.shard.ShardGroup;
 

@@ -1,8 +1,7 @@
 package io.whorl.core.node;
 
-import io.whorl.core.state.ClusterChange;
-import io.whorl.api.IndexField;
 import io.whorl.api.BucketOptions;
+import io.whorl.api.IndexField;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.cluster.ChangeSubmitter;
@@ -35,6 +34,7 @@ import io.whorl.core.shard.ShardGroup;
 import io.whorl.core.shard.ShardServices;
 import io.whorl.core.spi.RandomSource;
 import io.whorl.core.spi.StorageEngine;
+import io.whorl.core.state.ClusterChange;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.version.HybridTimestamp;
 import java.util.Optional;
@@ -66,8 +66,8 @@ public final class Node implements Gateway, ShutdownControl {
         this.shards = new ShardGroup(context);
         this.cluster = new ClusterHost(context, connections, liveness, outbox, shards, hintBudget);
         this.changeSubmitter = new ChangeSubmitter(context, cluster);
-        this.router =
-                new RequestRouter(context, shards, changeSubmitter, connections, new ConnectionWait(context, connections, outbox));
+        this.router = new RequestRouter(
+                context, shards, changeSubmitter, connections, new ConnectionWait(context, connections, outbox));
         this.monitor = new NodeMonitor(context, connections, liveness, outbox, shards, cluster, hintBudget);
     }
 
@@ -174,7 +174,8 @@ public final class Node implements Gateway, ShutdownControl {
     }
 
     @Override
-    public void createIndex(BucketDefinition bucket, IndexField<?> field, long timeoutNanos, Callback<ClusterState> callback) {
+    public void createIndex(
+            BucketDefinition bucket, IndexField<?> field, long timeoutNanos, Callback<ClusterState> callback) {
         changeSubmitter.change(new ClusterChange.CreateIndex(bucket.number(), field), timeoutNanos, callback);
     }
 

@@ -1,33 +1,33 @@
 package io.whorl.core.node;
 
-import java.util.TreeMap;
-import java.util.Map;
-import java.util.ArrayList;
-import java.util.List;
-import io.whorl.core.config.NodeOptions;
-import io.whorl.core.runtime.ConnectionTable;
-import io.whorl.core.request.KeyRequest.CandidateRequest;
-import io.whorl.core.message.Failure.FailureType;
-import io.whorl.core.message.Failure;
-import io.whorl.core.message.CandidatePage;
 import io.whorl.api.Outcome;
 import io.whorl.core.cluster.ChangeSubmitter;
+import io.whorl.core.config.NodeOptions;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.message.Callback;
+import io.whorl.core.message.CandidatePage;
+import io.whorl.core.message.Failure;
+import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.FollowMessage.FollowQuery;
 import io.whorl.core.message.FollowMessage.FollowResult;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.request.KeyRequest;
+import io.whorl.core.request.KeyRequest.CandidateRequest;
 import io.whorl.core.request.KeyRequest.RequestType;
 import io.whorl.core.request.PendingRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.TransactionBucket;
+import io.whorl.core.runtime.ConnectionTable;
 import io.whorl.core.runtime.NodeContext;
 import io.whorl.core.shard.Shard;
 import io.whorl.core.shard.ShardGroup;
 import io.whorl.core.state.ClusterState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Routes a caller's request to the lane of its partition. Can be called on any thread. */
 final class RequestRouter {
@@ -37,8 +37,13 @@ final class RequestRouter {
     private final ConnectionTable connections;
     private final ConnectionWait connectionWait;
 
-    RequestRouter(NodeContext context, ShardGroup shards, ChangeSubmitter changes, ConnectionTable connections, ConnectionWait connectionWait) {
-this.connections = connections;
+    RequestRouter(
+            NodeContext context,
+            ShardGroup shards,
+            ChangeSubmitter changes,
+            ConnectionTable connections,
+            ConnectionWait connectionWait) {
+        this.connections = connections;
         this.context = context;
         this.shards = shards;
         this.changes = changes;
@@ -110,7 +115,12 @@ this.connections = connections;
         }
         CandidateGathering gathering = new CandidateGathering(byLane.size(), callback);
         for (List<Integer> partitions : byLane.values()) {
-            route(state, bucket, new CandidateRequest(request.index(), partitions, request.range()), options, gathering);
+            route(
+                    state,
+                    bucket,
+                    new CandidateRequest(request.index(), partitions, request.range()),
+                    options,
+                    gathering);
         }
     }
 

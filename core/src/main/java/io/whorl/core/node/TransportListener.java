@@ -1,6 +1,5 @@
 package io.whorl.core.node;
 
-import io.whorl.core.message.IndexMessage;
 import io.whorl.core.cluster.MembershipHost;
 import io.whorl.core.cluster.ReadinessTracker;
 import io.whorl.core.config.NodeOptions;
@@ -9,6 +8,7 @@ import io.whorl.core.message.ClientMessage;
 import io.whorl.core.message.ClusterMessage;
 import io.whorl.core.message.Delivery.DeliverySource;
 import io.whorl.core.message.Envelope;
+import io.whorl.core.message.IndexMessage;
 import io.whorl.core.message.LivenessMessage;
 import io.whorl.core.message.MoveMessage;
 import io.whorl.core.message.RegisterMessage;

@@ -1,7 +1,7 @@
 package io.whorl.core.request;
 
-import io.whorl.api.IndexField;
 import io.whorl.api.BucketOptions;
+import io.whorl.api.IndexField;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.FollowMessage.FollowQuery;

@@ -49,7 +49,8 @@ public final class BucketCodec {
     private static final int ALL_FLAGS = 2 * KEEPS_CHANGES - 1;
 
     /** The types of terms, by their code. */
-    private static final List<TermType> TERM_TYPES = List.of(TermType.TEXT, TermType.NUMBER, TermType.INSTANT, TermType.NUMERIC_TEXT);
+    private static final List<TermType> TERM_TYPES =
+            List.of(TermType.TEXT, TermType.NUMBER, TermType.INSTANT, TermType.NUMERIC_TEXT);
 
     private BucketCodec() {}
 

@@ -1,7 +1,5 @@
 package io.whorl.core.shard;
 
-import io.whorl.core.coordinate.read.CandidateReader;
-import io.whorl.core.message.IndexMessage;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.commit.GroupCommit;
@@ -10,6 +8,7 @@ import io.whorl.core.coordinate.ForwardWindow.ForwardStatus;
 import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.coordinate.WriteResult;
+import io.whorl.core.coordinate.read.CandidateReader;
 import io.whorl.core.coordinate.read.QuorumScan;
 import io.whorl.core.coordinate.write.BatchPut;
 import io.whorl.core.coordinate.write.ConflictReportCache;
@@ -20,6 +19,7 @@ import io.whorl.core.handoff.HintService;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Delivery;
 import io.whorl.core.message.Failure;
+import io.whorl.core.message.IndexMessage;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.PeerRequest;
 import io.whorl.core.message.RejectionReason;

@@ -62,7 +62,9 @@ class JsonFieldReaderTest {
 
     @Test
     void numeric_text_takes_numbers_with_and_without_quotes() {
-        assertThat(hex(IndexField.numericText(""), "[\"12.50\",-3,\"1e3\",\"\",\" 1\",\"1 \",\"01\",\"1,5\",\"\\ufeff1\",true]"))
+        assertThat(hex(
+                        IndexField.numericText(""),
+                        "[\"12.50\",-3,\"1e3\",\"\",\" 1\",\"1 \",\"01\",\"1,5\",\"\\ufeff1\",true]"))
                 .hasSize(3)
                 .isEqualTo(hex(IndexField.number(""), "[12.5,-3,1000,\"7\"]"));
     }
@@ -70,8 +72,31 @@ class JsonFieldReaderTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "", "01", "1.", ".5", "+1", "-", "1e", "NaN", "tru", "nulll", "'x'", "\"x", "\"\\x\"", "\"\\u12g4\"",
-                "\"\\u12", "\"\t\"", "[1,]", "[,1]", "[1 2]", "[1}", "{\"x\"}", "{x:1}", "{\"x\":1,}", "1} {", "1}]",
+                "",
+                "01",
+                "1.",
+                ".5",
+                "+1",
+                "-",
+                "1e",
+                "NaN",
+                "tru",
+                "nulll",
+                "'x'",
+                "\"x",
+                "\"\\x\"",
+                "\"\\u12g4\"",
+                "\"\\u12",
+                "\"\t\"",
+                "[1,]",
+                "[,1]",
+                "[1 2]",
+                "[1}",
+                "{\"x\"}",
+                "{x:1}",
+                "{\"x\":1,}",
+                "1} {",
+                "1}]",
                 "/**/1"
             })
     void a_value_that_is_malformed_anywhere_has_no_term(String member) {
@@ -148,9 +173,8 @@ class JsonFieldReaderTest {
 
     @Test
     void only_the_first_thousand_elements_are_terms() {
-        String json = IntStream.range(0, 1_001)
-                .mapToObj(i -> "\"" + i + "\"")
-                .collect(Collectors.joining(",", "[", "]"));
+        String json =
+                IntStream.range(0, 1_001).mapToObj(i -> "\"" + i + "\"").collect(Collectors.joining(",", "[", "]"));
         assertThat(texts("", json)).hasSize(1_000).endsWith("999");
         assertThat(texts("/1000", json)).containsExactly("1000");
     }

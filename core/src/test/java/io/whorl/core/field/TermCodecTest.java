@@ -34,9 +34,15 @@ class TermCodecTest {
         assertAscending(TEXT, List.of("", "\0", "\0\0", "\1", "\2", "a", "a\0", "ab", "é", "\uffff", "😀"));
         assertAscending(
                 IndexField.instant(""),
-                List.of(Instant.MIN, Instant.EPOCH.minusNanos(1), Instant.EPOCH, Instant.ofEpochSecond(0, 1), Instant.MAX));
+                List.of(
+                        Instant.MIN,
+                        Instant.EPOCH.minusNanos(1),
+                        Instant.EPOCH,
+                        Instant.ofEpochSecond(0, 1),
+                        Instant.MAX));
         assertAscending(
-                NUMBER, List.of(-1e300, Long.MIN_VALUE, -12, -1.25f, -1.2, 0, 1e-300, Long.MAX_VALUE - 1, Long.MAX_VALUE));
+                NUMBER,
+                List.of(-1e300, Long.MIN_VALUE, -12, -1.25f, -1.2, 0, 1e-300, Long.MAX_VALUE - 1, Long.MAX_VALUE));
     }
 
     @Test

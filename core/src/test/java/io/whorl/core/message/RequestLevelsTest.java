@@ -31,8 +31,8 @@ class RequestLevelsTest {
             List.of(ReplicaMessage.ReplicateAll.class, ReplicaMessage.ForwardAll.class),
             ClusterLevel.CHANGES,
             List.of(FollowMessage.Follow.class),
-ClusterLevel.INDEXES,
-List.of(IndexMessage.ScanIndex.class));
+            ClusterLevel.INDEXES,
+            List.of(IndexMessage.ScanIndex.class));
 
     @Test
     void every_request_to_a_replica_belongs_to_a_cluster_level() {

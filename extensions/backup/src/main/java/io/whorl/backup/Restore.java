@@ -1,6 +1,5 @@
 package io.whorl.backup;
 
-import io.whorl.internal.raw.RawBucket;
 import io.whorl.BucketOperations;
 import io.whorl.Whorl;
 import io.whorl.api.BucketMismatchException;
@@ -13,6 +12,7 @@ import io.whorl.backup.bucket.RegisterWriter;
 import io.whorl.backup.bucket.RequestRetrier;
 import io.whorl.backup.bucket.ValueLimit;
 import io.whorl.internal.CountedNoun;
+import io.whorl.internal.raw.RawBucket;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package io.whorl.backup;
 
-import io.whorl.backup.bucket.RequestRetrier;
 import io.whorl.BucketOperations;
 import io.whorl.api.AccessDeniedException;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.ChangeRefusedException;
 import io.whorl.api.IndexField;
+import io.whorl.backup.bucket.RequestRetrier;
 import io.whorl.internal.raw.RawBucket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -23,8 +23,9 @@ record SavedIndex(String bucket, IndexField<?> field) {
     /** Returns the indexes of an existing bucket. */
     static List<SavedIndex> of(BucketOperations cluster, String name, BucketOptions options) {
         RawBucket<ByteBuffer> bucket = RawBucket.withStoredKeys(cluster, name, options);
-        List<IndexField<?>> fields =
-                bucket.holdsValues() ? RequestRetrier.retry(() -> bucket.values().indexes()) : List.of();
+        List<IndexField<?>> fields = bucket.holdsValues()
+                ? RequestRetrier.retry(() -> bucket.values().indexes())
+                : List.of();
         return fields.stream().map(field -> new SavedIndex(name, field)).toList();
     }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.whorl.api.IndexField;
 import io.whorl.Whorl;
 import io.whorl.WhorlBuilder;
 import io.whorl.WhorlClient;
@@ -16,6 +15,7 @@ import io.whorl.api.CausalContext;
 import io.whorl.api.Codec;
 import io.whorl.api.CompositeKey;
 import io.whorl.api.Conflicts;
+import io.whorl.api.IndexField;
 import io.whorl.api.Quorums;
 import io.whorl.api.WriteOptions;
 import io.whorl.support.Waits;
@@ -108,7 +108,8 @@ class BackupTest {
         try (Whorl node = builder().partitions(2).start()) {
             Restore.from(tuesday).into(node);
             assertThat(carts(node).indexes()).isEqualTo(fields);
-            assertThat(carts(node).index(IndexField.text("")).find("book").keys()).containsExactly("alice");
+            assertThat(carts(node).index(IndexField.text("")).find("book").keys())
+                    .containsExactly("alice");
         }
     }
 

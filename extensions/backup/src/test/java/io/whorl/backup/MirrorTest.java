@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.within;
 
-import io.whorl.api.IndexField;
 import io.whorl.BucketOperations;
 import io.whorl.Whorl;
 import io.whorl.api.Bucket;
@@ -14,6 +13,7 @@ import io.whorl.api.BucketOptions;
 import io.whorl.api.CausalContext;
 import io.whorl.api.Codec;
 import io.whorl.api.Counters;
+import io.whorl.api.IndexField;
 import io.whorl.api.KeyEvent;
 import io.whorl.api.NodeClosedException;
 import io.whorl.api.RequestKind;

@@ -1,6 +1,5 @@
 package io.whorl.cli;
 
-import io.whorl.cli.data.IndexCommand;
 import io.whorl.cli.backup.BackupCommand;
 import io.whorl.cli.backup.ExportCommand;
 import io.whorl.cli.backup.ImportCommand;
@@ -27,6 +26,7 @@ import io.whorl.cli.data.BucketCommand;
 import io.whorl.cli.data.DeleteCommand;
 import io.whorl.cli.data.GetCommand;
 import io.whorl.cli.data.GroupCommand;
+import io.whorl.cli.data.IndexCommand;
 import io.whorl.cli.data.KeysCommand;
 import io.whorl.cli.data.PutCommand;
 import io.whorl.cli.data.ScanCommand;

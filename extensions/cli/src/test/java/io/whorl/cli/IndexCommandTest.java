@@ -1,20 +1,13 @@
 package io.whorl.cli;
 
-import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.Whorl;
-import io.whorl.api.Bucket;
-import io.whorl.api.Codec;
-import io.whorl.api.KeyEvent;
-import io.whorl.api.Subscription;
 import io.whorl.cli.CommandRunner.Printed;
 import io.whorl.support.Waits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,19 +32,25 @@ class IndexCommandTest {
             assertThat(whorl.run("scan", "towns", "--index", "/land").err()).contains("has no index on /land");
 
             assertThat(whorl.run("index", "create", "towns", "/land").out()).contains("towns /land (text): built");
-            assertThat(whorl.run("keys", "towns", "--index", "/land", "--equals", "AT").out().lines())
+            assertThat(whorl.run("keys", "towns", "--index", "/land", "--equals", "AT")
+                            .out()
+                            .lines())
                     .containsExactly("Graz", "Linz");
-            assertThat(whorl.run("index", "create", "towns", "/people", "--type", "number").err())
+            assertThat(whorl.run("index", "create", "towns", "/people", "--type", "number")
+                            .err())
                     .contains("no value of the bucket has the field /people (number)");
             whorl.run("index", "create", "towns", "/people", "--type", "numeric-text");
             assertThat(whorl.run("keys", "towns", "--index", "/people").err()).contains("choose one with --type");
-            assertThat(whorl.run("index", "drop", "towns", "/people", "--type", "number", "--yes").out())
+            assertThat(whorl.run("index", "drop", "towns", "/people", "--type", "number", "--yes")
+                            .out())
                     .contains("dropped the index on /people (number)");
 
-            assertThat(whorl.run("scan", "towns", "--index", "/people", "--to", "1000", "--descending", "--limit", "1").out())
+            assertThat(whorl.run("scan", "towns", "--index", "/people", "--to", "1000", "--descending", "--limit", "1")
+                            .out())
                     .startsWith("Graz\t{")
                     .hasLineCount(1);
-            assertThat(whorl.run("keys", "towns", "--index", "/people", "--from", "many").err())
+            assertThat(whorl.run("keys", "towns", "--index", "/people", "--from", "many")
+                            .err())
                     .contains("--from must be a number");
             assertThat(whorl.run("keys", "towns", "--equals", "AT").err()).contains("need --index");
             assertThat(whorl.run("index", "list", "towns", "--json").out())

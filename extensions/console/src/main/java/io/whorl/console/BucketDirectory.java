@@ -1,8 +1,8 @@
 package io.whorl.console;
 
-import io.whorl.api.Index;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.BucketSize;
+import io.whorl.api.Index;
 import io.whorl.api.WhorlException;
 import io.whorl.internal.raw.RawBucket;
 import java.time.Duration;

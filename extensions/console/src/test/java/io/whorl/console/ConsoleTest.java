@@ -4,11 +4,11 @@ import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.whorl.api.IndexField;
 import io.whorl.BucketOperations;
 import io.whorl.WhorlClient;
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
+import io.whorl.api.IndexField;
 import io.whorl.api.RequestKind;
 import io.whorl.api.Versioned;
 import io.whorl.testkit.TestCluster;

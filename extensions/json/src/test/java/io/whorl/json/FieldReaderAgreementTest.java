@@ -48,7 +48,9 @@ class FieldReaderAgreementTest {
             for (String pointer : POINTERS) {
                 for (IndexField<?> field : List.of(IndexField.text(pointer), IndexField.number(pointer))) {
                     List<byte[]> terms = new JsonFieldReader(field).terms(json.getBytes(StandardCharsets.UTF_8));
-                    assertThat(terms.toArray()).as("%s in %s", field, json).isEqualTo(expected(field, tree).toArray());
+                    assertThat(terms.toArray())
+                            .as("%s in %s", field, json)
+                            .isEqualTo(expected(field, tree).toArray());
                     withTerms += terms.isEmpty() ? 0 : 1;
                 }
             }
@@ -62,7 +64,8 @@ class FieldReaderAgreementTest {
         JsonCodec<Times> codec = JsonCodec.of(Times.class);
         for (int i = 0; i < 300; i++) {
             Instant instant = Instant.ofEpochSecond(
-                    random.nextLong(-100_000_000_000L, 400_000_000_000L), random.nextInt(2) * random.nextInt(1_000_000_000));
+                    random.nextLong(-100_000_000_000L, 400_000_000_000L),
+                    random.nextInt(2) * random.nextInt(1_000_000_000));
             ZonedDateTime zoned = instant.atZone(ZoneId.of(pick(List.of("UTC", "Asia/Kathmandu", "America/St_Johns"))));
             byte[] json = codec.encode(new Times(instant, zoned, zoned.toOffsetDateTime()));
             for (String pointer : List.of("/instant", "/zoned", "/offset")) {
@@ -97,7 +100,9 @@ class FieldReaderAgreementTest {
 
     private static boolean isInRange(JsonNode number) {
         return number.decimalValue().signum() == 0
-                || Math.abs((long) number.decimalValue().precision() - number.decimalValue().scale()) <= 30_000;
+                || Math.abs((long) number.decimalValue().precision()
+                                - number.decimalValue().scale())
+                        <= 30_000;
     }
 
     private String value(int depth) {

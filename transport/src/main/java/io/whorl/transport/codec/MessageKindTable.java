@@ -15,7 +15,7 @@ final class MessageKindTable {
     private static final List<MessageKind> ALL = Stream.of(
                     ReplicaMessageCodec.KINDS,
                     BatchMessageCodec.KINDS,
-IndexMessageCodec.KINDS,
+                    IndexMessageCodec.KINDS,
                     FollowMessageCodec.KINDS,
                     HintMessageCodec.KINDS,
                     RepairMessageCodec.KINDS,

@@ -1,17 +1,15 @@
 package io.whorl.transport.codec;
 
-import io.whorl.core.ring.ClusterLevel;
-import io.whorl.core.message.CandidateRange;
-import io.whorl.core.message.CandidatePage;
-import io.whorl.core.message.IndexMessage;
-import io.whorl.api.IndexField;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Conflicts;
 import io.whorl.api.Durability;
+import io.whorl.api.IndexField;
 import io.whorl.api.Outcome;
 import io.whorl.api.Quorums;
 import io.whorl.core.message.AcknowledgementContent;
 import io.whorl.core.message.AgreementMessage;
+import io.whorl.core.message.CandidatePage;
+import io.whorl.core.message.CandidateRange;
 import io.whorl.core.message.ChangeMessage.ChangeApplied;
 import io.whorl.core.message.ChangeMessage.ChangeFailed;
 import io.whorl.core.message.ChangeMessage.ChangeRequest;
@@ -33,6 +31,7 @@ import io.whorl.core.message.FollowMessage.FollowSource;
 import io.whorl.core.message.HintMessage;
 import io.whorl.core.message.HintMessage.Hint;
 import io.whorl.core.message.HintMessage.StoreHint;
+import io.whorl.core.message.IndexMessage;
 import io.whorl.core.message.KeyedMutation;
 import io.whorl.core.message.LivenessMessage;
 import io.whorl.core.message.LivenessMessage.LivenessUpdate;
@@ -69,6 +68,7 @@ import io.whorl.core.message.consensus.RegisterRecord;
 import io.whorl.core.message.consensus.Term;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.ClusterId;
+import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
@@ -157,10 +157,16 @@ public final class MessageGenerator {
                     flag() ? null : bytes(),
                     flag() ? null : new ReplicaMessage.CountReport(dots(), upTo(3) - 1)),
             () -> new IndexMessage.ScanIndex(
-                    number(), 1 + upTo(9), number(), positive(), List.of(upTo(3), 4 + upTo(3)),
-                    new CandidateRange(bytes(), flag() ? null : bytes(), flag(), upTo(100)), positive()),
+                    number(),
+                    1 + upTo(9),
+                    number(),
+                    positive(),
+                    List.of(upTo(3), 4 + upTo(3)),
+                    new CandidateRange(bytes(), flag() ? null : bytes(), flag(), upTo(100)),
+                    positive()),
             () -> new IndexMessage.ScanIndexResponse(
-                    number(), replica(),
+                    number(),
+                    replica(),
                     List.of(CandidatePage.empty(upTo(3)), new CandidatePage(4 + upTo(3), keys(2), flag())),
                     List.of(new IndexMessage.RejectedPartition(upTo(7), oneOf(RejectionReason.values())))),
             () -> new FollowMessage.Follow(

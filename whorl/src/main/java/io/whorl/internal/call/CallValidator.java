@@ -1,11 +1,11 @@
 package io.whorl.internal.call;
 
-import io.whorl.core.message.CandidateRange;
 import io.whorl.api.Batch;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Transaction;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.read.QuorumScan.ScanRange;
+import io.whorl.core.message.CandidateRange;
 import io.whorl.core.message.FollowMessage.FollowQuery;
 import io.whorl.core.message.KeyedMutation;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;

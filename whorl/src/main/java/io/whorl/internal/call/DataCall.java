@@ -1,11 +1,7 @@
 package io.whorl.internal.call;
 
-import io.whorl.core.request.KeyRequest.CandidateRequest;
-import io.whorl.core.ring.IndexDefinition;
-import io.whorl.core.message.CandidateRange;
-import io.whorl.core.message.CandidatePage;
-import io.whorl.api.IndexField;
 import io.whorl.api.BucketOptions;
+import io.whorl.api.IndexField;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.WriteResult;
@@ -13,6 +9,8 @@ import io.whorl.core.coordinate.read.KeyInspection;
 import io.whorl.core.coordinate.read.QuorumScan.ScanRange;
 import io.whorl.core.coordinate.read.QuorumScan.ScanResult;
 import io.whorl.core.message.Callback;
+import io.whorl.core.message.CandidatePage;
+import io.whorl.core.message.CandidateRange;
 import io.whorl.core.message.FollowMessage.FollowQuery;
 import io.whorl.core.message.FollowMessage.FollowResult;
 import io.whorl.core.message.KeyedMutation;
@@ -26,6 +24,7 @@ import io.whorl.core.replica.ClusterClock;
 import io.whorl.core.request.Gateway;
 import io.whorl.core.request.KeyRequest;
 import io.whorl.core.request.KeyRequest.BatchRequest;
+import io.whorl.core.request.KeyRequest.CandidateRequest;
 import io.whorl.core.request.KeyRequest.CommitRequest;
 import io.whorl.core.request.KeyRequest.ExplainRequest;
 import io.whorl.core.request.KeyRequest.KeyRequestVisitor;
@@ -37,6 +36,7 @@ import io.whorl.core.request.KeyRequest.WriteRequest;
 import io.whorl.core.request.ReplicaOnly;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterLevel;
+import io.whorl.core.ring.IndexDefinition;
 import io.whorl.core.ring.TransactionBucket;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.transaction.CommitResult;
@@ -243,7 +243,11 @@ public sealed interface DataCall<R> extends ClientCall<R> {
     /** See {@link CandidateRequest}. */
     @WireName("ScanIndex")
     record CandidateCall(
-            long bucket, IndexDefinition index, List<Integer> partitions, CandidateRange range, CoordinatorOptions options)
+            long bucket,
+            IndexDefinition index,
+            List<Integer> partitions,
+            CandidateRange range,
+            CoordinatorOptions options)
             implements DataCall<List<CandidatePage>> {
         @Override
         public Set<Right> rights() {
@@ -252,9 +256,15 @@ public sealed interface DataCall<R> extends ClientCall<R> {
 
         @Override
         public void submit(
-                Gateway member, BucketDefinition definition, long timeoutNanos, Callback<List<CandidatePage>> callback) {
+                Gateway member,
+                BucketDefinition definition,
+                long timeoutNanos,
+                Callback<List<CandidatePage>> callback) {
             CallValidator.validateCandidates(
-                    definition, partitions, range, member.state().orElseThrow().ring().partitions());
+                    definition,
+                    partitions,
+                    range,
+                    member.state().orElseThrow().ring().partitions());
             member.submit(
                     definition,
                     new CandidateRequest(index, partitions, range),

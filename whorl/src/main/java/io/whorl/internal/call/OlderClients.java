@@ -27,7 +27,7 @@ public final class OlderClients {
         }
         List<BucketDefinition> buckets = state.applicationBuckets().stream()
                 .map(bucket -> clientLevel < ClusterLevel.CHANGES ? withoutLimits(bucket) : bucket)
-.map(bucket -> clientLevel < ClusterLevel.INDEXES ? bucket.withIndexes(List.of()) : bucket)
+                .map(bucket -> clientLevel < ClusterLevel.INDEXES ? bucket.withIndexes(List.of()) : bucket)
                 .toList();
         return new ClusterState(
                 state.id(),

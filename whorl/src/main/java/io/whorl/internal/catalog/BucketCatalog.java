@@ -1,12 +1,11 @@
 package io.whorl.internal.catalog;
 
-import java.util.List;
-import io.whorl.api.Index;
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketMismatchException;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
 import io.whorl.api.Counters;
+import io.whorl.api.Index;
 import io.whorl.api.Locks;
 import io.whorl.api.Outcome;
 import io.whorl.api.QuorumUnavailableException;
@@ -32,6 +31,7 @@ import io.whorl.internal.register.TransactionRunner;
 import io.whorl.internal.request.Encoding;
 import io.whorl.internal.request.RequestDispatcher;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;

@@ -1,7 +1,5 @@
 package io.whorl.internal.client;
 
-import io.whorl.internal.handle.IndexDirectory;
-import io.whorl.api.Index;
 import io.whorl.ClusterMember;
 import io.whorl.NodeOperations;
 import io.whorl.WhorlClient;
@@ -10,6 +8,7 @@ import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
 import io.whorl.api.Counters;
 import io.whorl.api.DurationText;
+import io.whorl.api.Index;
 import io.whorl.api.Locks;
 import io.whorl.api.NodeClosedException;
 import io.whorl.api.Outcome;
@@ -29,6 +28,7 @@ import io.whorl.internal.HostOptions;
 import io.whorl.internal.admin.ChangePlanner;
 import io.whorl.internal.call.NodeCall.ChangeBucketCall;
 import io.whorl.internal.catalog.BucketCatalog;
+import io.whorl.internal.handle.IndexDirectory;
 import io.whorl.internal.handle.SetsHandle;
 import io.whorl.internal.host.NodeThreads;
 import io.whorl.internal.lane.LaneGroup;

@@ -1,7 +1,7 @@
 package io.whorl.internal.client;
 
-import io.whorl.api.IndexField;
 import io.whorl.api.BucketOptions;
+import io.whorl.api.IndexField;
 import io.whorl.api.Outcome;
 import io.whorl.core.admission.AdmissionController;
 import io.whorl.core.coordinate.CoordinatorOptions;
@@ -219,7 +219,8 @@ final class RemoteGateway implements Gateway {
     }
 
     @Override
-    public void createIndex(BucketDefinition bucket, IndexField<?> field, long timeoutNanos, Callback<ClusterState> callback) {
+    public void createIndex(
+            BucketDefinition bucket, IndexField<?> field, long timeoutNanos, Callback<ClusterState> callback) {
         DataCall<ClusterState> call = new DataCall.CreateIndexCall(bucket.number(), field);
         connections.call(call, bucket, List.of(), timeoutNanos, connections.adopting(callback));
     }

@@ -1,8 +1,5 @@
 package io.whorl.internal.handle;
 
-import io.whorl.internal.index.BucketIndexes;
-import io.whorl.api.IndexField;
-import io.whorl.api.Index;
 import io.whorl.api.AsyncBucket;
 import io.whorl.api.Batch;
 import io.whorl.api.Bucket;
@@ -10,6 +7,8 @@ import io.whorl.api.BucketOptions;
 import io.whorl.api.CausalContext;
 import io.whorl.api.Changes;
 import io.whorl.api.Holder;
+import io.whorl.api.Index;
+import io.whorl.api.IndexField;
 import io.whorl.api.KeyReport;
 import io.whorl.api.ReadOptions;
 import io.whorl.api.Resolver;
@@ -18,6 +17,7 @@ import io.whorl.api.Versioned;
 import io.whorl.api.WriteOptions;
 import io.whorl.internal.bucket.BucketView;
 import io.whorl.internal.changes.ChangesHandle;
+import io.whorl.internal.index.BucketIndexes;
 import io.whorl.internal.scan.BucketScanSource;
 import java.time.Duration;
 import java.util.Collection;

@@ -46,7 +46,10 @@ public record BucketIndexes<K, V>(BucketView<K, V> view) {
         long nanos = view.writeNanos();
         String description = "creating the index on " + field + " of bucket '" + name() + "'";
         ClusterState changed = view.requests()
-                .await(description, nanos, (node, callback) -> node.createIndex(view.definition(), field, nanos, callback));
+                .await(
+                        description,
+                        nanos,
+                        (node, callback) -> node.createIndex(view.definition(), field, nanos, callback));
         return bucketIn(changed)
                 .index(field)
                 .orElseThrow(() -> new BucketMismatchException(description + ": another caller has just dropped it"));
@@ -61,8 +64,8 @@ public record BucketIndexes<K, V>(BucketView<K, V> view) {
                     .<ClusterState>await(
                             "dropping the index on " + field + " of bucket '" + name() + "'",
                             nanos,
-                            (node, callback) ->
-                                    node.dropIndex(view.definition(), index.get().number(), nanos, callback));
+                            (node, callback) -> node.dropIndex(
+                                    view.definition(), index.get().number(), nanos, callback));
         }
     }
 
@@ -72,7 +75,8 @@ public record BucketIndexes<K, V>(BucketView<K, V> view) {
     }
 
     private BucketDefinition newest() {
-        return bucketIn(view.requests().newestState("listing the indexes of bucket '" + name() + "'", view.readNanos()));
+        return bucketIn(
+                view.requests().newestState("listing the indexes of bucket '" + name() + "'", view.readNanos()));
     }
 
     private BucketDefinition bucketIn(ClusterState state) {

@@ -80,7 +80,10 @@ record IndexHandle<T, K, V>(IndexField<T> field, IndexQuery<K, V> query) impleme
             try {
                 built = builtPartitions(Math.min(left, query.view().readNanos()));
                 lastFailure = null;
-            } catch (QuorumUnavailableException | ReplicasFailedException | OverloadedException | RequestTimedOutException e) {
+            } catch (QuorumUnavailableException
+                    | ReplicasFailedException
+                    | OverloadedException
+                    | RequestTimedOutException e) {
                 lastFailure = e;
             }
             if (built == query.partitions().size()) {

@@ -106,10 +106,11 @@ final class IndexPageFetcher {
     }
 
     private void fetchCandidates(List<Integer> partitions, CandidateRange range) {
-        ConcurrentRequests.send(List.of(query.request(partitions, range, remainingNanos())), gateway, callback, pages -> {
-            merger.add(pages.get(0));
-            select();
-        });
+        ConcurrentRequests.send(
+                List.of(query.request(partitions, range, remainingNanos())), gateway, callback, pages -> {
+                    merger.add(pages.get(0));
+                    select();
+                });
     }
 
     private long remainingNanos() {

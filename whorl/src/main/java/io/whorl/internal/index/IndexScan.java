@@ -134,7 +134,8 @@ record IndexScan<K, V>(IndexQuery<K, V> query, IndexToken position, int limit) i
             } catch (CodecException e) {
                 if (previous == null) {
                     BucketView<K, V> view = query.view();
-                    throw view.encoding().undecodableEntry(view.definition().name(), match.key(), token(match.entry()), e);
+                    throw view.encoding()
+                            .undecodableEntry(view.definition().name(), match.key(), token(match.entry()), e);
                 }
                 return Optional.of(token(previous.entry()));
             }
@@ -179,7 +180,8 @@ record IndexScan<K, V>(IndexQuery<K, V> query, IndexToken position, int limit) i
                 .fetch(page -> new CountStep<>(
                         before + page.matches().size(),
                         page.last()
-                                .map(entry -> new IndexScan<>(query, new IndexToken(entry, query.descending()), limit))));
+                                .map(entry ->
+                                        new IndexScan<>(query, new IndexToken(entry, query.descending()), limit))));
     }
 
     @Override

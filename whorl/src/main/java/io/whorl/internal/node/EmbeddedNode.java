@@ -1,7 +1,5 @@
 package io.whorl.internal.node;
 
-import io.whorl.internal.handle.IndexDirectory;
-import io.whorl.api.Index;
 import io.whorl.ClusterMember;
 import io.whorl.StopReason;
 import io.whorl.Whorl;
@@ -11,6 +9,7 @@ import io.whorl.api.BucketSize;
 import io.whorl.api.Codec;
 import io.whorl.api.Counters;
 import io.whorl.api.DurationText;
+import io.whorl.api.Index;
 import io.whorl.api.Locks;
 import io.whorl.api.Metrics;
 import io.whorl.api.NodeEvent;
@@ -46,6 +45,7 @@ import io.whorl.internal.call.AccessGate;
 import io.whorl.internal.call.AccessTable;
 import io.whorl.internal.catalog.BucketCatalog;
 import io.whorl.internal.flight.FlightEvents;
+import io.whorl.internal.handle.IndexDirectory;
 import io.whorl.internal.handle.SetsHandle;
 import io.whorl.internal.host.NodeEnvironment;
 import io.whorl.internal.host.NodeResources;

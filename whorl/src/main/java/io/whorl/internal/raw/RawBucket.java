@@ -1,17 +1,17 @@
 package io.whorl.internal.raw;
 
-import io.whorl.internal.handle.IndexDirectory;
-import java.util.List;
-import io.whorl.api.Index;
 import io.whorl.BucketOperations;
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
 import io.whorl.api.Counters;
+import io.whorl.api.Index;
 import io.whorl.api.Registers;
 import io.whorl.internal.handle.BucketHandle;
 import io.whorl.internal.handle.CountersHandle;
+import io.whorl.internal.handle.IndexDirectory;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.function.Function;
 
 /**
@@ -82,9 +82,7 @@ public record RawBucket<K>(BucketOperations cluster, String name, BucketOptions 
      * @throws io.whorl.api.BucketMismatchException if it does
      */
     public <R> R open(Function<Bucket<K, byte[]>, R> ifValues, Function<Counters<K>, R> ifCounters) {
-        return options.counters()
-                ? ifCounters.apply(cluster.counters(name, keys))
-                : ifValues.apply(values());
+        return options.counters() ? ifCounters.apply(cluster.counters(name, keys)) : ifValues.apply(values());
     }
 
     /**

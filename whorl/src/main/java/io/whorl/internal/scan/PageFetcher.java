@@ -41,7 +41,8 @@ public abstract class PageFetcher<E, T> {
         this.bounds = bounds;
         this.limit = limit;
         this.platform = source.requests().platform();
-        this.survey = new PartitionSurvey(source instanceof BucketScanSource<?, ?> bucket ? bucket.view() : null, bounds);
+        this.survey =
+                new PartitionSurvey(source instanceof BucketScanSource<?, ?> bucket ? bucket.view() : null, bounds);
         long now = platform.nanoTime();
         this.deadline = now + source.timeoutNanos();
         this.halfTime = now + source.timeoutNanos() / 2;
@@ -112,7 +113,9 @@ public abstract class PageFetcher<E, T> {
         PartitionRound(ScanPosition start, int maxPartitions, Gateway gateway, Callback<RawPage<E>> callback) {
             this.gateway = gateway;
             this.callback = callback;
-            for (ScanPosition next = start; starts.size() < maxPartitions && next.partition() < bounds.end(); next = following(next)) {
+            for (ScanPosition next = start;
+                    starts.size() < maxPartitions && next.partition() < bounds.end();
+                    next = following(next)) {
                 starts.add(next);
             }
         }
@@ -148,7 +151,8 @@ public abstract class PageFetcher<E, T> {
             if (isOver()) {
                 proceed.run();
             } else {
-                survey.afterRound(count, entries.size(), last.partition() + 1, deadline - platform.nanoTime(), gateway, proceed);
+                survey.afterRound(
+                        count, entries.size(), last.partition() + 1, deadline - platform.nanoTime(), gateway, proceed);
             }
         }
 

@@ -32,7 +32,8 @@ public final class ScanToken {
                 .put(position.descending() ? DESCENDING_FORMAT : ASCENDING_FORMAT)
                 .putLong(bucket.number())
                 .putInt(position.partition())
-                .put(from).array());
+                .put(from)
+                .array());
     }
 
     /** Returns the text of a token with this content. */

@@ -3,11 +3,11 @@ package io.whorl.internal.call;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.whorl.core.message.CandidateRange;
-import io.whorl.api.IndexField;
 import io.whorl.api.BucketOptions;
+import io.whorl.api.IndexField;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.read.QuorumScan.ScanRange;
+import io.whorl.core.message.CandidateRange;
 import io.whorl.core.message.FollowMessage.FollowQuery;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.register.RegisterOperation;

@@ -2,15 +2,15 @@ package io.whorl.internal.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whorl.core.state.ClusterChange;
-import io.whorl.api.IndexField;
 import io.whorl.api.BucketOptions;
+import io.whorl.api.IndexField;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterId;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.state.ClusterChange;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.state.codec.ClusterStateCodec;
 import io.whorl.core.version.ByteReader;
@@ -70,7 +70,8 @@ class OlderClientsTest {
         assertThat(indexed.buckets().get(0).indexes()).hasSize(1);
 
         ClusterState translated = (ClusterState) OlderClients.translateResult(indexed, ClusterLevel.CHANGES);
-        assertThat(translated.buckets()).isEqualTo(state(PLAIN, ClusterLevel.CHANGES).buckets());
+        assertThat(translated.buckets())
+                .isEqualTo(state(PLAIN, ClusterLevel.CHANGES).buckets());
     }
 
     @Test

@@ -2,7 +2,6 @@ package io.whorl.backup.mirror;
 
 import static io.whorl.backup.mirror.MirrorSourceException.fromSource;
 
-import io.whorl.internal.raw.RawBucket;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Changes;
 import io.whorl.api.KeyEvent;
@@ -18,6 +17,7 @@ import io.whorl.internal.changes.FeedHealth;
 import io.whorl.internal.changes.KeyEventStream;
 import io.whorl.internal.changes.TokenFloor;
 import io.whorl.internal.platform.Platform;
+import io.whorl.internal.raw.RawBucket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;

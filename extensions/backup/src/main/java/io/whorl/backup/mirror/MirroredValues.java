@@ -1,11 +1,11 @@
 package io.whorl.backup.mirror;
 
-import io.whorl.api.IndexField;
 import io.whorl.api.AsyncBucket;
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.CausalContext;
 import io.whorl.api.Changes;
+import io.whorl.api.IndexField;
 import io.whorl.api.KeyEvent;
 import io.whorl.api.ReadOptions;
 import io.whorl.api.Scan;

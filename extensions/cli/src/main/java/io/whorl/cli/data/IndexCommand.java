@@ -5,9 +5,9 @@ import io.whorl.api.Index;
 import io.whorl.api.IndexField;
 import io.whorl.api.RequestTimedOutException;
 import io.whorl.cli.command.ClusterCommand;
-import io.whorl.cli.command.ExitCodeHandler.CommandRejectedException;
 import io.whorl.cli.command.DestructiveCommand;
 import io.whorl.cli.command.ExitCodeHandler;
+import io.whorl.cli.command.ExitCodeHandler.CommandRejectedException;
 import io.whorl.internal.raw.RawBucket;
 import io.whorl.internal.raw.RawKey;
 import java.time.Duration;
@@ -127,10 +127,9 @@ public final class IndexCommand {
         protected int run(WhorlClient client) {
             Collection<String> names = bucketName == null ? client.buckets().keySet() : List.of(bucketName);
             List<IndexSummary> indexes = names.stream()
-                    .flatMap(name -> RawBucket.withKeyParts(client, name, requireBucket(client, name))
-                            .knownIndexes()
-                            .stream()
-                            .map(index -> IndexSummary.of(name, index)))
+                    .flatMap(name ->
+                            RawBucket.withKeyParts(client, name, requireBucket(client, name)).knownIndexes().stream()
+                                    .map(index -> IndexSummary.of(name, index)))
                     .toList();
             indexes.forEach(index -> print(index, index));
             if (indexes.isEmpty()) {

@@ -42,7 +42,12 @@ final class IndexQueryFlags {
 
     /** Returns true if the listing is a query. */
     boolean isGiven() {
-        if (pointer == null && (term != null || from != null || to != null || descending || type.given().isPresent())) {
+        if (pointer == null
+                && (term != null
+                        || from != null
+                        || to != null
+                        || descending
+                        || type.given().isPresent())) {
             throw new IllegalArgumentException("--equals, --from, --to, --descending and --type need --index POINTER");
         }
         return pointer != null;

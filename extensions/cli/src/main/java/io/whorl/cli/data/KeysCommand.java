@@ -1,9 +1,9 @@
 package io.whorl.cli.data;
 
-import java.util.Map;
-import picocli.CommandLine.Mixin;
 import io.whorl.WhorlClient;
+import java.util.Map;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Lists the keys of a bucket. */
@@ -27,6 +27,7 @@ public final class KeysCommand extends ListingCommand {
 
     @Override
     void list(WhorlClient client, String name, BucketAdapter bucket) {
-        new EntryPrinter(this, name, keyFormat(), ValueFormat.TEXT).printKeys(query.isGiven() ? select(query).map(Map.Entry::getKey) : select(bucket::keys, key -> key));
+        new EntryPrinter(this, name, keyFormat(), ValueFormat.TEXT)
+                .printKeys(query.isGiven() ? select(query).map(Map.Entry::getKey) : select(bucket::keys, key -> key));
     }
 }

@@ -1,12 +1,12 @@
 package io.whorl.cli.data;
 
-import java.util.Map;
-import io.whorl.internal.raw.RawBucket;
 import io.whorl.WhorlClient;
 import io.whorl.api.BucketOptions;
 import io.whorl.cli.command.ClusterCommand;
+import io.whorl.internal.raw.RawBucket;
 import io.whorl.internal.raw.RawKey;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;

@@ -1,9 +1,9 @@
 package io.whorl.cli.data;
 
-import picocli.CommandLine.Mixin;
 import io.whorl.WhorlClient;
 import java.util.Map;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Lists the keys and values of a bucket. */
@@ -11,7 +11,13 @@ import picocli.CommandLine.Option;
         name = "scan",
         description = "Lists the keys and values of a bucket, separated by tabs. They are not sorted. If a key has"
                 + " siblings, prints the latest; --json prints all.",
-        footer = {"", "Examples:", "  whorl scan carts --limit 20", "  whorl scan orders alice --json", "  whorl scan orders --index /total --from 100"})
+        footer = {
+            "",
+            "Examples:",
+            "  whorl scan carts --limit 20",
+            "  whorl scan orders alice --json",
+            "  whorl scan orders --index /total --from 100"
+        })
 public final class ScanCommand extends ListingCommand {
     @Option(names = "--key-base64", description = "Keys are in Base64, for keys that are not text.")
     private boolean keyBase64;

@@ -44,7 +44,9 @@ final class TermTypeFlag {
         if (matches.isEmpty()) {
             throw new CommandRejectedException("bucket '" + bucket.name() + "' has no index on "
                     + (type == null ? pointer : wanted)
-                    + (all.isEmpty() ? "" : ", only on " + all.stream().map(Index::field).toList())
+                    + (all.isEmpty()
+                            ? ""
+                            : ", only on " + all.stream().map(Index::field).toList())
                     + "; 'whorl index create' creates one");
         }
         if (matches.size() > 1) {

@@ -97,7 +97,8 @@ public final class IndexEntryCheck {
             violations.add(
                     Checker.INDEX_DIVERGED,
                     "replica " + replica + " on " + host + " lacks the entries " + without(expected, stored)
-                            + " of the index on " + index.field() + ", and should not have " + without(stored, expected));
+                            + " of the index on " + index.field() + ", and should not have "
+                            + without(stored, expected));
         }
     }
 

@@ -1,6 +1,5 @@
 package io.whorl.testkit.simulation.world;
 
-import java.util.function.Consumer;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.spi.WriteBatch.BatchOperation;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * A host's disk, which outlives the host's processes. It consists of sorted maps and an undo log of the unsynced

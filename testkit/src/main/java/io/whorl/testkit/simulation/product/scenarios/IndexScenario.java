@@ -256,7 +256,8 @@ public final class IndexScenario implements Scenario {
             Scan<String, IndexedDocument> first = query.scan(bucket);
             Optional<Scan<String, IndexedDocument>> rest = Optional.of(first);
             while (rest.isPresent()) {
-                Page<String, IndexedDocument> page = calls.call(rest.get()::page, rest.get().async()::page);
+                Page<String, IndexedDocument> page =
+                        calls.call(rest.get()::page, rest.get().async()::page);
                 for (Map.Entry<String, IndexedDocument> entry : page.entries()) {
                     if (query.firstTerm(List.of(entry.getValue())).isEmpty()) {
                         world.fail(Checker.WRONG_QUERY, query + " returns " + entry + ", which does not match");

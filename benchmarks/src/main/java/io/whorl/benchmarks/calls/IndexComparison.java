@@ -1,0 +1,179 @@
+package io.whorl.benchmarks.calls;
+
+import io.whorl.Whorl;
+import io.whorl.api.Bucket;
+import io.whorl.api.Codec;
+import io.whorl.api.Index;
+import io.whorl.api.IndexField;
+import io.whorl.benchmarks.many.PairedComparison;
+import io.whorl.benchmarks.many.PairedComparison.TimedRound;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongConsumer;
+import java.util.stream.LongStream;
+
+/**
+ * Compares queries of a stored index with scans and gets, and puts with and without an index. A value has about 100
+ * bytes. Ten consecutive keys have the same customer, and each has its own number.
+ */
+record IndexComparison(String name, int keys) implements CallComparison {
+    private static final IndexField<String> CUSTOMER = IndexField.text("/customer");
+    private static final IndexField<Number> NUMBER = IndexField.number("/number");
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
+    private static final int KEYS_PER_CUSTOMER = 10;
+    private static final int KEYS_PER_CALL = 1_000;
+    private static final int CALLS_IN_FLIGHT = 32;
+
+    @Override
+    public int pairs() {
+        return 5;
+    }
+
+    @Override
+    public void run(List<Whorl> nodes, PairedComparison comparison) throws InterruptedException {
+        Bucket<Long, String> plain = filled(nodes.get(0), "plain");
+        Bucket<Long, String> indexed = filled(nodes.get(0), "indexed");
+        compareQueries(indexed, comparison);
+
+        indexed.dropIndex(NUMBER);
+        int puts = keys / 20;
+        comparison.compare(
+                "puts that change a term",
+                puts,
+                () -> put(indexed, puts),
+                "without an index",
+                puts,
+                () -> put(plain, puts));
+        compareDuringBuild(plain, comparison);
+    }
+
+    private Bucket<Long, String> filled(Whorl node, String bucketName) {
+        Bucket<Long, String> bucket =
+                node.bucket(bucketName, Codec.int64(), Codec.utf8()).timeout(TIMEOUT);
+        Map<Long, String> entries = new HashMap<>();
+        for (long key = 0; key < keys; key++) {
+            entries.put(key, value(key));
+            if (entries.size() == KEYS_PER_CALL) {
+                bucket.putAll(entries);
+                entries.clear();
+            }
+        }
+        return bucket;
+    }
+
+    private static String value(long number) {
+        return "{\"customer\":\"" + customer(number) + "\",\"number\":" + number + ",\"note\":\"" + "x".repeat(55)
+                + "\"}";
+    }
+
+    private static String customer(long number) {
+        return "c" + number / KEYS_PER_CUSTOMER;
+    }
+
+    private void compareQueries(Bucket<Long, String> bucket, PairedComparison comparison) throws InterruptedException {
+        Index<String, Long, String> byCustomer = bucket.index(CUSTOMER);
+        Index<Number, Long, String> byNumber = bucket.index(NUMBER);
+        byCustomer.awaitBuilt(TIMEOUT);
+        byNumber.awaitBuilt(TIMEOUT);
+        int finds = keys / 1_000;
+        TimedRound gets = repeated(20 * finds, key -> bucket.get(key).orElseThrow());
+        TimedRound findsOfOne =
+                repeated(finds, key -> require(1, byNumber.find(key).stream().count()));
+        comparison.compare("gets", 20 * finds, gets, "finds of one", finds, findsOfOne);
+
+        TimedRound findsOfTen = repeated(
+                finds,
+                key -> require(
+                        KEYS_PER_CUSTOMER,
+                        byCustomer.find(customer(key)).stream().count()));
+        TimedRound filteredScan = repeated(1, key -> {
+            String quoted = '"' + customer(key) + '"';
+            require(
+                    KEYS_PER_CUSTOMER,
+                    bucket.scan().stream()
+                            .filter(entry -> entry.getValue().contains(quoted))
+                            .count());
+        });
+        comparison.compare("finds of ten", finds, findsOfTen, "filtered scans", 1, filteredScan);
+
+        int ranges = Math.max(1, finds / 20);
+        TimedRound range = repeated(ranges, key -> {
+            long first = key - key % KEYS_PER_CALL;
+            require(
+                    KEYS_PER_CALL,
+                    byNumber.from(first).to(first + KEYS_PER_CALL).scan().pageSize(KEYS_PER_CALL).stream()
+                            .count());
+        });
+        TimedRound getAll = repeated(ranges, key -> {
+            long first = key - key % KEYS_PER_CALL;
+            require(
+                    KEYS_PER_CALL,
+                    bucket.getAll(LongStream.range(first, first + KEYS_PER_CALL)
+                                    .boxed()
+                                    .toList())
+                            .size());
+        });
+        comparison.compare(
+                "entries of a range", ranges * KEYS_PER_CALL, range, "of getAll", ranges * KEYS_PER_CALL, getAll);
+    }
+
+    private void compareDuringBuild(Bucket<Long, String> bucket, PairedComparison comparison)
+            throws InterruptedException {
+        int puts = keys / 50;
+        List<Double> progress = new ArrayList<>();
+        TimedRound building = new TimedRound() {
+            @Override
+            public void prepare() {
+                bucket.dropIndex(CUSTOMER);
+                bucket.index(CUSTOMER);
+            }
+
+            @Override
+            public void run() {
+                put(bucket, puts);
+                progress.add(bucket.index(CUSTOMER).progress());
+            }
+        };
+        TimedRound undisturbed = new TimedRound() {
+            @Override
+            public void prepare() {
+                bucket.dropIndex(CUSTOMER);
+            }
+
+            @Override
+            public void run() {
+                put(bucket, puts);
+            }
+        };
+        comparison.compare("puts during a build", puts, building, "without an index", puts, undisturbed);
+        System.out.println("progress of the build at the end of each round: " + progress);
+    }
+
+    /** Returns a round that passes random keys to a call. */
+    private TimedRound repeated(int calls, LongConsumer call) {
+        return () -> ThreadLocalRandom.current().longs(calls, 0, keys).forEach(call);
+    }
+
+    private void put(Bucket<Long, String> bucket, int puts) {
+        ThreadLocalRandom random = ThreadLocalRandom.current();
+        CompletableFuture<?>[] inFlight = new CompletableFuture<?>[CALLS_IN_FLIGHT];
+        for (int i = 0; i < puts; i++) {
+            if (i >= inFlight.length) {
+                inFlight[i % inFlight.length].join();
+            }
+            inFlight[i % inFlight.length] = bucket.async().put(random.nextLong(keys), value(random.nextLong(keys)));
+        }
+        CompletableFuture.allOf(inFlight).join();
+    }
+
+    private static void require(long expected, long found) {
+        if (found != expected) {
+            throw new IllegalStateException("expected " + expected + " entries, but found " + found);
+        }
+    }
+}
