@@ -81,6 +81,7 @@ public final class AdmissionController {
         int maxRequests = limit.requests();
         boolean throttled = count > 1 && lagThrottle.isPaused();
         if ((count <= maxRequests && !throttled && (count == 1 || totalBytes <= limits.bytes())) || unlimited) {
+            limit.recordAdmission(count);
             return true;
         }
         unreserve(size);

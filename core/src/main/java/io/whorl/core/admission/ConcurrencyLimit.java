@@ -33,6 +33,9 @@ public final class ConcurrencyLimit {
     private volatile long meanLatency;
     private volatile boolean overloaded;
 
+    /** Whether so many requests were in flight during this interval that it cannot give a baseline. */
+    private volatile boolean crowded;
+
     // Accessed only by the thread that ends an interval.
     private long intervalStart;
     private long baselineNanos;
@@ -68,6 +71,16 @@ public final class ConcurrencyLimit {
     /** Records that a request had to wait because the limit was reached. */
     public void recordLimitReached() {
         limitReached.setPlain(true);
+    }
+
+    /**
+     * Records the number of requests in flight after an admission. The successes of an interval do not reveal it if most
+     * requests of a burst complete in a later interval.
+     */
+    void recordAdmission(int inFlight) {
+        if (inFlight > 2 * limits.minRequests() && !crowded) {
+            crowded = true;
+        }
     }
 
     /** Records that the lane starts a request, the given number of nanoseconds after its admission. */
@@ -123,6 +136,7 @@ public final class ConcurrencyLimit {
             baselineNanos =
                     isUnloaded(concurrency) ? interval.meanLatency() : Math.min(baselineNanos, interval.meanLatency());
         }
+        crowded = false;
         limit = rejected.getAndSet(false)
                 ? limit.atMost(Math.max(concurrency, limit.requests() / 2))
                 : nextLimit(interval, now - intervalStart);
@@ -134,7 +148,7 @@ public final class ConcurrencyLimit {
     /** At the minimum limit, the estimate may exceed the limit a little. A much higher one shows an earlier backlog. */
     private boolean isUnloaded(long concurrency) {
         int min = limits.minRequests();
-        return concurrency <= (limit.requests() == min ? 2L * min : min);
+        return !crowded && concurrency <= (limit.requests() == min ? 2L * min : min);
     }
 
     /**

@@ -13,6 +13,21 @@ class ConcurrencyLimitTest {
     private final ConcurrencyLimit limit = ConcurrencyLimit.ofSender(LIMITS, 0);
     private long now;
 
+    @Test
+    void the_first_responses_to_a_burst_do_not_become_the_baseline() {
+        now = 100 * MILLISECOND;
+        limit.recordSuccess(now - MILLISECOND, now);
+        limit.recordAdmission(256);
+        now += 100 * MILLISECOND;
+        limit.recordSuccess(now - 90 * MILLISECOND, now);
+
+        saturate(20, MILLISECOND, MILLISECOND);
+
+        assertThat(limit.requests())
+                .as("what completes within the target of 100 ms")
+                .isLessThan(125);
+    }
+
     /** Keeps the limit reached for some seconds, on a path with a round trip time and a service time. */
     private void saturate(int seconds, long roundTripNanos, long serviceNanos) {
         for (long end = now + 1_000 * MILLISECOND * seconds; now < end; ) {
