@@ -126,6 +126,8 @@
     <!-- Tests tagged "slow" are skipped. With -Dtests=all the expression is "slow & all", which matches no test. -->
     <tests>any()</tests>
     <excludedGroups>slow &amp; ${tests}</excludedGroups>
+    <!-- The tags to run in core and testkit, whose tests mostly cannot depend on the JDK. Empty means all. -->
+    <whorl.test.groups.portable/>
 
     <!-- The profiles that run a program build one example instead of all, which avoids downloading two versions of
          Spring Boot. A module entry cannot be empty, so "simulate" and "benchmark" name the smallest example. -->
@@ -812,7 +814,7 @@
     <profile>
       <id>javadoc</id>
       <build>
-        <defaultGoal>package javadoc:aggregate-no-fork</defaultGoal>
+        <defaultGoal>javadoc:aggregate</defaultGoal>
         <plugins>
           <plugin>
             <artifactId>maven-javadoc-plugin</artifactId>
@@ -1010,8 +1012,24 @@
       <properties>
         <whorl.test.limit>1h</whorl.test.limit>
         <!-- The largest models keep millions of states. -->
-        <whorl.test.heap>2g</whorl.test.heap>
+        <whorl.test.heap>3g</whorl.test.heap>
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables>
+                <!-- One JVM uses all cores, so that the JIT compiler works only once. -->
+                <junit.jupiter.execution.parallel.enabled>true</junit.jupiter.execution.parallel.enabled>
+                <junit.jupiter.execution.parallel.mode.default>concurrent</junit.jupiter.execution.parallel.mode.default>
+                <!-- The injected faults would fill the output with warnings. -->
+                <org.slf4j.simpleLogger.defaultLogLevel>off</org.slf4j.simpleLogger.defaultLogLevel>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
 
     <!-- The other tests, which .ci/run starts at normal priority. -->

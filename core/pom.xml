@@ -18,6 +18,7 @@
   <properties>
     <whorl.module.name>io.whorl.core</whorl.module.name>
     <whorl.test.forks>2</whorl.test.forks>
+    <groups>${whorl.test.groups.portable}</groups>
     <whorl.test.jit>${whorl.test.jit.computing}</whorl.test.jit>
   </properties>
 

@@ -2,11 +2,11 @@ package io.whorl.processes;
 
 import static io.whorl.support.Waits.await;
 
+import io.whorl.support.JavaCommand;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -47,9 +47,8 @@ final class ChildProcess {
     /** Starts a JVM with the given class path that runs the named main class. */
     static ChildProcess start(List<String> options, String classPath, String main, String... arguments)
             throws IOException {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        Collections.addAll(command, "-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+        List<String> command = JavaCommand.of("-Xmx128m");
+        command.addAll(JavaCommand.UNVERIFIED);
         command.addAll(options);
         Collections.addAll(command, "-Dorg.slf4j.simpleLogger.defaultLogLevel=error", "-cp");
         Collections.addAll(command, classPath, main);

@@ -1,6 +1,5 @@
 package io.whorl.processes;
 
-import io.whorl.support.ReservedPorts;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,7 +10,7 @@ import java.util.List;
 import java.util.spi.ToolProvider;
 
 /**
- * A class data sharing (CDS) archive of the classes that a node process loads. It halves the startup time, and these
+ * A class data sharing (CDS) archive of the classes that nodes and clients load. It halves the startup time, and these
  * tests start about a hundred processes.
  *
  * @param classPath the test class path with its directories packed into jars, because the JVM cannot archive a class
@@ -28,9 +27,7 @@ record ClassDataArchive(String classPath, List<String> options) {
             Path directory = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "shared-classes");
             String classPath = packIntoJars(directory);
             Path archive = directory.resolve("classes.jsa");
-            try (ReservedPorts ports = new ReservedPorts(1)) {
-                recordArchive(classPath, archive, ports.address(0));
-            }
+            recordArchive(classPath, archive);
             return new ClassDataArchive(
                     classPath,
                     Files.exists(archive) ? List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:disable") : List.of());
@@ -59,21 +56,9 @@ record ClassDataArchive(String classPath, List<String> options) {
         return String.join(File.pathSeparator, jars);
     }
 
-    private static void recordArchive(String classPath, Path archive, String address)
-            throws IOException, InterruptedException {
-        ChildProcess process = ChildProcess.start(
-                List.of("-XX:ArchiveClassesAtExit=" + archive, "-Xlog:disable"),
-                classPath,
-                NodeProcess.class.getName(),
-                address,
-                address,
-                archive.resolveSibling("rehearsal").toString(),
-                address);
-        process.expect("ready");
-        process.request("put", "key", "value", "-").join();
-        process.request("fetch", "key").join();
-        process.send("digest");
-        process.expect("digest");
-        process.shutDown();
+    /** If the rehearsal fails, the archive lacks some classes, which only costs time. */
+    private static void recordArchive(String classPath, Path archive) throws IOException, InterruptedException {
+        List<String> options = List.of("-XX:ArchiveClassesAtExit=" + archive, "-Xlog:disable", "-Xmx256m");
+        ChildProcess.start(options, classPath, RehearsalProcess.class.getName()).shutDown();
     }
 }

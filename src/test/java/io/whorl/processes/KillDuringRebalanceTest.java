@@ -92,8 +92,10 @@ class KillDuringRebalanceTest {
     private static void joinAndKill(
             ProcessCluster cluster, LoadDriver load, int joiner, ToIntFunction<ProcessCluster.RebalanceView> victimOf)
             throws Exception {
+        load.throttle();
         cluster.start(joiner);
         cluster.awaitServing(joiner);
+        load.awaitProgress(0);
         await("slots that move to node " + joiner)
                 .until(
                         () -> cluster.rebalanceView(0),

@@ -4,7 +4,9 @@ import static io.whorl.support.Waits.await;
 
 import io.whorl.history.HistoryEntry;
 import io.whorl.history.HistoryEntry.Outcome;
+import io.whorl.support.LoadPacer;
 import io.whorl.support.Waits;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -29,11 +31,15 @@ final class LoadDriver {
     private static final int MAX_CONCURRENT_READS = 200;
     private static final long THROTTLE_PAUSE_NANOS = 100_000_000;
 
+    /** The requests that follow a wait for progress at full speed, so that the next fault meets some in flight. */
+    private static final int FAST_REQUESTS = 500;
+
     private final RequestTargets cluster;
     private final Queue<HistoryEntry> history = new ConcurrentLinkedQueue<>();
     private final AtomicLong acknowledged = new AtomicLong();
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
     private final List<Thread> threads = new ArrayList<>();
+    private final LoadPacer pacer = new LoadPacer(Duration.ofMillis(40));
     private volatile boolean stopped;
     private volatile boolean throttled;
 
@@ -69,6 +75,8 @@ final class LoadDriver {
         }
         if (throttled) {
             LockSupport.parkNanos(THROTTLE_PAUSE_NANOS);
+        } else {
+            pacer.afterRequest();
         }
     }
 
@@ -83,6 +91,7 @@ final class LoadDriver {
     /** Waits until the given number of additional operations have been acknowledged. */
     void awaitProgress(int operations) {
         throttled = false;
+        pacer.hurry(operations + FAST_REQUESTS);
         long target = acknowledged.get() + operations;
         await("acknowledged operations").until(() -> acknowledged.get() >= target || failure.get() != null);
         if (failure.get() != null) {

@@ -137,8 +137,15 @@ enum ReleasedVersion {
                 StandardJavaFileManager files = compiler.getStandardFileManager(null, null, StandardCharsets.UTF_8)) {
             List<Path> sources = new ArrayList<>(javaSources(zip.getPath("/")));
             sources.addAll(javaSources(TARGET.resolve("protobuf-" + label)));
-            List<String> options =
-                    List.of("-d", classes.toString(), "-classpath", libraries, "-proc:none", "-nowarn", "-Xlint:none");
+            List<String> options = List.of(
+                    "-d",
+                    classes.toString(),
+                    "-classpath",
+                    libraries,
+                    "-proc:none",
+                    "-nowarn",
+                    "-Xlint:none",
+                    "-XDstringConcat=inline");
             boolean compiled = compiler.getTask(
                             diagnostics, files, null, options, null, files.getJavaFileObjectsFromPaths(sources))
                     .call();

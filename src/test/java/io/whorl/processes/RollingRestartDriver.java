@@ -2,6 +2,7 @@ package io.whorl.processes;
 
 import static io.whorl.support.Waits.await;
 
+import io.whorl.support.LoadPacer;
 import io.whorl.support.Waits;
 import java.io.IOException;
 import java.time.Duration;
@@ -11,14 +12,12 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 
 /** Performs a rolling restart of processes while callers on the other processes write and read. */
 final class RollingRestartDriver implements AutoCloseable {
     private static final int CALLERS = 4;
     private static final int KEYS = 200;
     private static final int PROGRESS_REQUESTS = 300;
-    private static final long THROTTLE_PAUSE_NANOS = 50_000_000;
 
     /**
      * An update that loses a race gives up unless three times the duration of its slowest write remains. So a stall of
@@ -32,8 +31,7 @@ final class RollingRestartDriver implements AutoCloseable {
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
     private final List<ProcessCaller> callers = new ArrayList<>();
 
-    /** Makes the callers pause between requests, to leave CPU time for a JVM that is starting. */
-    private volatile boolean throttled;
+    private final LoadPacer pacer = new LoadPacer(Duration.ofMillis(50));
 
     RollingRestartDriver(ProcessCluster cluster) {
         this.cluster = cluster;
@@ -72,9 +70,7 @@ final class RollingRestartDriver implements AutoCloseable {
                 } else {
                     failures.add(getName() + ", request " + i + ": " + response);
                 }
-                if (throttled) {
-                    LockSupport.parkNanos(THROTTLE_PAUSE_NANOS);
-                }
+                pacer.afterRequest();
             }
         }
 
@@ -110,6 +106,7 @@ final class RollingRestartDriver implements AutoCloseable {
     }
 
     private void awaitProgress() {
+        pacer.hurry(PROGRESS_REQUESTS + 2L * callers.size());
         long target = succeeded() + PROGRESS_REQUESTS;
         await("requests that succeed").until(() -> !failures.isEmpty() || succeeded() >= target);
     }
@@ -133,12 +130,11 @@ final class RollingRestartDriver implements AutoCloseable {
     void restart(int node) throws IOException, InterruptedException {
         cluster.awaitNextMayStop(node);
         stopCallers(callersByNode.get(node));
+        pacer.hurry(Long.MAX_VALUE);
         cluster.close(node);
         awaitProgress();
-        throttled = true;
         cluster.start(node);
         cluster.awaitServing(node);
-        throttled = false;
         callersByNode.set(node, startCallers(node));
         awaitProgress();
     }

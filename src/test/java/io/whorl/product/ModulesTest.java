@@ -3,6 +3,7 @@ package io.whorl.product;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.whorl.support.JavaCommand;
 import io.whorl.support.Waits;
 import java.io.File;
 import java.io.PrintWriter;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -170,8 +170,7 @@ class ModulesTest {
     }
 
     private String run(String... arguments) throws Exception {
-        List<String> command = Arrays.stream(arguments).collect(Collectors.toList());
-        command.add(0, Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        List<String> command = JavaCommand.of(arguments);
         command.add(directory.resolve("data").toString());
         Path output = directory.resolve("output");
         Process process = new ProcessBuilder(command)

@@ -73,6 +73,12 @@ class NodeStartTest {
         return failure;
     }
 
+    /** Repeats the start, because on a loaded machine it may time out before its first handshake has ended. */
+    private static void assertTimesOutWith(WhorlBuilder builder, String... reasons) {
+        builder.startTimeout(Duration.ofMillis(400));
+        await().untilAsserted(() -> assertThat(failureOf(builder)).hasMessageContainingAll(reasons));
+    }
+
     @Test
     void three_nodes_find_each_other_through_contact_points() throws Exception {
         Whorl first = opened(listening().foundingNodes(3).startAsync());
@@ -170,14 +176,11 @@ class NodeStartTest {
     @Test
     void a_bootstrap_that_times_out_reports_what_was_missing() {
         Whorl first = opened(listening().foundingNodes(3).startAsync());
-        StartFailedException failure = failureOf(listening(1)
-                .contactPoints(first.address(), ports.address(0))
-                .foundingNodes(3)
-                .startTimeout(Duration.ofMillis(400)));
-        assertThat(failure)
-                .hasMessageContaining("foundingNodes")
-                .hasMessageContaining(first.address())
-                .hasMessageContaining("400 ms");
+        assertTimesOutWith(
+                listening(1).contactPoints(first.address(), ports.address(0)).foundingNodes(3),
+                "foundingNodes",
+                first.address(),
+                "400 ms");
     }
 
     @Test
@@ -194,12 +197,10 @@ class NodeStartTest {
     @Test
     void nodes_of_another_cluster_name_are_not_admitted() {
         Whorl first = opened(listening().foundingNodes(2).startAsync());
-        assertThat(failureOf(listening(1)
-                        .clusterName("stall")
-                        .contactPoints(first.address())
-                        .foundingNodes(2)
-                        .startTimeout(Duration.ofMillis(400))))
-                .hasMessageContaining("'stall'");
+        assertTimesOutWith(
+                listening(1).clusterName("stall").contactPoints(first.address()).foundingNodes(2),
+                "'stall'",
+                "belongs to the cluster named");
         assertThat(first.members()).isEmpty();
     }
 

@@ -13,20 +13,16 @@ import org.junit.jupiter.api.TestFactory;
 
 /**
  * Replays every seed that has ever failed, and every seed that catches a planted bug, without that bug. A change of the
- * simulator may change what a seed draws; the seed then serves as an ordinary test seed.
+ * simulator may change what a seed draws; the seed then serves as an ordinary test seed. Runs that
+ * {@link SimulatedSeedsTest} makes are left out.
  */
 @Tag("slow")
 @Tag("background")
 class ReplayedSeedsTest {
-    /** The seeds from 1 to this number are left to the caller, who runs them with {@code mvn -Psimulate}. */
-    private static final int SIMULATED_SEEDS = Integer.getInteger("whorl.test.simulatedSeeds", 0);
-
     @TestFactory
     Stream<DynamicTest> recorded_seeds_pass() throws IOException {
         Set<String> covered = new HashSet<>();
-        for (int seed = 1; seed <= SIMULATED_SEEDS; seed++) {
-            covered.add(Simulation.seed(seed).command());
-        }
+        SimulatedSeedsTest.simulations().forEach(simulation -> covered.add(simulation.command()));
         return Stream.concat(seedsThatOnceFailed(), seedsOfPlantedBugs())
                 .filter(simulation -> covered.add(simulation.command()))
                 .map(simulation -> DynamicTest.dynamicTest(

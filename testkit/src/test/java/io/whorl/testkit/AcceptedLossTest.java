@@ -8,9 +8,11 @@ import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.api.LastEnd;
 import java.util.OptionalInt;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@code acceptLoss} when nothing is quarantined. The storage suites cover quarantined replicas. */
+@Tag("every-jdk")
 class AcceptedLossTest {
 
     @Test

@@ -33,10 +33,12 @@ import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests a client, which uses a cluster without being a member. */
+@Tag("every-jdk")
 class ClientTest {
     @RegisterExtension
     static final TestCluster cluster = TestCluster.of(3);

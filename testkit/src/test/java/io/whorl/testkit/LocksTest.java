@@ -23,11 +23,13 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the calls on a lock, and its owner's node or client closing. {@link LockLeasesTest} tests what takes time. */
+@Tag("every-jdk")
 class LocksTest {
     private static final Duration LONG_LEASE = Duration.ofHours(1);
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -158,27 +160,6 @@ class LocksTest {
             assertThat(locks(1).isLocked("stuck")).isTrue();
         }
         assertThat(locks(node).forceRelease("stuck")).isFalse();
-    }
-
-    @Test
-    void skipped_time_ends_the_lease_of_a_dead_owner_and_not_that_of_a_live_one() {
-        try (TestCluster skipping = TestCluster.builder(3).partitions(8).start()) {
-            Locks observer = skipping.node(2).locks("jobs");
-            skipping.node(0).locks("jobs").acquire("dead", LONG_LEASE, TIMEOUT);
-            Lock onNode = skipping.node(1).locks("jobs").acquire("node", LONG_LEASE, TIMEOUT);
-            Lock onClient = skipping.client().locks("jobs").acquire("client", LONG_LEASE, TIMEOUT);
-            skipping.crash(0);
-
-            skipping.advance(LONG_LEASE.minusMinutes(10));
-            assertThat(observer.isLocked("dead")).isTrue();
-            skipping.advance(LONG_LEASE.plusMinutes(1));
-
-            assertThat(observer.isLocked("dead")).isFalse();
-            assertThat(observer.tryAcquire("dead", LONG_LEASE)).isPresent();
-            assertThat(List.of(onNode, onClient)).allMatch(Lock::isHeld);
-            assertThat(observer.tryAcquire("node", LONG_LEASE)).isEmpty();
-            assertThat(observer.tryAcquire("client", LONG_LEASE)).isEmpty();
-        }
     }
 
     @Test

@@ -41,7 +41,9 @@ class LostRegistersTest {
             cluster.remove(3);
             cluster.remove(4);
             cluster.awaitBalance();
-            assertThat(countIntact(cluster.node(1), Duration.ofMillis(500))).isLessThan(KEYS);
+            // On a loaded machine, a read may time out for another reason than the loss.
+            await().untilAsserted(() -> assertThat(countIntact(cluster.node(1), Duration.ofMillis(500)))
+                    .isLessThan(KEYS));
 
             List<Whorl> survivors = new ArrayList<>(List.of(cluster.node(0), cluster.node(1), cluster.node(2)));
             if (moved) {

@@ -13,9 +13,11 @@ import io.whorl.api.WhorlException;
 import io.whorl.api.WriteOptions;
 import java.time.Duration;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@Tag("every-jdk")
 class TestClusterTest {
     @RegisterExtension
     static final TestCluster cluster = TestCluster.of(5);

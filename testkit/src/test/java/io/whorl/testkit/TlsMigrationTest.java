@@ -8,6 +8,7 @@ import io.whorl.Whorl;
 import io.whorl.WhorlBuilder;
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
+import io.whorl.support.LoadPacer;
 import io.whorl.support.ReservedPorts;
 import io.whorl.support.Waits;
 import io.whorl.transport.tls.TestAuthority;
@@ -42,6 +43,7 @@ class TlsMigrationTest {
     private final class CallerThread extends Thread {
         private final Bucket<String, String> bucket;
         private final AtomicLong completed = new AtomicLong();
+        private final LoadPacer pacer = new LoadPacer(Duration.ofMillis(10));
         private volatile boolean stopped;
 
         CallerThread(Whorl node) {
@@ -62,6 +64,7 @@ class TlsMigrationTest {
                 } catch (RuntimeException e) {
                     failures.add(e.toString());
                 }
+                pacer.afterRequest();
             }
         }
 
@@ -71,6 +74,7 @@ class TlsMigrationTest {
         }
 
         void awaitProgress() {
+            pacer.hurry(3 * PROGRESS_REQUESTS);
             long target = completed.get() + PROGRESS_REQUESTS;
             await().until(() -> completed.get() >= target || !failures.isEmpty());
         }

@@ -17,9 +17,11 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that in a two-node cluster, one node serves every kind of sloppy request while the other is down. */
+@Tag("every-jdk")
 class TwoNodeAvailabilityTest {
     private static final Codec<String> TEXT = Codec.utf8();
 

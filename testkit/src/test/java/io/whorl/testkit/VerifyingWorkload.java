@@ -10,6 +10,7 @@ import io.whorl.api.Codec;
 import io.whorl.api.Outcome;
 import io.whorl.api.Quorums;
 import io.whorl.api.WhorlException;
+import io.whorl.support.LoadPacer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +19,6 @@ import java.util.Queue;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Threads that write and read while a cluster changes. Each thread has its own keys, so it knows what a strict read
@@ -29,8 +29,10 @@ final class VerifyingWorkload implements AutoCloseable {
     private static final int THREADS = 4;
     private static final int KEYS = 60;
     private static final int MAX_RECORDED_FAILURES = 5;
-    private static final long PAUSE_NANOS = 200_000L;
+    /** Enough for the moves that follow a wait for progress, unless they wait for a failure to be detected. */
+    private static final int FAST_REQUESTS = 2_000;
 
+    private final LoadPacer pacer = new LoadPacer(Duration.ofMillis(4));
     private final List<WorkloadThread> workers = new ArrayList<>();
     private final Queue<String> staleReads = new ConcurrentLinkedQueue<>();
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
@@ -53,6 +55,7 @@ final class VerifyingWorkload implements AutoCloseable {
 
     /** Waits until more requests have succeeded. */
     void awaitProgress() {
+        pacer.hurry(FAST_REQUESTS);
         long target = succeeded.get() + 20L * THREADS;
         await().pollInterval(Duration.ofMillis(1))
                 .untilAsserted(() -> assertThat(succeeded.get())
@@ -146,7 +149,7 @@ final class VerifyingWorkload implements AutoCloseable {
                         failures.add(e + " [" + key(key) + " at " + node.members() + "; " + node.status() + "]");
                     }
                 }
-                LockSupport.parkNanos(PAUSE_NANOS);
+                pacer.afterRequest();
             }
         }
     }

@@ -3,6 +3,7 @@ package io.whorl.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.cli.command.ExitCodeHandler;
+import io.whorl.support.JavaCommand;
 import io.whorl.support.Waits;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -16,19 +17,10 @@ import org.junit.jupiter.api.io.TempDir;
 class RunnableJarTest {
     @Test
     void contains_all_classes_needed_to_connect(@TempDir Path home) throws Exception {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             String at = "127.0.0.1:" + silent.getLocalPort();
-            ProcessBuilder builder = new ProcessBuilder(
-                            java,
-                            "-Duser.home=" + home,
-                            "-jar",
-                            "target/whorl.jar",
-                            "status",
-                            "--at",
-                            at,
-                            "--timeout",
-                            "1")
+            ProcessBuilder builder = new ProcessBuilder(JavaCommand.of(
+                            "-Duser.home=" + home, "-jar", "target/whorl.jar", "status", "--at", at, "--timeout", "1"))
                     .redirectErrorStream(true);
             builder.environment().keySet().removeIf(name -> name.startsWith("WHORL_"));
             builder.environment().put("HOME", home.toString());

@@ -2,6 +2,7 @@ package io.whorl.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.support.JavaCommand;
 import io.whorl.support.Waits;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -9,7 +10,6 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,16 +18,15 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** One {@code whorl} command in a process of its own. Closing it kills the process if it still runs. */
 final class WhorlProcess implements AutoCloseable {
     /** Starts faster without bytecode verification, which the tests in this JVM and {@link ServerJarTest} have. */
-    static final List<String> FROM_CLASS_PATH = List.of(
-            "-XX:+UnlockDiagnosticVMOptions",
-            "-XX:-BytecodeVerificationRemote",
-            "-cp",
-            System.getProperty("java.class.path"),
-            ServerMain.class.getName());
+    static final List<String> FROM_CLASS_PATH = Stream.concat(
+                    JavaCommand.UNVERIFIED.stream(),
+                    Stream.of("-cp", System.getProperty("java.class.path"), ServerMain.class.getName()))
+            .toList();
 
     private final Process process;
     private final Path errors;
@@ -48,12 +47,7 @@ final class WhorlProcess implements AutoCloseable {
      */
     static WhorlProcess start(List<String> program, Path home, Map<String, String> environment, String... arguments)
             throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx192m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-Duser.home=" + home));
+        List<String> command = JavaCommand.of("-Xmx192m", "-Duser.home=" + home);
         command.addAll(program);
         command.addAll(List.of(arguments));
         Path errors = Files.createTempFile(home, arguments[0], ".log");

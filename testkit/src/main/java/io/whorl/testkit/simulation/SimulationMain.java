@@ -6,10 +6,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
 
 /**
  * Runs many seeds, or replays one. The argument is the number of seeds. System properties set the other options:
@@ -36,23 +37,29 @@ public final class SimulationMain {
     /** Runs the simulations. */
     public static void main(String[] arguments) throws InterruptedException, IOException {
         String singleSeed = option("seed");
-        List<Simulation> simulations = new ArrayList<>();
-        if (singleSeed != null) {
-            simulations.add(simulationFor(Long.parseLong(singleSeed), option("scenario")));
-        } else {
-            int seeds = arguments.length == 0 ? 200 : Integer.parseInt(arguments[0]);
-            long first = Long.getLong("first", 1);
-            for (long seed = first; seed < first + seeds; seed++) {
-                simulations.addAll(simulationsFor(seed));
-            }
-        }
+        List<Simulation> simulations = singleSeed != null
+                ? List.of(simulationFor(Long.parseLong(singleSeed), option("scenario")))
+                : simulationsFor(
+                        Long.getLong("first", 1), arguments.length == 0 ? 200 : Integer.parseInt(arguments[0]));
+        CampaignSummary summary = run(simulations, singleSeed != null, System.out::println);
+        updateFailureMarker(summary.violations() > 0);
+        System.exit(summary.violations() == 0 ? 0 : 1);
+    }
+
+    /**
+     * Runs simulations on all cores.
+     *
+     * @param singleRun true to describe a run that passes too, and not to shrink one that fails
+     * @param output receives the reports, from several threads at once, and then the summary
+     */
+    static CampaignSummary run(List<Simulation> simulations, boolean singleRun, Consumer<String> output)
+            throws InterruptedException {
         AtomicInteger failures = new AtomicInteger();
         int threads = Math.max(1, Math.min(Runtime.getRuntime().availableProcessors(), simulations.size()));
         CampaignSummary summary =
-                new Campaign(threads, result -> printResult(result, singleSeed != null, failures)).run(simulations);
-        System.out.println(summary.text());
-        updateFailureMarker(summary.violations() > 0);
-        System.exit(summary.violations() == 0 ? 0 : 1);
+                new Campaign(threads, result -> report(result, singleRun, failures, output)).run(simulations);
+        output.accept(summary.text());
+        return summary;
     }
 
     /** Creates or deletes the marker file, if the build has named one, so that it exists only after a violation. */
@@ -74,6 +81,14 @@ public final class SimulationMain {
     private static String option(String name) {
         String value = System.getProperty(name, "");
         return value.isEmpty() ? null : value;
+    }
+
+    /** Returns the runs of {@code seeds} consecutive seeds. */
+    static List<Simulation> simulationsFor(long first, int seeds) {
+        return LongStream.range(first, first + seeds)
+                .mapToObj(SimulationMain::simulationsFor)
+                .flatMap(List::stream)
+                .toList();
     }
 
     /** Returns the named scenario, or else the protocol's run and the scenario whose turn it is. */
@@ -108,7 +123,8 @@ public final class SimulationMain {
         return bug == null ? simulation : simulation.plantedBug(PlantedBug.valueOf(bug));
     }
 
-    private static void printResult(SimulationResult result, boolean singleRun, AtomicInteger failures) {
+    private static void report(
+            SimulationResult result, boolean singleRun, AtomicInteger failures, Consumer<String> output) {
         if (!result.violations().isEmpty()) {
             String text = result.report();
             if (!singleRun && failures.incrementAndGet() <= Integer.getInteger("shrink", 3)) {
@@ -117,17 +133,13 @@ public final class SimulationMain {
                         .shrink(result.simulation(), List.copyOf(result.fired().keySet()));
                 text += "\n  smaller: " + shrunk.command();
             }
-            print(text);
+            output.accept(text);
         } else if (singleRun) {
-            print(result.options());
-            print("faults: " + result.fired());
-            print("requests: " + result.requests() + ", acknowledged " + result.acknowledged());
-            print("probes: " + result.probes());
-            print(String.format(Locale.ROOT, "trace hash: %016x", result.traceHash()));
+            output.accept(result.options());
+            output.accept("faults: " + result.fired());
+            output.accept("requests: " + result.requests() + ", acknowledged " + result.acknowledged());
+            output.accept("probes: " + result.probes());
+            output.accept(String.format(Locale.ROOT, "trace hash: %016x", result.traceHash()));
         }
-    }
-
-    private static synchronized void print(String text) {
-        System.out.println(text);
     }
 }

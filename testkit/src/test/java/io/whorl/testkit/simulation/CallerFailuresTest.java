@@ -14,9 +14,11 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests what a simulation makes of an application's code that throws, or that closes its node or client. */
+@Tag("every-jdk")
 class CallerFailuresTest {
     private static final String CLOSED = "has closed the node or client that it was given";
 

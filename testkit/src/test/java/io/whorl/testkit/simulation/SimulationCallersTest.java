@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how a simulation runs an application's own code. */
+@Tag("every-jdk")
 class SimulationCallersTest {
     private static final Duration SHORT_RUN = Duration.ofSeconds(10);
 
@@ -72,7 +73,6 @@ class SimulationCallersTest {
 
     @Test
     @Tag("slow")
-    @Tag("every-jdk")
     void the_same_seed_gives_the_same_trace() {
         for (long seed = 1; seed <= 2; seed++) {
             Simulation simulation = Simulation.seed(seed)

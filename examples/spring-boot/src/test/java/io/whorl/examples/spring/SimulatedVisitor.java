@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.function.Supplier;
 
@@ -18,6 +19,9 @@ import java.util.function.Supplier;
  */
 final class SimulatedVisitor implements Callable<Integer> {
     private static final int MAX_CART_SIZE = 50;
+
+    /** Leaves CPU time for the pod that is starting. */
+    private static final long THINK_TIME_NANOS = 20_000_000;
 
     private final CookieManager cookies = new CookieManager();
     private final HttpClient client =
@@ -52,6 +56,7 @@ final class SimulatedVisitor implements Callable<Integer> {
             if (!actual.equals(expected)) {
                 throw new AssertionError("expected " + expected + ", but the cart was " + actual);
             }
+            LockSupport.parkNanos(THINK_TIME_NANOS);
         } while (keepRunning.get());
         return articles;
     }
