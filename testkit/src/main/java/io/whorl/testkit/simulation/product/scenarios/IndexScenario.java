@@ -1,5 +1,8 @@
 package io.whorl.testkit.simulation.product.scenarios;
 
+import io.whorl.api.RequestTimedOutException;
+import io.whorl.api.ReplicasFailedException;
+import io.whorl.api.QuorumUnavailableException;
 import io.whorl.BucketOperations;
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
@@ -32,7 +35,7 @@ import java.util.stream.IntStream;
 
 /**
  * Callers write JSON values and query two indexes, one of which they drop now and then. The first index is built over
- * existing values while a node crashes. After the faults, a record is damaged.
+ * existing values while a node crashes. After the faults, a record is damaged, and a host misses writes.
  *
  * <p>{@link IndexEntryCheck} checks every batch of every disk. Each caller has keys of its own, and a query must be exact
  * for those whose last write was acknowledged before the query and that have not been written since. The shared keys get
@@ -45,6 +48,7 @@ public final class IndexScenario implements Scenario {
     private static final int KEYS_PER_CALLER = 12;
     private static final int SHARED_KEYS = 8;
     private static final int FINAL_QUERIES = 4;
+    private static final int MISSED_WRITES = 60;
     private static final Duration MEAN_PAUSE = Duration.ofMillis(300);
     private static final Duration BUILD_LIMIT = Duration.ofMinutes(5);
 
@@ -100,6 +104,35 @@ public final class IndexScenario implements Scenario {
         damageRecord();
         compareWithScans();
         cluster.hosts().forEach(entries::checkNothingLeft);
+        if (isStrict && cluster.hosts().size() >= 3) {
+            queryThroughLaggingHost();
+        }
+    }
+
+    /** Lets one host miss many writes, and queries through it before repair has caught up. */
+    private void queryThroughLaggingHost() throws InterruptedException {
+        List<SimulatedHost> hosts = cluster.hosts();
+        List<SimulatedHost> lagging = hosts.subList(0, 1);
+        Bucket<String, IndexedDocument> writer = bucket(cluster.node(hosts.get(1).index()));
+        Map<String, SettledKey> acknowledged = new TreeMap<>();
+        cluster.network().cut(hosts, lagging);
+        for (int i = 0; i < MISSED_WRITES; i++) {
+            String key = newKey(0);
+            IndexedDocument value = IndexedDocument.draw(random);
+            writer.async().put(key, value).thenRun(() -> acknowledged.put(key, new SettledKey(Optional.of(value))));
+        }
+        world.sleep(Duration.ofMillis(300));
+        cluster.network().restore(hosts, lagging);
+        settled.putAll(acknowledged);
+        for (int i = 0; i < FINAL_QUERIES; i++) {
+            TermQuery query = TermQuery.draw(random);
+            try {
+                checkSettledKeys(query, settled, query.scan(bucket(cluster.node(hosts.get(0).index()))).keys().toList());
+            } catch (QuorumUnavailableException | ReplicasFailedException | RequestTimedOutException e) {
+                world.sleep(Duration.ofMillis(100)); // The cut has broken the connections.
+            }
+        }
+        cluster.settle();
     }
 
     private void observe(SimulatedHost host) {
@@ -270,6 +303,7 @@ public final class IndexScenario implements Scenario {
                 checkSettledKeys(query, before, keys);
             }
         }
+    }
 
         private void checkSettledKeys(TermQuery query, Map<String, SettledKey> before, List<String> keys) {
             Map<String, List<IndexedDocument>> unchanged = new TreeMap<>();
@@ -287,5 +321,4 @@ public final class IndexScenario implements Scenario {
                                 + expected);
             }
         }
-    }
 }
