@@ -81,7 +81,8 @@ class KilledIndexBuildTest {
                         .until(() -> survivors.scan().keys().toList(), keys -> true));
             }
         }
-        try (Whorl node = Whorl.builder().partitions(8).requestTimeout(Waits.LIMIT).start()) {
+        try (Whorl node =
+                Whorl.builder().partitions(8).requestTimeout(Waits.LIMIT).start()) {
             Restore.from(backup).into(node);
             assertThat(orders(node).indexes()).containsExactly(TOTAL);
             assertExact(orders(node).index(TOTAL).scan().keys().toList());

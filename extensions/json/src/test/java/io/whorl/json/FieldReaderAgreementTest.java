@@ -2,13 +2,16 @@ package io.whorl.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.util.JsonParserDelegate;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.whorl.api.IndexField;
 import io.whorl.core.field.JsonFieldReader;
 import io.whorl.core.field.TermCodec;
+import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -44,18 +47,32 @@ class FieldReaderAgreementTest {
         int withTerms = 0;
         for (int i = 0; i < CASES; i++) {
             String json = random.nextInt(3) == 0 ? damaged(value(0)) : value(0);
-            JsonNode tree = parse(json);
-            for (String pointer : POINTERS) {
-                for (IndexField<?> field : List.of(IndexField.text(pointer), IndexField.number(pointer))) {
-                    List<byte[]> terms = new JsonFieldReader(field).terms(json.getBytes(StandardCharsets.UTF_8));
-                    assertThat(terms.toArray())
-                            .as("%s in %s", field, json)
-                            .isEqualTo(expected(field, tree).toArray());
-                    withTerms += terms.isEmpty() ? 0 : 1;
-                }
-            }
+            withTerms += compare(json);
         }
         assertThat(withTerms).isGreaterThan(CASES / 2);
+    }
+
+    @Test
+    void a_number_with_a_huge_exponent_has_no_term_but_leaves_the_value_valid() {
+        assertThat(compare("123e5678901234567890123")).isZero();
+        assertThat(compare("0e5678901234567890123")).isOne();
+        assertThat(compare("{\"b\":-1E-5678901234567890123,\"a\":7}")).isOne();
+    }
+
+    /** Returns the number of fields that have a term. */
+    private static int compare(String json) {
+        JsonNode tree = parse(json);
+        int withTerms = 0;
+        for (String pointer : POINTERS) {
+            for (IndexField<?> field : List.of(IndexField.text(pointer), IndexField.number(pointer))) {
+                List<byte[]> terms = new JsonFieldReader(field).terms(json.getBytes(StandardCharsets.UTF_8));
+                assertThat(terms.toArray())
+                        .as("%s in %s", field, json)
+                        .isEqualTo(expected(field, tree).toArray());
+                withTerms += terms.isEmpty() ? 0 : 1;
+            }
+        }
+        return withTerms;
     }
 
     @Test
@@ -78,10 +95,26 @@ class FieldReaderAgreementTest {
     }
 
     private static JsonNode parse(String json) {
-        try {
-            return JACKSON.readTree(json);
-        } catch (JsonProcessingException e) {
+        try (JsonParser parser = new SaturatingParser(JACKSON.createParser(json))) {
+            JsonNode tree = JACKSON.readTree(parser);
+            return tree == null ? JACKSON.missingNode() : tree;
+        } catch (IOException e) {
             return JACKSON.missingNode();
+        }
+    }
+
+    /**
+     * JSON does not limit exponents, but {@link BigDecimal} does. This parser replaces an exponent that does not fit by
+     * a smaller one that is still too large for a term, so that the rest of the value can be compared.
+     */
+    private static final class SaturatingParser extends JsonParserDelegate {
+        SaturatingParser(JsonParser parser) {
+            super(parser);
+        }
+
+        @Override
+        public BigDecimal getDecimalValue() throws IOException {
+            return new BigDecimal(getText().replaceFirst("[eE][+-]?0*[1-9][0-9]{6,}", "e1000000"));
         }
     }
 

@@ -1,8 +1,5 @@
 package io.whorl.testkit.simulation.product.scenarios;
 
-import io.whorl.api.RequestTimedOutException;
-import io.whorl.api.ReplicasFailedException;
-import io.whorl.api.QuorumUnavailableException;
 import io.whorl.BucketOperations;
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
@@ -11,7 +8,10 @@ import io.whorl.api.Codec;
 import io.whorl.api.Conflicts;
 import io.whorl.api.Durability;
 import io.whorl.api.Page;
+import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.Quorums;
+import io.whorl.api.ReplicasFailedException;
+import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.Scan;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.spi.Space;
@@ -113,7 +113,8 @@ public final class IndexScenario implements Scenario {
     private void queryThroughLaggingHost() throws InterruptedException {
         List<SimulatedHost> hosts = cluster.hosts();
         List<SimulatedHost> lagging = hosts.subList(0, 1);
-        Bucket<String, IndexedDocument> writer = bucket(cluster.node(hosts.get(1).index()));
+        Bucket<String, IndexedDocument> writer =
+                bucket(cluster.node(hosts.get(1).index()));
         Map<String, SettledKey> acknowledged = new TreeMap<>();
         cluster.network().cut(hosts, lagging);
         for (int i = 0; i < MISSED_WRITES; i++) {
@@ -127,7 +128,12 @@ public final class IndexScenario implements Scenario {
         for (int i = 0; i < FINAL_QUERIES; i++) {
             TermQuery query = TermQuery.draw(random);
             try {
-                checkSettledKeys(query, settled, query.scan(bucket(cluster.node(hosts.get(0).index()))).keys().toList());
+                checkSettledKeys(
+                        query,
+                        settled,
+                        query.scan(bucket(cluster.node(hosts.get(0).index())))
+                                .keys()
+                                .toList());
             } catch (QuorumUnavailableException | ReplicasFailedException | RequestTimedOutException e) {
                 world.sleep(Duration.ofMillis(100)); // The cut has broken the connections.
             }
@@ -305,20 +311,20 @@ public final class IndexScenario implements Scenario {
         }
     }
 
-        private void checkSettledKeys(TermQuery query, Map<String, SettledKey> before, List<String> keys) {
-            Map<String, List<IndexedDocument>> unchanged = new TreeMap<>();
-            before.forEach((key, state) -> {
-                if (settled.get(key) == state) {
-                    unchanged.put(key, state.values);
-                }
-            });
-            List<String> returned = keys.stream().filter(unchanged::containsKey).toList();
-            List<String> expected = query.expectedKeys(unchanged);
-            if (!returned.equals(expected)) {
-                world.fail(
-                        Checker.WRONG_QUERY,
-                        "of the keys that nobody was writing, " + query + " returns " + returned + " instead of "
-                                + expected);
+    private void checkSettledKeys(TermQuery query, Map<String, SettledKey> before, List<String> keys) {
+        Map<String, List<IndexedDocument>> unchanged = new TreeMap<>();
+        before.forEach((key, state) -> {
+            if (settled.get(key) == state) {
+                unchanged.put(key, state.values);
             }
+        });
+        List<String> returned = keys.stream().filter(unchanged::containsKey).toList();
+        List<String> expected = query.expectedKeys(unchanged);
+        if (!returned.equals(expected)) {
+            world.fail(
+                    Checker.WRONG_QUERY,
+                    "of the keys that nobody was writing, " + query + " returns " + returned + " instead of "
+                            + expected);
         }
+    }
 }
