@@ -25,6 +25,11 @@ final class LinkTracker {
 
     private final Duration timeout = DefaultTimeouts.forWait();
     private final Set<NodePair> cutLinks = new TreeSet<>();
+    private final ZoneLinks zones = new ZoneLinks();
+
+    ZoneLinks zones() {
+        return zones;
+    }
 
     void cut(int first, int second) {
         cutLinks.add(NodePair.between(first, second));
@@ -32,6 +37,7 @@ final class LinkTracker {
 
     void heal() {
         cutLinks.clear();
+        zones.heal();
     }
 
     /** Waits until the node considers a member that is down to be suspect or dead. */
@@ -72,6 +78,8 @@ final class LinkTracker {
 
     /** The result can change during a wait, because a leaving node stops itself. */
     private boolean shouldReach(TestClusterNode source, TestClusterNode target) {
-        return target.isRunning() && !cutLinks.contains(NodePair.between(source.index(), target.index()));
+        return target.isRunning()
+                && !cutLinks.contains(NodePair.between(source.index(), target.index()))
+                && !zones.isCut(source.zone(), target.zone());
     }
 }

@@ -227,11 +227,16 @@ public class TestCluster implements AutoCloseable {
 
     private int join(Config memberConfig) {
         TestClusterNode node = new TestClusterNode(size(), config, memberConfig, addressesExcept(size()));
-        nodes.add(node);
+        add(node);
         node.open(environment);
         node.awaitReady();
         links.awaitConnectivity(nodes);
         return node.index();
+    }
+
+    private void add(TestClusterNode node) {
+        nodes.add(node);
+        links.zones().add(environment.address(node.index()), node.zone());
     }
 
     private List<Address> addressesExcept(int index) {
@@ -362,6 +367,30 @@ public class TestCluster implements AutoCloseable {
     }
 
     /**
+     * Cuts every link between two zones, and waits until the nodes have noticed. A third zone still reaches both. The cut
+     * also applies to nodes that join before {@link #heal}.
+     *
+     * @throws IllegalArgumentException if a zone does not exist, or the zones are the same
+     * @throws UnsupportedOperationException if the cluster runs over TCP
+     */
+    public void splitZones(String first, String second) {
+        links.zones().cut(runningEnvironment().network(), first, second);
+        links.awaitConnectivity(nodes);
+    }
+
+    /**
+     * Delays all messages between two zones, in both directions. The delay also applies to nodes that join before
+     * {@link #heal}.
+     *
+     * @param latency the additional one-way latency
+     * @throws IllegalArgumentException if a zone does not exist, or the zones are the same
+     * @throws UnsupportedOperationException if the cluster runs over TCP
+     */
+    public void slowZones(String first, String second, Duration latency) {
+        links.zones().slow(runningEnvironment().network(), first, second, latency);
+    }
+
+    /**
      * Removes all network partitions and delays, and waits until the running nodes reach each other. Crashed nodes stay
      * down.
      */
@@ -433,6 +462,7 @@ public class TestCluster implements AutoCloseable {
         nodes.forEach(TestClusterNode::destroy);
         nodes.clear();
         links.heal();
+        links.zones().clear();
         if (environment != null) {
             environment.close();
             environment = null;
@@ -456,7 +486,7 @@ public class TestCluster implements AutoCloseable {
                         config,
                         config.memberConfig(i),
                         environment.contactPoint().map(List::of).orElse(List.of()));
-                nodes.add(node);
+                add(node);
                 node.open(environment);
             }
             nodes.forEach(TestClusterNode::awaitReady);
@@ -485,7 +515,7 @@ public class TestCluster implements AutoCloseable {
         try {
             for (TestClusterSnapshot.TestNodeSnapshot nodeSnapshot : snapshot.nodes()) {
                 TestClusterNode node = TestClusterNode.of(nodes.size(), config, nodeSnapshot, environment);
-                nodes.add(node);
+                add(node);
                 if (nodeSnapshot.running()) {
                     node.open(environment);
                 }
@@ -513,11 +543,16 @@ public class TestCluster implements AutoCloseable {
         return node;
     }
 
-    private TestClusterNode nodeAt(int index) {
+    private TestClusterEnvironment runningEnvironment() {
         if (!isOpen()) {
             throw new IllegalStateException(
                     "the cluster is not running; is its field registered with @RegisterExtension?");
         }
+        return environment;
+    }
+
+    private TestClusterNode nodeAt(int index) {
+        runningEnvironment();
         if (index < 0 || index >= size()) {
             throw new IllegalArgumentException(
                     "there is no node " + index + "; nodes are numbered from 0 to " + (size() - 1));

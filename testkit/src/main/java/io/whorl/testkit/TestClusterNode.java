@@ -91,6 +91,11 @@ final class TestClusterNode {
         return address;
     }
 
+    /** Returns the node's zone; empty for none. */
+    String zone() {
+        return memberConfig.get(NodeOptions.ZONE);
+    }
+
     Whorl whorl() {
         return node;
     }
