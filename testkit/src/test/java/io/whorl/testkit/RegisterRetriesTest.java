@@ -72,6 +72,27 @@ class RegisterRetriesTest {
     }
 
     @Test
+    void a_delayed_put_of_a_client_is_not_applied_after_its_retry_has_found_a_value() {
+        run(() -> {
+            Registers<String, Long> remote =
+                    world.home().connect(cluster).registers("wallets", Codec.utf8(), Codec.int64());
+            Held<Long> held = wallets(0).update("alice", DEBIT);
+            Operation token = remote.operation("alice");
+            long until = world.now() + 2 * TIMEOUT.toNanos();
+            cluster.hosts().forEach(to -> cluster.network().clog(world.home().host(), to, until));
+            assertThatExceptionOfType(RequestTimedOutException.class)
+                    .isThrownBy(() -> remote.with(token).with(TIMEOUT).putIfAbsent("alice", 1L));
+
+            assertThat(wallets(0).with(token).putIfAbsent("alice", 1L).applied()).isFalse();
+            wallets(0).remove("alice", held.version());
+            world.sleep(TIMEOUT.multipliedBy(5));
+
+            assertThat(wallets(0).get("alice")).isEmpty();
+            assertThat(remote.putIfAbsent("alice", 2L).applied()).isTrue();
+        });
+    }
+
+    @Test
     void the_timeout_of_a_map_offers_no_token() {
         run(() -> {
             RequestTimedOutException timeout = catchThrowableOfType(

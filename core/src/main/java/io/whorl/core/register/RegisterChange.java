@@ -237,17 +237,25 @@ final class RegisterChange implements RegisterRequestTable.ResponseListener {
                     "the register has changed since the operation was first sent: either the operation was"
                             + " applied and then overwritten, or it will never be applied. Read the register"
                             + " to get its current value"));
-        } else if (isPut && response.value() == null) {
-            // The register was removed after the highest version that the caller had seen. Retry with the removal as
-            // the bound.
-            attempts.forEach(context.requests()::remove);
-            attempts.clear();
-            command = command.withExpected(response.version());
-            send();
+        } else if (isPut && response.value() == null && !command.fixedBound()) {
+            raiseBound(response.version());
         } else {
             succeed(new RegisterResult(
                     false, response.version(), response.value(), response.age(), response.attributes()));
         }
+    }
+
+    /**
+     * Repeats a put whose register was removed after the highest version that the caller had seen. That must not happen
+     * after the deadline, because the caller's own retry may have reported the put as not applied by then.
+     */
+    private void raiseBound(long removalVersion) {
+        attempts.forEach(context.requests()::remove);
+        attempts.clear();
+        command = command.withExpected(removalVersion);
+        lastRejection = "the register was removed meanwhile";
+        retryDue = true;
+        onTick();
     }
 
     private void succeed(RegisterResult result) {

@@ -16,6 +16,7 @@ import io.whorl.core.ring.ReplicaId;
  * @param maybeSent whether any node or client may have sent the operation before. If so, a rejection does not prove
  *     that the operation never took effect
  * @param after see {@link RegisterOperation}
+ * @param fixedBound see {@link RegisterOperation}
  * @param deadlineNanos the deadline, in the lane's monotonic time
  * @param attributes the attributes of the new value
  */
@@ -28,6 +29,7 @@ public record RegisterCommand(
         byte[] value,
         boolean maybeSent,
         long after,
+        boolean fixedBound,
         long deadlineNanos,
         RegisterAttributes attributes) {
 
@@ -41,7 +43,7 @@ public record RegisterCommand(
             byte[] value,
             boolean maybeSent,
             long deadlineNanos) {
-        this(replicaId, key, type, expected, operationId, value, maybeSent, 0, deadlineNanos, RegisterAttributes.NONE);
+        this(replicaId, key, type, expected, operationId, value, maybeSent, 0, false, deadlineNanos, RegisterAttributes.NONE);
     }
 
     /** Returns a version that is lower than that of any change which an attempt of this operation can make. */
@@ -51,13 +53,13 @@ public record RegisterCommand(
 
     RegisterCommand withExpected(long version) {
         return new RegisterCommand(
-                replicaId, key, type, version, operationId, value, maybeSent, after, deadlineNanos, attributes);
+                replicaId, key, type, version, operationId, value, maybeSent, after, fixedBound, deadlineNanos, attributes);
     }
 
     /** Returns this command, given that none of its attempts has made a change up to the given version. */
     RegisterCommand unappliedUpTo(long version) {
         long bound = Math.max(after, version);
         return new RegisterCommand(
-                replicaId, key, type, expected, operationId, value, maybeSent, bound, deadlineNanos, attributes);
+                replicaId, key, type, expected, operationId, value, maybeSent, bound, fixedBound, deadlineNanos, attributes);
     }
 }

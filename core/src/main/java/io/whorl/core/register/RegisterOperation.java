@@ -17,6 +17,8 @@ import io.whorl.core.ring.ReplicaId;
  * @param after a version that is lower than that of any change which an attempt of this operation can make; 0 if unknown
  * @param timeToLiveMillis the time to live of the new value; 0 if it never expires. It is relative, so that a client's
  *     clock does not matter
+ * @param fixedBound true if the coordinator must not raise the {@code expected} of a putIfAbsent. If the register was
+ *     removed after that version, the result is then not applied and has no value. Older releases ignore it
  */
 public record RegisterOperation(
         byte[] key,
@@ -26,7 +28,8 @@ public record RegisterOperation(
         byte[] value,
         boolean maybeSent,
         long after,
-        long timeToLiveMillis) {
+        long timeToLiveMillis,
+        boolean fixedBound) {
     /** The {@code expected} of a get that needs the register's age. Older releases ignore it. */
     public static final long NEEDS_AGE = 1;
 
@@ -36,6 +39,12 @@ public record RegisterOperation(
      * a later change. Older releases ignore it.
      */
     public static final long NEEDS_BOUND = 2;
+
+    /** Creates an operation whose bound the coordinator may raise. */
+    public RegisterOperation(
+            byte[] key, RegisterOperationType type, long expected, long operationId, byte[] value, boolean maybeSent, long after, long timeToLiveMillis) {
+        this(key, type, expected, operationId, value, maybeSent, after, timeToLiveMillis, false);
+    }
 
     /** Creates an operation about whose earlier attempts only {@code expected} is known. */
     public RegisterOperation(
@@ -55,7 +64,12 @@ public record RegisterOperation(
 
     /** Returns this operation, marked as one that may have been sent before. */
     public RegisterOperation asRetry() {
-        return new RegisterOperation(key, type, expected, operationId, value, true, after, timeToLiveMillis);
+        return new RegisterOperation(key, type, expected, operationId, value, true, after, timeToLiveMillis, fixedBound);
+    }
+
+    /** Returns this putIfAbsent, which applies only if the register was removed no later than the given version. */
+    public RegisterOperation withFixedBound(long version) {
+        return new RegisterOperation(key, type, version, operationId, value, maybeSent, after, timeToLiveMillis, true);
     }
 
     /**
@@ -65,6 +79,6 @@ public record RegisterOperation(
      */
     public RegisterCommand toCommand(ReplicaId id, long deadlineNanos, RegisterAttributes attributes) {
         return new RegisterCommand(
-                id, key, type, expected, operationId, value, maybeSent, after, deadlineNanos, attributes);
+                id, key, type, expected, operationId, value, maybeSent, after, fixedBound, deadlineNanos, attributes);
     }
 }

@@ -172,6 +172,7 @@ final class TransactionHost implements TransactionContext {
                     content.value(),
                     false,
                     0,
+                    false,
                     deadlineNanos,
                     content.attributes());
             execute(command, false, reply);

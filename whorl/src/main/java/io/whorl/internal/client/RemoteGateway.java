@@ -1,5 +1,7 @@
 package io.whorl.internal.client;
 
+import io.whorl.core.register.RegisterResult;
+import io.whorl.core.request.KeyRequest.RegisterRequest;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.IndexField;
 import io.whorl.api.Outcome;
@@ -85,6 +87,12 @@ final class RemoteGateway implements Gateway {
     @Override
     public <R> void submit(
             BucketDefinition bucket, KeyRequest<R> request, CoordinatorOptions options, Callback<R> callback) {
+        if (request instanceof RegisterRequest register && RemotePutIfAbsent.handles(register.operation())) {
+            @SuppressWarnings("unchecked") // the result type of a RegisterRequest
+            Callback<RegisterResult> caller = (Callback<RegisterResult>) callback;
+            new RemotePutIfAbsent(this, timer, bucket, register.operation(), options, caller).start();
+            return;
+        }
         Optional<ClusterState> state = state();
         if (state.isEmpty()) {
             callback.onFailure(NOT_CONNECTED);
