@@ -83,7 +83,8 @@ class RegisterRetriesTest {
             assertThatExceptionOfType(RequestTimedOutException.class)
                     .isThrownBy(() -> remote.with(token).with(TIMEOUT).putIfAbsent("alice", 1L));
 
-            assertThat(wallets(0).with(token).putIfAbsent("alice", 1L).applied()).isFalse();
+            assertThat(wallets(0).with(token).putIfAbsent("alice", 1L).applied())
+                    .isFalse();
             wallets(0).remove("alice", held.version());
             world.sleep(TIMEOUT.multipliedBy(5));
 

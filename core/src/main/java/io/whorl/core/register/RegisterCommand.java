@@ -43,7 +43,18 @@ public record RegisterCommand(
             byte[] value,
             boolean maybeSent,
             long deadlineNanos) {
-        this(replicaId, key, type, expected, operationId, value, maybeSent, 0, false, deadlineNanos, RegisterAttributes.NONE);
+        this(
+                replicaId,
+                key,
+                type,
+                expected,
+                operationId,
+                value,
+                maybeSent,
+                0,
+                false,
+                deadlineNanos,
+                RegisterAttributes.NONE);
     }
 
     /** Returns a version that is lower than that of any change which an attempt of this operation can make. */
@@ -53,13 +64,33 @@ public record RegisterCommand(
 
     RegisterCommand withExpected(long version) {
         return new RegisterCommand(
-                replicaId, key, type, version, operationId, value, maybeSent, after, fixedBound, deadlineNanos, attributes);
+                replicaId,
+                key,
+                type,
+                version,
+                operationId,
+                value,
+                maybeSent,
+                after,
+                fixedBound,
+                deadlineNanos,
+                attributes);
     }
 
     /** Returns this command, given that none of its attempts has made a change up to the given version. */
     RegisterCommand unappliedUpTo(long version) {
         long bound = Math.max(after, version);
         return new RegisterCommand(
-                replicaId, key, type, expected, operationId, value, maybeSent, bound, fixedBound, deadlineNanos, attributes);
+                replicaId,
+                key,
+                type,
+                expected,
+                operationId,
+                value,
+                maybeSent,
+                bound,
+                fixedBound,
+                deadlineNanos,
+                attributes);
     }
 }

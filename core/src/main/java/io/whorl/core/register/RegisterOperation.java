@@ -42,7 +42,14 @@ public record RegisterOperation(
 
     /** Creates an operation whose bound the coordinator may raise. */
     public RegisterOperation(
-            byte[] key, RegisterOperationType type, long expected, long operationId, byte[] value, boolean maybeSent, long after, long timeToLiveMillis) {
+            byte[] key,
+            RegisterOperationType type,
+            long expected,
+            long operationId,
+            byte[] value,
+            boolean maybeSent,
+            long after,
+            long timeToLiveMillis) {
         this(key, type, expected, operationId, value, maybeSent, after, timeToLiveMillis, false);
     }
 
@@ -64,7 +71,8 @@ public record RegisterOperation(
 
     /** Returns this operation, marked as one that may have been sent before. */
     public RegisterOperation asRetry() {
-        return new RegisterOperation(key, type, expected, operationId, value, true, after, timeToLiveMillis, fixedBound);
+        return new RegisterOperation(
+                key, type, expected, operationId, value, true, after, timeToLiveMillis, fixedBound);
     }
 
     /** Returns this putIfAbsent, which applies only if the register was removed no later than the given version. */

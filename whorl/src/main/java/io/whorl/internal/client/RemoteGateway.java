@@ -1,7 +1,5 @@
 package io.whorl.internal.client;
 
-import io.whorl.core.register.RegisterResult;
-import io.whorl.core.request.KeyRequest.RegisterRequest;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.IndexField;
 import io.whorl.api.Outcome;
@@ -14,9 +12,11 @@ import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.FollowMessage.FollowQuery;
 import io.whorl.core.message.FollowMessage.FollowResult;
 import io.whorl.core.meter.Meters;
+import io.whorl.core.register.RegisterResult;
 import io.whorl.core.replica.ClusterClock;
 import io.whorl.core.request.Gateway;
 import io.whorl.core.request.KeyRequest;
+import io.whorl.core.request.KeyRequest.RegisterRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.Ring;

@@ -1,15 +1,15 @@
 package io.whorl.internal.client;
 
 import io.whorl.core.coordinate.CoordinatorOptions;
+import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.register.RegisterResult;
 import io.whorl.core.request.Gateway;
 import io.whorl.core.request.KeyRequest.RegisterRequest;
-import io.whorl.core.spi.Lane;
 import io.whorl.core.ring.BucketDefinition;
-import io.whorl.core.message.Callback;
+import io.whorl.core.spi.Lane;
 
 /**
  * A client's {@code putIfAbsent} of a register. The put applies only if the register was removed no later than a bound,
@@ -27,7 +27,13 @@ final class RemotePutIfAbsent implements Callback<RegisterResult> {
     private final Callback<RegisterResult> caller;
     private final long deadline;
 
-    RemotePutIfAbsent(Gateway gateway, Lane timer, BucketDefinition bucket, RegisterOperation put, CoordinatorOptions options, Callback<RegisterResult> caller) {
+    RemotePutIfAbsent(
+            Gateway gateway,
+            Lane timer,
+            BucketDefinition bucket,
+            RegisterOperation put,
+            CoordinatorOptions options,
+            Callback<RegisterResult> caller) {
         this.gateway = gateway;
         this.timer = timer;
         this.bucket = bucket;

@@ -29,6 +29,9 @@ final class FollowedWrites {
         /** The values that the writer had read, and all that those had replaced. */
         private final Set<String> replaced = new HashSet<>();
 
+        /** The part of {@link #replaced} that the put of a client has replaced. */
+        private final Set<String> unverified = new HashSet<>();
+
         private Write(String key, String value, long begunAt, Object handle) {
             this.key = key;
             this.value = value;
@@ -49,11 +52,15 @@ final class FollowedWrites {
     /** The values that some write, successful or not, was meant to replace. */
     private final Set<String> targeted = new HashSet<>();
 
-    Write begin(String key, String value, Collection<String> read, long now, Object handle) {
+    Write begin(String key, String value, Collection<String> read, long now, Object handle, boolean byClient) {
         Write write = new Write(key, value, now, handle);
         for (String earlier : read) {
             write.replaced.add(earlier);
             write.replaced.addAll(byValue.get(earlier).replaced);
+            write.unverified.addAll(byValue.get(earlier).unverified);
+        }
+        if (byClient && value != null) {
+            write.unverified.addAll(write.replaced);
         }
         targeted.addAll(read);
         byKey.computeIfAbsent(key, first -> new ArrayList<>()).add(write);
@@ -61,6 +68,20 @@ final class FollowedWrites {
             byValue.put(value, write);
         }
         return write;
+    }
+
+    /**
+     * Takes note of a state that a replica has had. A coordinator reduces the context of a client's put to what it can
+     * verify, so a value that the client has read may remain. That has happened if one state has both values.
+     */
+    void observe(String key, List<String> state) {
+        List<String> remained = state.stream()
+                .flatMap(value -> byValue.get(value).unverified.stream())
+                .filter(state::contains)
+                .toList();
+        for (Write write : byKey.getOrDefault(key, List.of())) {
+            remained.stream().filter(write.unverified::remove).forEach(write.replaced::remove);
+        }
     }
 
     boolean isWrittenTo(String key, String value) {

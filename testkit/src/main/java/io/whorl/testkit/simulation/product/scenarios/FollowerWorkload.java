@@ -168,7 +168,7 @@ final class FollowerWorkload {
         boolean hasSeveralPages = hasEpisodes && random.chance(0.4);
         for (String key : List.of("z0", "z1", "z2")) {
             String value = FollowedValues.of("", ++valueCount, hasSeveralPages ? BALLAST_BYTES : 0);
-            writes.begin(key, value, List.of(), world.now(), bucket);
+            writes.begin(key, value, List.of(), world.now(), bucket, false);
             bucket.put(key, value, bucket.fetch(key).context());
             allKeys.add(key);
         }
@@ -194,7 +194,7 @@ final class FollowerWorkload {
         while (!caller.isStopping()) {
             if (faulty) {
                 try {
-                    write(bucket, own);
+                    write(bucket, own, !(caller.whorl() instanceof Whorl));
                     world.count(true);
                 } catch (WhorlException e) {
                     world.count(false);
@@ -204,7 +204,7 @@ final class FollowerWorkload {
         }
     }
 
-    private void write(Bucket<String, String> handle, SplitMixRandom own) {
+    private void write(Bucket<String, String> handle, SplitMixRandom own, boolean isClient) {
         Bucket<String, String> bucket = handle.timeout(WRITE_TIMEOUT);
         String key = own.pick(keys);
         if (own.chance(0.7)) {
@@ -212,7 +212,7 @@ final class FollowerWorkload {
         }
         Versioned<String> read = reads.get(key);
         String value = own.chance(0.3) ? null : newValue(key, own);
-        Write write = writes.begin(key, value, read.values(), world.now(), handle);
+        Write write = writes.begin(key, value, read.values(), world.now(), handle, isClient);
         if (value == null) {
             bucket.delete(key, read.context());
         } else if (FollowedValues.expires(value)) {
@@ -295,6 +295,8 @@ final class FollowerWorkload {
     void checkWritten(String follower, String key, List<String> state) {
         if (!state.stream().allMatch(value -> writes.isWrittenTo(key, value))) {
             world.fail(Checker.INVENTED_VALUE, follower + " has " + state + " for key " + key);
+        } else {
+            writes.observe(key, state);
         }
     }
 

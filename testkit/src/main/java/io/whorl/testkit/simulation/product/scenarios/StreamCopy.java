@@ -16,8 +16,8 @@ final class StreamCopy {
     /** The keys that a {@code Missed} has concerned since their latest state. They may have lost values. */
     private final Set<String> doubtful = new HashSet<>();
 
-    /** The values that this subscription knows to be replaced, by key. A {@code Missed} resets that knowledge. */
-    private final Map<String, Set<String>> replaced = new HashMap<>();
+    /** The values that this subscription has received, by key. A {@code Missed} resets that knowledge. */
+    private final Map<String, Set<String>> received = new HashMap<>();
 
     StreamCopy(FollowedWrites writes) {
         this.writes = writes;
@@ -36,27 +36,24 @@ final class StreamCopy {
         List<String> state = lasting(values);
         List<String> before = states.put(key, state);
         doubtful.remove(key);
-        Set<String> gone = replaced.get(key);
-        if (gone == null) {
-            gone = new HashSet<>();
-            replaced.put(key, gone);
-        } else {
-            List<String> removed =
-                    before.stream().filter(value -> !state.contains(value)).toList();
-            if (values.stream().anyMatch(gone::contains) || !removed.stream().allMatch(writes::isTargeted)) {
-                return Optional.of("received " + values + " for key " + key + " after " + before);
-            }
-            gone.addAll(removed);
+        boolean isFirst = !received.containsKey(key);
+        Set<String> earlier = received.computeIfAbsent(key, first -> new HashSet<>());
+        Predicate<String> isGone =
+                value -> earlier.contains(value) && !FollowedValues.expires(value) && !before.contains(value)
+                        || earlier.stream()
+                                .anyMatch(other -> writes.replacedBy(other).contains(value));
+        if (!isFirst
+                && (values.stream().anyMatch(isGone)
+                        || !before.stream().allMatch(value -> state.contains(value) || writes.isTargeted(value)))) {
+            return Optional.of("received " + values + " for key " + key + " after " + before);
         }
-        for (String value : values) {
-            gone.addAll(writes.replacedBy(value));
-        }
+        earlier.addAll(values);
         return Optional.empty();
     }
 
     void onMissed(Predicate<String> concerns) {
         states.keySet().stream().filter(concerns).forEach(doubtful::add);
-        replaced.keySet().removeIf(concerns);
+        received.keySet().removeIf(concerns);
     }
 
     boolean has(String key) {
