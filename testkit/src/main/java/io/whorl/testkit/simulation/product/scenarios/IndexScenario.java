@@ -1,5 +1,13 @@
 package io.whorl.testkit.simulation.product.scenarios;
 
+import java.util.function.Supplier;
+import io.whorl.core.message.HintMessage;
+import io.whorl.core.message.RepairMessage;
+import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.Message;
+import io.whorl.core.ring.KeyHash;
+import io.whorl.core.state.ClusterState;
+import java.util.stream.Stream;
 import io.whorl.BucketOperations;
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
@@ -8,10 +16,7 @@ import io.whorl.api.Codec;
 import io.whorl.api.Conflicts;
 import io.whorl.api.Durability;
 import io.whorl.api.Page;
-import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.Quorums;
-import io.whorl.api.ReplicasFailedException;
-import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.Scan;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.spi.Space;
@@ -48,7 +53,7 @@ public final class IndexScenario implements Scenario {
     private static final int KEYS_PER_CALLER = 12;
     private static final int SHARED_KEYS = 8;
     private static final int FINAL_QUERIES = 4;
-    private static final int MISSED_WRITES = 60;
+    private static final int MISSED_WRITES = 40;
     private static final Duration MEAN_PAUSE = Duration.ofMillis(300);
     private static final Duration BUILD_LIMIT = Duration.ofMinutes(5);
 
@@ -109,36 +114,60 @@ public final class IndexScenario implements Scenario {
         }
     }
 
-    /** Lets one host miss many writes, and queries through it before repair has caught up. */
+    /**
+     * Lets one replica miss half of its partition's keys, and queries through its host. The pages of that replica then
+     * reach further than those of its peers.
+     */
     private void queryThroughLaggingHost() throws InterruptedException {
-        List<SimulatedHost> hosts = cluster.hosts();
-        List<SimulatedHost> lagging = hosts.subList(0, 1);
-        Bucket<String, IndexedDocument> writer =
-                bucket(cluster.node(hosts.get(1).index()));
-        Map<String, SettledKey> acknowledged = new TreeMap<>();
-        cluster.network().cut(hosts, lagging);
-        for (int i = 0; i < MISSED_WRITES; i++) {
-            String key = newKey(0);
-            IndexedDocument value = IndexedDocument.draw(random);
-            writer.async().put(key, value).thenRun(() -> acknowledged.put(key, new SettledKey(Optional.of(value))));
+        SimulatedHost lagging = random.pick(cluster.hosts());
+        ClusterState state = lagging.node().state().orElseThrow();
+        int partitions = state.ring().partitions();
+        List<Integer> owned =
+                state.ring().partitionsOf(lagging.id(), BucketOptions.defaults().replicas());
+        if (owned.isEmpty()) {
+            return;
         }
-        world.sleep(Duration.ofMillis(300));
-        cluster.network().restore(hosts, lagging);
-        settled.putAll(acknowledged);
-        for (int i = 0; i < FINAL_QUERIES; i++) {
-            TermQuery query = TermQuery.draw(random);
-            try {
-                checkSettledKeys(
-                        query,
-                        settled,
-                        query.scan(bucket(cluster.node(hosts.get(0).index())))
-                                .keys()
-                                .toList());
-            } catch (QuorumUnavailableException | ReplicasFailedException | RequestTimedOutException e) {
-                world.sleep(Duration.ofMillis(100)); // The cut has broken the connections.
-            }
+        int partition = random.pick(owned);
+        List<String> keys = Stream.generate(() -> newKey(0))
+                .filter(key -> KeyHash.partition(KeyHash.of(Codec.utf8().encode(key)), partitions) == partition)
+                .limit(2 * MISSED_WRITES)
+                .toList();
+        Bucket<String, IndexedDocument> writer = bucket(cluster.node(random.pick(cluster.hosts().stream()
+                        .filter(host -> host != lagging)
+                        .toList())
+                .index()));
+        // With one term for all, this partition fills the first page of a query, and has to be asked again.
+        IndexedDocument value = new IndexedDocument(List.of(0), 0);
+        putAll(writer, everyOther(keys, 0), () -> value);
+        cluster.network().conditions().lostMessages = (to, message) -> to == lagging && carriesWrites(message);
+        putAll(writer, everyOther(keys, 1), () -> value);
+        for (boolean descending : List.of(false, true)) {
+            TermQuery query = new TermQuery(IndexedDocument.NUMBERS, 0, 1, descending, MISSED_WRITES);
+            List<String> found =
+                    query.scan(bucket(cluster.node(lagging.index()))).keys().toList();
+            checkSettledKeys(query, settled, found);
         }
+        cluster.network().heal();
         cluster.settle();
+    }
+
+    private static boolean carriesWrites(Message message) {
+        return message instanceof ReplicaMessage.Replicate
+                || message instanceof ReplicaMessage.ReplicateAll
+                || message instanceof ReplicaMessage.PullResponse
+                || message instanceof RepairMessage
+                || message instanceof HintMessage;
+    }
+
+    private static List<String> everyOther(List<String> keys, int first) {
+        return IntStream.iterate(first, i -> i < keys.size(), i -> i + 2).mapToObj(keys::get).toList();
+    }
+
+    private void putAll(Bucket<String, IndexedDocument> bucket, List<String> keys, Supplier<IndexedDocument> nextValue) {
+        Map<String, IndexedDocument> values = new TreeMap<>();
+        keys.forEach(key -> values.put(key, nextValue.get()));
+        bucket.putAll(values);
+        values.forEach((key, value) -> settled.put(key, new SettledKey(Optional.of(value))));
     }
 
     private void observe(SimulatedHost host) {
@@ -163,13 +192,12 @@ public final class IndexScenario implements Scenario {
                         .quorums(isStrict ? Quorums.STRICT : Quorums.SLOPPY)
                         .conflicts(random.chance(0.7) ? Conflicts.SIBLINGS : Conflicts.LAST_WRITE_WINS)
                         .build());
-        Map<String, IndexedDocument> values = new TreeMap<>();
-        for (int i = 0; i < CALLERS * KEYS_PER_CALLER; i++) {
-            values.put(newKey(i % CALLERS), IndexedDocument.draw(random));
-        }
         cluster.settle();
-        bucket(whorl).putAll(values);
-        values.forEach((key, value) -> settled.put(key, new SettledKey(Optional.of(value))));
+        putAll(
+                bucket(whorl),
+                IntStream.range(0, CALLERS * KEYS_PER_CALLER)
+                        .mapToObj(i -> newKey(i % CALLERS))
+                        .toList(), () -> IndexedDocument.draw(random));
     }
 
     private String newKey(int owner) {
