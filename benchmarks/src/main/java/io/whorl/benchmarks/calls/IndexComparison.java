@@ -12,14 +12,16 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /**
- * Compares queries of a stored index with scans and gets, and puts with and without an index. A value has about 100
- * bytes. Ten consecutive keys have the same customer, and each has its own number.
+ * Compares queries of a stored index with scans and gets, and puts with and without an index. A value has about 1 KB,
+ * mostly of random words. Ten consecutive keys have the same customer, and each has its own number.
  */
 record IndexComparison(String name, int keys) implements CallComparison {
     private static final IndexField<String> CUSTOMER = IndexField.text("/customer");
@@ -28,18 +30,21 @@ record IndexComparison(String name, int keys) implements CallComparison {
     private static final int KEYS_PER_CUSTOMER = 10;
     private static final int KEYS_PER_CALL = 1_000;
     private static final int CALLS_IN_FLIGHT = 32;
+    private static final int NOTE_LENGTH = 950;
+    private static final int VOCABULARY_SIZE = 100;
+    private static final String WORDS = randomWords();
 
     @Override
     public int pairs() {
-        return 5;
+        return 3;
     }
 
     @Override
     public void run(List<Whorl> nodes, PairedComparison comparison) throws InterruptedException {
-        Bucket<Long, String> plain = filled(nodes.get(0), "plain");
         Bucket<Long, String> indexed = filled(nodes.get(0), "indexed");
         compareQueries(indexed, comparison);
 
+        Bucket<Long, String> plain = filled(nodes.get(0), "plain");
         indexed.dropIndex(NUMBER);
         int puts = keys / 20;
         comparison.compare(
@@ -67,8 +72,17 @@ record IndexComparison(String name, int keys) implements CallComparison {
     }
 
     private static String value(long number) {
-        return "{\"customer\":\"" + customer(number) + "\",\"number\":" + number + ",\"note\":\"" + "x".repeat(55)
-                + "\"}";
+        int start = ThreadLocalRandom.current().nextInt(WORDS.length() - NOTE_LENGTH);
+        String note = WORDS.substring(start, start + NOTE_LENGTH);
+        return "{\"customer\":\"" + customer(number) + "\",\"number\":" + number + ",\"note\":\"" + note + "\"}";
+    }
+
+    private static String randomWords() {
+        SplittableRandom random = new SplittableRandom(1);
+        long[] vocabulary = random.longs(VOCABULARY_SIZE, 0, 1L << 48).toArray();
+        return random.ints(100_000, 0, vocabulary.length)
+                .mapToObj(word -> Long.toString(vocabulary[word], Character.MAX_RADIX))
+                .collect(Collectors.joining(" "));
     }
 
     private static String customer(long number) {

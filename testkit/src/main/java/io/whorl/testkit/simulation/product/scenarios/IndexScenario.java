@@ -1,13 +1,5 @@
 package io.whorl.testkit.simulation.product.scenarios;
 
-import java.util.function.Supplier;
-import io.whorl.core.message.HintMessage;
-import io.whorl.core.message.RepairMessage;
-import io.whorl.core.message.ReplicaMessage;
-import io.whorl.core.message.Message;
-import io.whorl.core.ring.KeyHash;
-import io.whorl.core.state.ClusterState;
-import java.util.stream.Stream;
 import io.whorl.BucketOperations;
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
@@ -19,7 +11,13 @@ import io.whorl.api.Page;
 import io.whorl.api.Quorums;
 import io.whorl.api.Scan;
 import io.whorl.core.config.NodeOptions;
+import io.whorl.core.message.HintMessage;
+import io.whorl.core.message.Message;
+import io.whorl.core.message.RepairMessage;
+import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.ring.KeyHash;
 import io.whorl.core.spi.Space;
+import io.whorl.core.state.ClusterState;
 import io.whorl.testkit.simulation.Checker;
 import io.whorl.testkit.simulation.checks.IndexEntryCheck;
 import io.whorl.testkit.simulation.product.Caller;
@@ -36,7 +34,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Callers write JSON values and query two indexes, one of which they drop now and then. The first index is built over
@@ -132,9 +132,8 @@ public final class IndexScenario implements Scenario {
                 .filter(key -> KeyHash.partition(KeyHash.of(Codec.utf8().encode(key)), partitions) == partition)
                 .limit(2 * MISSED_WRITES)
                 .toList();
-        Bucket<String, IndexedDocument> writer = bucket(cluster.node(random.pick(cluster.hosts().stream()
-                        .filter(host -> host != lagging)
-                        .toList())
+        Bucket<String, IndexedDocument> writer = bucket(cluster.node(random.pick(
+                        cluster.hosts().stream().filter(host -> host != lagging).toList())
                 .index()));
         // With one term for all, this partition fills the first page of a query, and has to be asked again.
         IndexedDocument value = new IndexedDocument(List.of(0), 0);
@@ -160,10 +159,13 @@ public final class IndexScenario implements Scenario {
     }
 
     private static List<String> everyOther(List<String> keys, int first) {
-        return IntStream.iterate(first, i -> i < keys.size(), i -> i + 2).mapToObj(keys::get).toList();
+        return IntStream.iterate(first, i -> i < keys.size(), i -> i + 2)
+                .mapToObj(keys::get)
+                .toList();
     }
 
-    private void putAll(Bucket<String, IndexedDocument> bucket, List<String> keys, Supplier<IndexedDocument> nextValue) {
+    private void putAll(
+            Bucket<String, IndexedDocument> bucket, List<String> keys, Supplier<IndexedDocument> nextValue) {
         Map<String, IndexedDocument> values = new TreeMap<>();
         keys.forEach(key -> values.put(key, nextValue.get()));
         bucket.putAll(values);
@@ -197,7 +199,8 @@ public final class IndexScenario implements Scenario {
                 bucket(whorl),
                 IntStream.range(0, CALLERS * KEYS_PER_CALLER)
                         .mapToObj(i -> newKey(i % CALLERS))
-                        .toList(), () -> IndexedDocument.draw(random));
+                        .toList(),
+                () -> IndexedDocument.draw(random));
     }
 
     private String newKey(int owner) {
