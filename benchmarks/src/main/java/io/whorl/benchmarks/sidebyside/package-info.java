@@ -1,7 +1,7 @@
 /**
  * The side-by-side suite. It runs the same closed-loop workloads, called cells, on Whorl, on its underlying libraries
  * and on comparable stores. Each engine has its own warm JVM, and the JVMs take short turns, so that other activity on
- * the machine affects all of them equally. See performance.md for the method and the results.
+ * the machine affects all of them equally. See benchmarks/README.md for the method.
  *
  * <p>Entry classes: {@link io.whorl.benchmarks.sidebyside.SideBySide} compares engines, and
  * {@link io.whorl.benchmarks.sidebyside.CountsSuite} measures Whorl alone. Both launch an
