@@ -40,7 +40,9 @@ record BackupPauseComparison(String name, int registers) implements CallComparis
     public void run(List<Whorl> nodes, PairedComparison comparison) {
         Whorl node = nodes.get(0);
         Registers<Long, byte[]> accounts = node.registers("accounts", Codec.int64(), Codec.bytes());
+        long startNanos = System.nanoTime();
         fill(accounts.with(TIMEOUT).async());
+        System.out.printf(Locale.ROOT, "wrote the registers in %.0f s%n", (System.nanoTime() - startNanos) / 1e9);
         transact(node, accounts);
         for (int round = 0; round <= comparison.pairs(); round++) {
             try {

@@ -86,7 +86,7 @@ public final class ChangeSubmitter {
 
     /**
      * Raises the cluster to the level of transactions and creates the bucket of their records, with the most replicas that
-     * any bucket of registers has. Then continues a commit with its remaining timeout.
+     * any bucket of registers has, and at least the default number. Then continues a commit with its remaining timeout.
      *
      * @param callback receives the failure, as that of a commit that has not begun
      */
@@ -118,8 +118,7 @@ public final class ChangeSubmitter {
             int replicas = context.newestState().buckets().stream()
                     .filter(bucket -> bucket.options().linearizable())
                     .mapToInt(bucket -> bucket.options().replicas())
-                    .max()
-                    .orElse(BucketOptions.defaults().replicas());
+                    .reduce(BucketOptions.defaults().replicas(), Math::max);
             BucketOptions records =
                     BucketOptions.builder().linearizable().replicas(replicas).build();
             createBucket(TransactionBucket.NAME, records, remainingNanos, created);

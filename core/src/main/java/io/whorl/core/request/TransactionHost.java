@@ -7,6 +7,7 @@ import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Failure.GeneralFailure;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.message.consensus.RegisterAttributes;
 import io.whorl.core.meter.Counter;
@@ -204,8 +205,23 @@ final class TransactionHost implements TransactionContext {
     /** Always queues the step, even on this lane, so that it runs after the lane has adopted the state that located it. */
     private void execute(RegisterCommand command, boolean resolves, Consumer<StepReply> reply) {
         RegisterHost target = hostOfPartition.apply(command.replicaId().partition());
-        Callback<RegisterResult> callback = StepReply.callback(outcome -> shard.execute(() -> reply.accept(outcome)));
+        Callback<RegisterResult> callback = StepReply.callback(
+                outcome -> shard.execute(() -> reply.accept(withBucketName(outcome, command.replicaId()))));
         target.submitStep(command, resolves, callback);
+    }
+
+    /** The caller may be able to read all its registers, while the transaction's record or the gate is unavailable. */
+    private StepReply withBucketName(StepReply reply, ReplicaId id) {
+        if (!(reply.failure() instanceof GeneralFailure failure) || failure.kind() != FailureType.QUORUM_UNAVAILABLE) {
+            return reply;
+        }
+        String detail = context.newestState()
+                .bucket(id.bucket())
+                .map(bucket -> "in bucket '" + bucket.name() + "', " + failure.detail())
+                .orElse(failure.detail());
+        return new StepReply(
+                null,
+                new GeneralFailure(failure.kind(), failure.outcome(), failure.responded(), failure.required(), detail));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.whorl.shedlock;
 
 import io.whorl.BucketOperations;
+import io.whorl.api.AccessDeniedException;
 import io.whorl.api.Codec;
 import io.whorl.api.Outcome;
 import io.whorl.api.OverloadedException;
@@ -60,7 +61,13 @@ public final class WhorlLockProvider implements ExtensibleLockProvider {
 
     /** Opens the bucket for each call, so that jobs continue after it was dropped. */
     private Registers<String, String> registers() {
-        return whorl.registers(bucket, Codec.utf8(), Codec.utf8());
+        try {
+            return whorl.registers(bucket, Codec.utf8(), Codec.utf8());
+        } catch (AccessDeniedException e) {
+            throw new AccessDeniedException(
+                    "ShedLock needs the bucket '" + bucket + "'. If it does not exist, create it"
+                            + " once with 'whorl bucket create " + bucket + " --registers': " + e.getMessage());
+        }
     }
 
     @Override
