@@ -135,6 +135,9 @@ public interface ClusterOperations extends ClusterPlans {
      * continue from the latest cluster state that any of them knows. All other members are removed, and stop if they
      * ever reconnect. Data that only they stored is lost: a partition without a surviving replica starts empty.
      *
+     * <p>Registers and locks that have lost a majority of their replicas reject requests, because their values and fencing
+     * tokens may be out of date. When the moves have ended, call {@code acceptLoss} for their buckets on each node.
+     *
      * <p>This is the only operation that can cause a split brain. If the other members are alive and merely
      * unreachable, the result is two clusters, so make sure that they are really gone. Call this method on one
      * survivor, while all survivors are running and can reach each other.

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whorl.BucketOperations;
+import io.whorl.api.BucketOptions;
 import io.whorl.api.Change;
 import io.whorl.api.Codec;
 import io.whorl.api.Held;
 import io.whorl.api.Outcome;
+import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.Registers;
 import io.whorl.api.ReplicasFailedException;
 import io.whorl.api.Transaction;
@@ -19,6 +21,7 @@ import io.whorl.core.message.RegisterMessage.RegisterReplicaAction;
 import io.whorl.core.message.RegisterMessage.RegisterReplicaRequest;
 import io.whorl.core.ring.TransactionBucket;
 import io.whorl.core.spi.StorageEngine;
+import io.whorl.core.state.ClusterState;
 import io.whorl.core.store.StoredRegisters;
 import io.whorl.internal.register.RegistersHandle;
 import io.whorl.internal.register.TransactionGate;
@@ -27,6 +30,7 @@ import io.whorl.testkit.simulation.Violation;
 import io.whorl.testkit.simulation.product.RunOutcome;
 import io.whorl.testkit.simulation.product.RunSettings;
 import io.whorl.testkit.simulation.product.SimulatedCluster;
+import io.whorl.testkit.simulation.product.VirtualTime;
 import io.whorl.testkit.simulation.product.World;
 import io.whorl.testkit.simulation.product.scenarios.TransactionLeftovers;
 import io.whorl.testkit.simulation.world.MessageObserver;
@@ -43,12 +47,11 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests on virtual time what transactions do when coordinators die, callers contend and backups close the gate. */
+/** Tests on virtual time what transactions do when coordinators die and backups close the gate. */
 @Tag("slow")
 @Tag("background")
 class TransactionFaultsTest {
@@ -331,87 +334,39 @@ class TransactionFaultsTest {
     }
 
     @Test
-    void sixteen_callers_on_one_pair_of_accounts_all_get_through_at_half_the_rate_of_one_or_better() {
-        run(() -> {
-            long alone = timeTransfers(1, 96);
-            long contended = timeTransfers(16, 6);
+    void the_records_have_three_replicas_even_if_the_first_registers_have_one() {
+        VirtualTime.run(started -> {
+            SimulatedCluster nodes = started.startCluster();
+            nodes.node(0)
+                    .createBucket(
+                            "accounts",
+                            BucketOptions.builder().linearizable().replicas(1).build());
+            nodes.awaitReady();
 
-            assertThat(balance(cluster.node(0), "bob")).isEqualTo(2 * 96);
-            assertThat(contended).isLessThan(2 * alone);
+            transfer(nodes.node(0), "alice", "bob", 1);
+
+            assertThat(nodes.registry().newestState().flatMap(ClusterState::transactionBucket))
+                    .hasValueSatisfying(
+                            bucket -> assertThat(bucket.options().replicas()).isEqualTo(3));
         });
     }
 
     @Test
-    void a_transaction_that_always_conflicts_ends_at_its_timeout_as_not_applied() {
+    void a_commit_that_lacks_a_majority_names_the_bucket() {
         run(() -> {
             Registers<String, Long> accounts = accounts(cluster.node(0));
+            cluster.stop(1);
+            cluster.stop(2);
+            world.sleep(MINUTE);
 
-            assertThatThrownBy(() -> cluster.node(0).transact(Duration.ofSeconds(1), tx -> {
-                        tx.put(accounts, "carol", tx.get(accounts, "alice").orElseThrow());
-                        return accounts.update("alice", old -> old.orElseThrow() + 1);
+            assertThatThrownBy(() -> cluster.node(0).transact(tx -> {
+                        tx.put(accounts, "alice", 1L);
+                        tx.put(accounts, "bob", 1L);
+                        return null;
                     }))
-                    .isInstanceOfSatisfying(
-                            ReplicasFailedException.class,
-                            e -> assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED));
-            assertThat(accounts.get("carol")).isEmpty();
+                    .isInstanceOf(QuorumUnavailableException.class)
+                    .hasMessageContaining("in bucket 'accounts', a register needs a majority");
         });
-    }
-
-    @Test
-    void the_transactions_of_one_node_take_turns_instead_of_conflicting() {
-        run(() -> {
-            List<CompletableFuture<Void>> done = new ArrayList<>();
-            for (int caller = 0; caller < 4; caller++) {
-                done.add(world.spawn(
-                        cluster.platform(0), "caller-" + caller, () -> transfer(cluster.node(0), "alice", "bob", 1)));
-            }
-            world.await("all transfers are done", () -> done.stream().allMatch(CompletableFuture::isDone));
-
-            assertThat(balance(cluster.node(0), "bob")).isEqualTo(4);
-            assertThat(counter("transaction_conflicts")).isZero();
-        });
-    }
-
-    @Test
-    void contention_until_the_timeout_is_reported_as_a_timeout_of_the_transaction() {
-        run(() -> {
-            List<WhorlException> failures = new ArrayList<>();
-            List<CompletableFuture<Void>> done = new ArrayList<>();
-            for (int caller = 0; caller < 64; caller++) {
-                BucketOperations node = cluster.node(caller % 3);
-                Registers<String, Long> accounts = accounts(node);
-                Duration timeout = Duration.ofMillis(5 + caller);
-                done.add(world.spawn(cluster.platform(caller % 3), "caller-" + caller, () -> {
-                    try {
-                        node.transact(timeout, tx -> move(tx, accounts, "alice", "bob", 1));
-                    } catch (WhorlException e) {
-                        failures.add(e);
-                    }
-                }));
-            }
-            world.await("all transfers have ended", () -> done.stream().allMatch(CompletableFuture::isDone));
-
-            assertThat(failures)
-                    .filteredOn(failure -> failure.outcome() == Outcome.NOT_APPLIED)
-                    .isNotEmpty()
-                    .hasOnlyElementsOfType(ReplicasFailedException.class);
-        });
-    }
-
-    /** Returns the virtual time in which the callers make their transfers. */
-    private long timeTransfers(int callers, int each) throws InterruptedException {
-        long startedAt = world.now();
-        List<CompletableFuture<Void>> done = new ArrayList<>();
-        for (int caller = 0; caller < callers; caller++) {
-            int node = caller % 3;
-            done.add(world.spawn(cluster.platform(node), "caller-" + caller, () -> {
-                for (int i = 0; i < each; i++) {
-                    transfer(cluster.node(node), "alice", "bob", 1);
-                }
-            }));
-        }
-        world.await("all transfers are done", () -> done.stream().allMatch(CompletableFuture::isDone));
-        return world.now() - startedAt;
     }
 
     @Test

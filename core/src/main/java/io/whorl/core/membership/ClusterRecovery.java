@@ -189,7 +189,8 @@ final class ClusterRecovery {
         completed.deadline.cancel();
         LOG.warn(
                 "Node {}: after the loss of a majority of the voters, an operator has recovered the cluster with only"
-                        + " {} (recoverFrom), starting at epoch {}; all other members are permanently removed",
+                        + " {} (recoverFrom), starting at epoch {}; all other members are permanently removed."
+                        + " Registers that have lost a majority reject requests until that loss is accepted (acceptLoss)",
                 self,
                 completed.survivors,
                 state.epoch());

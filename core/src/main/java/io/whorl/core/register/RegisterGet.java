@@ -30,7 +30,11 @@ final class RegisterGet {
     /** Starts a read. The callback is notified of the outcome by the deadline. */
     static void begin(RegisterContext context, RegisterCommand command, Callback<RegisterResult> callback) {
         RegisterGet get = new RegisterGet(context, command, callback);
-        context.slots(command.replicaId()).ifPresentOrElse(get::ask, get::askWriter);
+        if (RegisterOperation.reservedMillis(command.type(), command.expected()) > 0) {
+            get.askWriter();
+        } else {
+            context.slots(command.replicaId()).ifPresentOrElse(get::ask, get::askWriter);
+        }
     }
 
     private void ask(RegisterSlots slots) {

@@ -40,6 +40,8 @@ public record RegisterOperation(
      */
     public static final long NEEDS_BOUND = 2;
 
+    /** The {@code expected} of a get that reserves its register is this number plus the milliseconds of the reservation. */
+    private static final long RESERVES = 1_000;
     /** Creates an operation whose bound the coordinator may raise. */
     public RegisterOperation(
             byte[] key,
@@ -57,6 +59,19 @@ public record RegisterOperation(
     public RegisterOperation(
             byte[] key, RegisterOperationType type, long expected, long operationId, byte[] value, boolean maybeSent) {
         this(key, type, expected, operationId, value, maybeSent, 0, 0);
+    }
+
+    /**
+     * Returns the {@code expected} of a get after which the writer holds plain changes of the register back, until a
+     * transaction prepares it or the time has passed. Older releases ignore it. See {@link RegisterReservations}.
+     */
+    public static long reserving(long millis) {
+        return RESERVES + millis;
+    }
+
+    /** Returns the milliseconds for which a request reserves its register, or 0 if it does not. */
+    static long reservedMillis(RegisterOperationType type, long expected) {
+        return type == RegisterOperationType.GET ? Math.max(0, expected - RESERVES) : 0;
     }
 
     /** Returns this get, marked to ask further nodes if the first ones run a release that reports no age. */

@@ -46,6 +46,7 @@ final class RegisterPartition {
     private final ReplicaId id;
     private final List<PendingOperation> awaitingTerm = new ArrayList<>();
     private final List<PendingOperation> settleRequests = new ArrayList<>();
+    private final RegisterReservations reservations;
     private RegisterSlots slots;
     private RegisterReplica replica;
     private TermWriter writer;
@@ -77,6 +78,7 @@ final class RegisterPartition {
     RegisterPartition(RegisterContext context, ReplicaId id) {
         this.context = context;
         this.id = id;
+        this.reservations = new RegisterReservations(context);
     }
 
     /**
@@ -99,10 +101,18 @@ final class RegisterPartition {
                 return;
             }
         }
+        StorageFailure.runUnlessFull(this::rememberLostMajority); // the move's driver repeats it in takeOverSlot
         if (cancelSalvage() && hasLostData()) {
             acceptLoss();
         }
         beginTermIfNeeded();
+    }
+
+    /** Keeps the replica from serving old values once the slots no longer show that a majority was lost. */
+    private void rememberLostMajority() {
+        if (replica != null && slots.abandonsMajority()) {
+            replica.markIncomplete();
+        }
     }
 
     private void open(long ownerSince) {
@@ -164,7 +174,10 @@ final class RegisterPartition {
             return;
         }
         if (!isUsable()) {
-            context.respond(from, incarnation, rejection(request, RegisterReplicaStatus.LACKING));
+            RegisterReplicaResponse lacking = StorageFailure.getUnlessQuarantined(
+                    () -> replica.handleAsLacking(request),
+                    failure -> rejection(request, RegisterReplicaStatus.LACKING));
+            context.respond(from, incarnation, lacking);
             return;
         }
         RegisterReplicaResponse response =
@@ -191,8 +204,8 @@ final class RegisterPartition {
     }
 
     /**
-     * Returns false if this node became a replica node without receiving all registers, because no node had them all.
-     * It must not count then.
+     * Returns false if this node became a replica node without receiving all registers, because no node had them all, or
+     * if it has outlived a majority that was not rebuilt. It must not count then.
      */
     private boolean isUsable() {
         return replica.isComplete() || slots.incomingNodes().contains(context.self());
@@ -232,6 +245,7 @@ final class RegisterPartition {
      * @param task runs once the copy is durable, or when the slots change
      */
     void takeOverSlot(Runnable task) {
+        rememberLostMajority();
         List<RegisterSlot> ownSlots = slots.slots().stream()
                 .filter(slot -> slot.status() == RegisterSlots.SlotStatus.COMPLETE
                         && slot.owners().contains(context.self()))
@@ -293,6 +307,11 @@ final class RegisterPartition {
     void onWriterRequest(NodeId from, long incarnation, RegisterWriterRequest request) {
         PendingOperation operation =
                 new PendingOperation(from, incarnation, request, context.now() + request.timeoutNanos());
+        reservations.admit(request, () -> accept(operation));
+    }
+
+    private void accept(PendingOperation operation) {
+        RegisterWriterRequest request = operation.request();
         if (replica == null || !slots.completeNodes().contains(context.self())) {
             reject(operation, "node " + context.self() + " has no complete replica of partition " + id.partition());
         } else if (!isUsable()) {

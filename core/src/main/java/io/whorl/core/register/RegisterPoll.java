@@ -32,7 +32,7 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
     private final Consumer<RegisterReplicaResponse> onRejection;
     private final Set<NodeId> replicaNodes;
     private final Map<NodeId, RegisterReplicaResponse> responses = new LinkedHashMap<>();
-    private final Set<NodeId> lacking = new LinkedHashSet<>();
+    private final Map<NodeId, RegisterReplicaResponse> lacking = new LinkedHashMap<>();
     private final long startedAt;
     private long sentAt;
     private int retries;
@@ -88,7 +88,7 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
             return;
         }
         if (response.verdict() == RegisterReplicaStatus.LACKING) {
-            lacking.add(from);
+            lacking.put(from, response);
             endIfEnough();
         } else if (response.verdict() == RegisterReplicaStatus.DONE) {
             responses.put(from, response);
@@ -121,6 +121,13 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
         return responses;
     }
 
+    /** Returns the responses together with those of incomplete replicas, which must not count toward a majority. */
+    Map<NodeId, RegisterReplicaResponse> responsesWithLacking() {
+        Map<NodeId, RegisterReplicaResponse> all = new LinkedHashMap<>(lacking);
+        all.putAll(responses);
+        return all;
+    }
+
     /** Returns how often the request has been resent. */
     int retries() {
         return retries;
@@ -132,7 +139,7 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
 
     /** Returns true if a majority is impossible, because too many replicas lack data that no node can provide. */
     boolean isMajorityLost() {
-        return !lacking.isEmpty() && !slots.isMajority(replicaNode -> !lacking.contains(replicaNode));
+        return !lacking.isEmpty() && !slots.isMajority(replicaNode -> !lacking.containsKey(replicaNode));
     }
 
     boolean isMajority() {
@@ -157,7 +164,7 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
     Set<NodeId> outstanding() {
         Set<NodeId> nodes = new LinkedHashSet<>(replicaNodes);
         nodes.removeAll(responses.keySet());
-        nodes.removeAll(lacking);
+        nodes.removeAll(lacking.keySet());
         return nodes;
     }
 
@@ -177,6 +184,10 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
 
     /** Returns the newest record in any response, or null if there is none. */
     RegisterRecord newest() {
+        return newestOf(responses);
+    }
+
+    static RegisterRecord newestOf(Map<NodeId, RegisterReplicaResponse> responses) {
         RegisterRecord newest = null;
         for (RegisterReplicaResponse response : responses.values()) {
             if (response.record() != null && response.record().isNewerThan(newest)) {
@@ -225,6 +236,10 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
 
     /** Returns the highest version of a purged tombstone in any response. */
     long purgedVersion() {
+        return purgedVersionOf(responses);
+    }
+
+    static long purgedVersionOf(Map<NodeId, RegisterReplicaResponse> responses) {
         return responses.values().stream()
                 .mapToLong(RegisterReplicaResponse::swept)
                 .max()

@@ -114,9 +114,18 @@ final class RegisterReplica {
 
     /** Records that the replica has received all registers. */
     void markComplete() {
-        if (!promise.complete()) {
+        setComplete(true);
+    }
+
+    /** Records that the replica may lack changes that only lost replicas had. It keeps its registers. */
+    void markIncomplete() {
+        setComplete(false);
+    }
+
+    private void setComplete(boolean complete) {
+        if (promise.complete() != complete) {
             StoredPromise next =
-                    new StoredPromise(promise.since(), promise.promised(), promise.swept(), promise.high(), true);
+                    new StoredPromise(promise.since(), promise.promised(), promise.swept(), promise.high(), complete);
             stored.store(next, null, null);
             promise = next;
             changes++;
@@ -160,12 +169,24 @@ final class RegisterReplica {
                 () -> execute(request), failure -> response(request, RegisterReplicaStatus.UNABLE, null));
     }
 
+    /**
+     * Returns the response of an incomplete replica, which counts toward no majority and changes nothing. It carries what
+     * was asked for nevertheless, because a {@link RegisterSalvage} may find the last copy of a register here.
+     */
+    RegisterReplicaResponse handleAsLacking(RegisterReplicaRequest request) {
+        if (request.task() == RegisterReplicaAction.LIST) {
+            return listPage(request, RegisterReplicaStatus.LACKING);
+        }
+        RegisterRecord record = request.task() == RegisterReplicaAction.READ ? stored.record(request.key()) : null;
+        return response(request, RegisterReplicaStatus.LACKING, record);
+    }
+
     private RegisterReplicaResponse execute(RegisterReplicaRequest request) {
         Term term = request.term().compareTo(promised()) > 0 ? request.term() : promised();
         long purgedVersion = Math.max(promise.swept(), request.swept());
         if (request.task() == RegisterReplicaAction.LIST) {
             store(term, purgedVersion, null, null);
-            return listPage(request);
+            return listPage(request, RegisterReplicaStatus.DONE);
         }
         RegisterRecord current = isNewestOfAll(request) ? null : stored.record(request.key());
         if (request.task() == RegisterReplicaAction.STORE
@@ -220,7 +241,7 @@ final class RegisterReplica {
         }
     }
 
-    private RegisterReplicaResponse listPage(RegisterReplicaRequest request) {
+    private RegisterReplicaResponse listPage(RegisterReplicaRequest request, RegisterReplicaStatus verdict) {
         List<ListedRegister> page = new ArrayList<>();
         boolean[] more = new boolean[1];
         int[] bytes = new int[1];
@@ -234,16 +255,7 @@ final class RegisterReplica {
             return !more[0];
         });
         return new RegisterReplicaResponse(
-                request.request(),
-                id,
-                RegisterReplicaStatus.DONE,
-                promised(),
-                promise.swept(),
-                promise.high(),
-                null,
-                page,
-                more[0],
-                0);
+                request.request(), id, verdict, promised(), promise.swept(), promise.high(), null, page, more[0], 0);
     }
 
     private RegisterReplicaResponse response(

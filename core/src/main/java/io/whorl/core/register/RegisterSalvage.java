@@ -3,6 +3,7 @@ package io.whorl.core.register;
 import io.whorl.core.message.RegisterMessage.ListedRegister;
 import io.whorl.core.message.RegisterMessage.RegisterReplicaAction;
 import io.whorl.core.message.RegisterMessage.RegisterReplicaRequest;
+import io.whorl.core.message.RegisterMessage.RegisterReplicaResponse;
 import io.whorl.core.message.RegisterMessage.RegisterReplicaStatus;
 import io.whorl.core.message.consensus.RegisterRecord;
 import io.whorl.core.message.consensus.Term;
@@ -11,6 +12,7 @@ import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.version.ByteKey;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -21,8 +23,8 @@ import org.slf4j.LoggerFactory;
  * Copies whatever the other replicas still have into a replica that could not be completed, because a majority was
  * lost. It runs after an operator has accepted the loss.
  *
- * <p>The salvage waits for every other replica that is not incomplete itself, because a node that is temporarily down
- * may have the last copy of a register. A node that will never return has to be removed from the cluster.
+ * <p>The salvage waits for every other replica, because a node that is temporarily down may have the last copy of a
+ * register, and so may a replica that is incomplete itself. A node that will never return has to be removed from the cluster.
  *
  * <p>If a slot moves while the majority is lost, its new owner copies the outgoing owner's registers in the same way,
  * and asks only that slot.
@@ -71,17 +73,21 @@ final class RegisterSalvage {
     }
 
     private void copyPage(byte[] after) {
-        askAll(RegisterReplicaAction.LIST, after, listPoll -> {
+        askAll(RegisterReplicaAction.LIST, after, pages -> {
             // Adopt the highest purged version, so that what the others have purged cannot reappear here either.
-            store(RegisterReplicaAction.READ, after, listPoll.purgedVersion(), null);
-            RegisterListing listing = RegisterListing.of(listPoll.responses());
+            store(RegisterReplicaAction.READ, after, RegisterPoll.purgedVersionOf(pages), null);
+            RegisterListing listing = RegisterListing.of(pages);
             List<ByteKey> lacking = listing.rows().keySet().stream()
                     .filter(key -> isLacking(key, listing.rows().get(key).newest()))
                     .toList();
             pendingSteps = lacking.size() + 1;
             for (ByteKey key : lacking) {
-                askAll(RegisterReplicaAction.READ, key.bytes(), readPoll -> {
-                    store(RegisterReplicaAction.STORE, key.bytes(), readPoll.purgedVersion(), readPoll.newest());
+                askAll(RegisterReplicaAction.READ, key.bytes(), copies -> {
+                    store(
+                            RegisterReplicaAction.STORE,
+                            key.bytes(),
+                            RegisterPoll.purgedVersionOf(copies),
+                            RegisterPoll.newestOf(copies));
                     onStepDone(after, listing.end());
                 });
             }
@@ -123,7 +129,7 @@ final class RegisterSalvage {
     }
 
     /** Asks all replicas, and continues once each has responded or has reported that it is incomplete. */
-    private void askAll(RegisterReplicaAction task, byte[] key, Consumer<RegisterPoll> next) {
+    private void askAll(RegisterReplicaAction task, byte[] key, Consumer<Map<NodeId, RegisterReplicaResponse>> next) {
         new RegisterPoll(
                         context,
                         slots,
@@ -131,7 +137,7 @@ final class RegisterSalvage {
                             Set<NodeId> silent = poll.outstanding();
                             if (!cancelled && silent.isEmpty()) {
                                 allSourcesComplete &= poll.allResponded();
-                                next.accept(poll);
+                                next.accept(poll.responsesWithLacking());
                             } else if (!cancelled && poll.retries() >= RETRIES_BEFORE_WARNING && !warned) {
                                 warned = true;
                                 LOG.warn(

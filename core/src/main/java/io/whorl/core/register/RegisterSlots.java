@@ -5,6 +5,7 @@ import io.whorl.core.ring.Move.MovePhase;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.Slot;
 import io.whorl.core.state.ClusterState;
+import io.whorl.core.state.NewLineage;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -33,7 +34,9 @@ public record RegisterSlots(long slotsEpoch, List<RegisterSlot> slots) {
         /** The slot is part of the total, but does not count until its new owner has every register. */
         REBUILDING,
         /** The slot is being added, and is not part of the total yet. */
-        ADDING
+        ADDING,
+        /** The slot's owner is lost, and no node takes it over. The slot is part of the total until it is removed. */
+        ABANDONED
     }
 
     /**
@@ -58,11 +61,14 @@ public record RegisterSlots(long slotsEpoch, List<RegisterSlot> slots) {
                     : slot.required() ? SlotStatus.ADDING : SlotStatus.REBUILDING;
             slots.add(new RegisterSlot(status, slot.writers()));
         }
+        // A bucket's number is the epoch of its creation. A bucket that is newer than the loss has lost nothing.
+        SlotStatus lost =
+                NewLineage.isSinceRecovery(bucket.number(), state) ? SlotStatus.REBUILDING : SlotStatus.ABANDONED;
         state.layout()
                 .move(partition)
                 .filter(move -> move.phase() == MovePhase.REMOVING_LOST)
                 .filter(move -> state.affectedBuckets(move).contains(bucket))
-                .ifPresent(move -> slots.add(new RegisterSlot(SlotStatus.REBUILDING, List.of())));
+                .ifPresent(move -> slots.add(new RegisterSlot(lost, List.of())));
         return new RegisterSlots(state.layout().slotChangeEpoch(partition), slots);
     }
 
@@ -76,6 +82,15 @@ public record RegisterSlots(long slotsEpoch, List<RegisterSlot> slots) {
                     slot.status == SlotStatus.COMPLETE && slot.owners.stream().allMatch(matches) ? 1 : 0;
         }
         return 2 * matching > total;
+    }
+
+    /**
+     * Returns true if a slot is being removed while more than half of the slots are lost. The lost slots may have
+     * acknowledged changes on their own, and the remaining ones are about to become a majority without those changes.
+     */
+    boolean abandonsMajority() {
+        return slots.stream().anyMatch(slot -> slot.status == SlotStatus.ABANDONED)
+                && 2 * completeNodes().size() < slots.size();
     }
 
     /** Returns all nodes that must store every record. */

@@ -20,6 +20,7 @@ import io.whorl.core.request.KeyRequest.CommitRequest;
 import io.whorl.core.request.KeyRequest.RegisterRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.state.ClusterState;
+import io.whorl.core.transaction.RegisterAddress;
 import io.whorl.core.transaction.TransactionEntry;
 import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.BulkSender;
@@ -28,6 +29,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 
 /**
  * Sends the requests of one call of {@code transact}, which share a deadline. All methods block. A failure has an unknown
@@ -41,6 +45,11 @@ final class TransactionRequests {
 
     /** The exception of the last read that has failed. */
     private WhorlException readFailure;
+
+    /** The registers that the body's reads reserve, and for how long. */
+    private Set<RegisterAddress> contended = Set.of();
+
+    private long reservationMillis;
 
     TransactionRequests(RequestDispatcher requests, long timeoutNanos) {
         this.requests = requests;
@@ -75,10 +84,28 @@ final class TransactionRequests {
 
     /** Reads the registers for the body. The bound of an absent register is as high as possible, for the sake of its commit. */
     void read(List<UsedRegister> registers) {
-        List<RegisterResult> results = get(registers, RegisterOperation.NEEDS_BOUND);
+        List<RegisterResult> results = get(
+                registers,
+                register -> contended.contains(register.address())
+                        ? RegisterOperation.reserving(reservationMillis)
+                        : RegisterOperation.NEEDS_BOUND);
         for (int i = 0; i < registers.size(); i++) {
             registers.get(i).onRead(results.get(i));
         }
+    }
+
+    /**
+     * Makes the next run reserve the registers that a failed run has tried to change, so that plain changes wait for it. A
+     * run with one register needs no such help, because its commit is a plain change itself.
+     */
+    void reserveFromNowOn(List<UsedRegister> used, long millis) {
+        reservationMillis = millis;
+        contended = used.size() < 2
+                ? Set.of()
+                : used.stream()
+                        .filter(UsedRegister::isChanged)
+                        .map(UsedRegister::address)
+                        .collect(Collectors.toSet());
     }
 
     /** Returns true if the exception is that of a read, rather than one that the body has derived from what it read. */
@@ -99,7 +126,7 @@ final class TransactionRequests {
         if (read.size() < 2) {
             return true;
         }
-        List<RegisterResult> current = get(read, 0);
+        List<RegisterResult> current = get(read, register -> 0);
         for (int i = 0; i < read.size(); i++) {
             if (!read.get(i).observed().isConfirmedBy(current.get(i), bugs)) {
                 return false;
@@ -108,15 +135,15 @@ final class TransactionRequests {
         return true;
     }
 
-    private List<RegisterResult> get(List<UsedRegister> registers, long expected) {
+    private List<RegisterResult> get(List<UsedRegister> registers, ToLongFunction<UsedRegister> expected) {
         if (registers.isEmpty()) {
             return List.of();
         }
         BulkSender<RegisterResult> gets = new BulkSender<>(
                 requests, RequestKind.GET, registers.size(), requireTime(), (node, index, nanos, callback) -> {
                     UsedRegister register = registers.get(index);
-                    RegisterOperation get =
-                            new RegisterOperation(register.key(), RegisterOperationType.GET, expected, 1, null, false);
+                    RegisterOperation get = new RegisterOperation(
+                            register.key(), RegisterOperationType.GET, expected.applyAsLong(register), 1, null, false);
                     node.submit(register.bucket(), new RegisterRequest(get), CoordinatorOptions.of(0, nanos), callback);
                 });
         gets.await();
@@ -154,6 +181,10 @@ final class TransactionRequests {
      * @return false after a conflict
      */
     boolean commit(List<UsedRegister> used, boolean isRetry) {
+        // The coordinator would read the registers that the body has only written, but without reserving them.
+        read(used.stream()
+                .filter(register -> !register.wasRead() && contended.contains(register.address()))
+                .toList());
         if (used.stream().noneMatch(UsedRegister::isChanged)) {
             return validate(used);
         }

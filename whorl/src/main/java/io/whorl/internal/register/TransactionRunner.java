@@ -23,6 +23,11 @@ public final class TransactionRunner {
     private static final long MIN_BACKOFF_NANOS = 1_000_000L;
     private static final long MAX_BACKOFF_NANOS = 500_000_000L;
 
+    /** After this many conflicts, a transaction reserves its registers, for four times the duration of its last attempt. */
+    private static final int CONFLICTS_BEFORE_RESERVING = 3;
+
+    private static final long MIN_RESERVATION_MILLIS = 100;
+
     private final Platform platform;
     private final TransactionRequests requests;
     private int conflicts;
@@ -49,8 +54,7 @@ public final class TransactionRunner {
         }
         long startedAt = dispatcher.recorder().nanoTime();
         R result;
-        try (TransactionTurns turns =
-                new TransactionTurns(dispatcher, dispatcher.platform().nanoTime() + timeoutNanos)) {
+        try (TransactionTurns turns = new TransactionTurns(dispatcher, timeoutNanos)) {
             result = new TransactionRunner(dispatcher, timeoutNanos).runUntilCommitted(body, turns);
         } catch (WhorlException e) {
             // Any other exception is the application's way to cancel a transaction.
@@ -81,12 +85,17 @@ public final class TransactionRunner {
             }
             List<UsedRegister> used = transaction.end();
             if (turns.awaitFor(used)) {
+                requireTimeForAttempt();
                 continue;
             }
             if (requests.commit(used, conflicts > 0)) {
                 return result;
             }
-            backOff(platform.nanoTime() - startedAt);
+            long attemptNanos = platform.nanoTime() - startedAt;
+            backOff(attemptNanos);
+            if (conflicts >= CONFLICTS_BEFORE_RESERVING) {
+                requests.reserveFromNowOn(used, Math.max(MIN_RESERVATION_MILLIS, 4 * attemptNanos / 1_000_000));
+            }
         }
     }
 
@@ -99,6 +108,14 @@ public final class TransactionRunner {
                 e.addSuppressed(thrown);
             }
             throw e;
+        }
+    }
+
+    private void requireTimeForAttempt() {
+        if (requests.remainingNanos() <= 0) {
+            throw requests.timedOut(
+                    "ran out while other transactions of this process changed the same registers. Reduce the"
+                            + " number of callers that change the same registers, or raise the timeout");
         }
     }
 

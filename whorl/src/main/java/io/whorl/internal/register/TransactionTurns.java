@@ -14,13 +14,21 @@ import java.util.List;
  * are separate from those of {@code update}, which must not wait for a transaction that a backup has paused.
  */
 final class TransactionTurns implements AutoCloseable {
+    /**
+     * A transaction overtakes after an eighth of its timeout, but after this long at the latest. If it overtook a rival that is
+     * merely slow, both would get slower, and more and more would overtake.
+     */
+    private static final long MAX_STALL_NANOS = 2_000_000_000L;
+
     private final RequestDispatcher requests;
+    private final long stallNanos;
     private final long deadline;
     private final List<UpdateTurn> turns = new ArrayList<>();
 
-    TransactionTurns(RequestDispatcher requests, long deadline) {
+    TransactionTurns(RequestDispatcher requests, long timeoutNanos) {
         this.requests = requests;
-        this.deadline = deadline;
+        this.stallNanos = Math.min(MAX_STALL_NANOS, timeoutNanos / 8);
+        this.deadline = requests.platform().nanoTime() + timeoutNanos;
     }
 
     /**
@@ -39,8 +47,8 @@ final class TransactionTurns implements AutoCloseable {
         for (UsedRegister register : used) {
             if (register.isChanged()) {
                 long queueOfBucket = ~register.bucket().number();
-                UpdateTurn turn =
-                        queues.enter(queueOfBucket, register.key(), false, deadline, () -> requests.wake(caller));
+                UpdateTurn turn = queues.enterSlow(
+                        queueOfBucket, register.key(), stallNanos, deadline, () -> requests.wake(caller));
                 turns.add(turn);
                 hasWaited |= !turn.isGranted();
                 turn.await();

@@ -6,6 +6,7 @@ import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.register.RegisterResult;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.transaction.ObservedVersion;
+import io.whorl.core.transaction.RegisterAddress;
 import io.whorl.core.transaction.TransactionEntry;
 
 /** What one run of a transaction's body has read from a register, and what it will write to it. */
@@ -31,6 +32,10 @@ final class UsedRegister {
 
     byte[] key() {
         return key;
+    }
+
+    RegisterAddress address() {
+        return RegisterAddress.of(bucket.number(), key);
     }
 
     boolean wasRead() {

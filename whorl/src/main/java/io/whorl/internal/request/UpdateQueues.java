@@ -93,7 +93,8 @@ public final class UpdateQueues {
 
         /** Returns true if the queue has stalled, and no running turn excludes this waiting one. */
         boolean mayOvertake(UpdateTurn turn) {
-            return platform.nanoTime() - progressAt >= STALL_TIMEOUT_NANOS
+            long stallNanos = Math.max(STALL_TIMEOUT_NANOS, turn.stallNanosPerRunning * running.size());
+            return platform.nanoTime() - progressAt >= stallNanos
                     && running.stream().noneMatch(other -> other.excludes(turn));
         }
     }
@@ -111,12 +112,26 @@ public final class UpdateQueues {
      * @param onGranted called when the turn is granted: immediately, or later on a thread that must not block
      */
     public UpdateTurn enter(long bucket, byte[] key, boolean isExclusive, long deadline, Runnable onGranted) {
+        return enter(bucket, key, isExclusive, 0, deadline, onGranted);
+    }
+
+    /**
+     * Joins the queue of a key with a turn that is not exclusive, for work that takes several round trips.
+     *
+     * @param stallNanos how long the queue must have made no progress before this turn overtakes, for each running turn
+     */
+    public UpdateTurn enterSlow(long bucket, byte[] key, long stallNanos, long deadline, Runnable onGranted) {
+        return enter(bucket, key, false, stallNanos, deadline, onGranted);
+    }
+
+    private UpdateTurn enter(
+            long bucket, byte[] key, boolean isExclusive, long stallNanos, long deadline, Runnable onGranted) {
         UpdateTurn turn;
         boolean granted;
         boolean startsChecks;
         synchronized (queues) {
             KeyQueue queue = queues.computeIfAbsent(new QueueKey(bucket, new ByteKey(key)), KeyQueue::new);
-            turn = new UpdateTurn(queue, isExclusive, deadline, onGranted);
+            turn = new UpdateTurn(queue, isExclusive, stallNanos, deadline, onGranted);
             queue.waiting.add(turn);
             granted = queue.running.isEmpty();
             startsChecks = !granted && !queue.watched;
@@ -173,6 +188,7 @@ public final class UpdateQueues {
     public final class UpdateTurn {
         private final KeyQueue queue;
         private final boolean isExclusive;
+        private final long stallNanosPerRunning;
         private final long deadline;
         private final Runnable onGranted;
         private final long number;
@@ -187,9 +203,11 @@ public final class UpdateQueues {
         /** Whether a request is in flight or the function is running. */
         private boolean isBusy;
 
-        private UpdateTurn(KeyQueue queue, boolean isExclusive, long deadline, Runnable onGranted) {
+        private UpdateTurn(
+                KeyQueue queue, boolean isExclusive, long stallNanosPerRunning, long deadline, Runnable onGranted) {
             this.queue = queue;
             this.isExclusive = isExclusive;
+            this.stallNanosPerRunning = stallNanosPerRunning;
             this.deadline = deadline;
             this.onGranted = onGranted;
             this.number = ++queue.entered;

@@ -23,8 +23,9 @@ public final class RecoverCommand extends DestructiveCommand {
         List<String> ids = survivors.stream()
                 .map(survivor -> findMember(client, survivor).nodeId())
                 .toList();
-        if (!confirm("All other members will be removed, and data that only they have will be lost. If one of them is"
-                + " still running, there will be two clusters.")) {
+        if (!confirm("All other members will be removed, and data that only they have will be lost. Registers and"
+                + " locks that have lost a majority will need 'whorl accept-loss'. If a removed member is still"
+                + " running, there will be two clusters.")) {
             return ExitCodeHandler.REJECTED;
         }
         client.node(ids.get(0)).recoverFrom(new TreeSet<>(ids));

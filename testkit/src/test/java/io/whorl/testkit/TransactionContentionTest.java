@@ -1,0 +1,231 @@
+package io.whorl.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.whorl.BucketOperations;
+import io.whorl.api.Codec;
+import io.whorl.api.Held;
+import io.whorl.api.Outcome;
+import io.whorl.api.Registers;
+import io.whorl.api.ReplicasFailedException;
+import io.whorl.api.Transaction;
+import io.whorl.api.WhorlException;
+import io.whorl.testkit.simulation.product.SimulatedCluster;
+import io.whorl.testkit.simulation.product.VirtualTime;
+import io.whorl.testkit.simulation.product.World;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests on virtual time that transactions and plain changes of the same registers all make progress. */
+@Tag("slow")
+@Tag("background")
+class TransactionContentionTest {
+    private World world;
+    private SimulatedCluster cluster;
+
+    private void run(World.Task script) {
+        VirtualTime.run(started -> {
+            world = started;
+            cluster = world.startCluster();
+            transfer(cluster.node(0), "alice", "bob", 0);
+            world.sleep(Duration.ofSeconds(1));
+            script.run();
+        });
+    }
+
+    private static Registers<String, Long> accounts(BucketOperations whorl) {
+        return whorl.registers("accounts", Codec.utf8(), Codec.int64());
+    }
+
+    private static long balance(BucketOperations whorl, String account) {
+        return accounts(whorl).get(account).map(Held::value).orElse(0L);
+    }
+
+    private static void transfer(BucketOperations whorl, String from, String to, long amount) {
+        Registers<String, Long> accounts = accounts(whorl);
+        whorl.transact(tx -> move(tx, accounts, from, to, amount));
+    }
+
+    private static Void move(Transaction tx, Registers<String, Long> accounts, String from, String to, long amount) {
+        tx.put(accounts, from, tx.get(accounts, from).orElse(0L) - amount);
+        tx.put(accounts, to, tx.get(accounts, to).orElse(0L) + amount);
+        return null;
+    }
+
+    private long counter(String name) {
+        return cluster.hosts().stream()
+                .mapToLong(
+                        host -> cluster.node(host.index()).metrics().counters().get(name))
+                .sum();
+    }
+
+    /** Runs the script while a thread on each node repeats a call without a pause, and returns the number of those calls. */
+    private long whileEachNodeRepeats(Consumer<BucketOperations> call, World.Task script) throws InterruptedException {
+        AtomicBoolean stop = new AtomicBoolean();
+        AtomicLong calls = new AtomicLong();
+        List<CompletableFuture<Void>> done = cluster.hosts().stream()
+                .map(host -> world.spawn(cluster.platform(host.index()), "repeater", () -> {
+                    while (!stop.get()) {
+                        call.accept(cluster.node(host.index()));
+                        calls.incrementAndGet();
+                    }
+                }))
+                .toList();
+        world.await("the calls have begun", () -> calls.get() > 0);
+        script.run();
+        stop.set(true);
+        world.await("the calls have ended", () -> done.stream().allMatch(CompletableFuture::isDone));
+        return calls.get();
+    }
+
+    @ParameterizedTest(name = "reads the register: {0}")
+    @ValueSource(booleans = {true, false})
+    void a_transaction_gets_through_although_updates_change_its_register_all_the_time(boolean reads) {
+        run(() -> {
+            BucketOperations client = world.home().connect(cluster);
+            Registers<String, Long> accounts = accounts(client);
+            long updates =
+                    whileEachNodeRepeats(node -> accounts(node).update("alice", old -> old.orElse(0L) + 1), () -> {
+                        for (int i = 0; i < 3; i++) {
+                            client.transact(Duration.ofSeconds(2), tx -> {
+                                tx.put(
+                                        accounts,
+                                        "alice",
+                                        reads ? tx.get(accounts, "alice").orElseThrow() - 1 : 0);
+                                tx.put(accounts, "bob", tx.get(accounts, "bob").orElseThrow() + 1);
+                                return null;
+                            });
+                        }
+                    });
+
+            assertThat(balance(client, "bob")).isEqualTo(3);
+            if (reads) {
+                assertThat(balance(client, "alice")).isEqualTo(updates - 3);
+            }
+        });
+    }
+
+    @Test
+    void an_update_gets_through_although_transactions_change_its_register_all_the_time() {
+        run(() -> {
+            Registers<String, Long> accounts = accounts(world.home().connect(cluster));
+            long transfers = whileEachNodeRepeats(node -> transfer(node, "alice", "bob", 1), () -> {
+                for (int i = 0; i < 10; i++) {
+                    accounts.update("alice", old -> old.orElseThrow() + 1);
+                }
+            });
+
+            assertThat(balance(cluster.node(0), "alice")).isEqualTo(10 - transfers);
+        });
+    }
+
+    @Test
+    void sixty_four_callers_on_a_slow_network_get_through_at_half_the_rate_of_one_or_better() {
+        run(() -> {
+            cluster.network().conditions().delay = 1;
+            cluster.network().conditions().delayMean = Duration.ofMillis(10).toNanos();
+
+            long alone = timeTransfers(1, 16);
+            long contended = timeTransfers(64, 1);
+            System.err.println("XX " + alone / 16e6 + " " + contended / 64e6 + " " + counter("transaction_conflicts"));
+            assertThat(balance(cluster.node(0), "bob")).isEqualTo(16 + 64);
+            assertThat(contended / 64).isLessThan(2 * alone / 16);
+        });
+    }
+
+    @Test
+    void sixteen_callers_on_one_pair_of_accounts_all_get_through_at_half_the_rate_of_one_or_better() {
+        run(() -> {
+            long alone = timeTransfers(1, 96);
+            long contended = timeTransfers(16, 6);
+            System.err.println("XX " + alone + " " + contended);
+
+            assertThat(balance(cluster.node(0), "bob")).isEqualTo(2 * 96);
+            assertThat(contended).isLessThan(2 * alone);
+        });
+    }
+
+    /** Returns the virtual time in which the callers make their transfers. */
+    private long timeTransfers(int callers, int each) throws InterruptedException {
+        long startedAt = world.now();
+        List<CompletableFuture<Void>> done = new ArrayList<>();
+        for (int caller = 0; caller < callers; caller++) {
+            int node = caller % 3;
+            Registers<String, Long> accounts = accounts(cluster.node(node));
+            done.add(world.spawn(cluster.platform(node), "caller-" + caller, () -> {
+                for (int i = 0; i < each; i++) {
+                    cluster.node(node).transact(Duration.ofMinutes(1), tx -> move(tx, accounts, "alice", "bob", 1));
+                }
+            }));
+        }
+        world.await("all transfers are done", () -> done.stream().allMatch(CompletableFuture::isDone));
+        return world.now() - startedAt;
+    }
+
+    @Test
+    void a_transaction_that_always_conflicts_ends_at_its_timeout_as_not_applied() {
+        run(() -> {
+            Registers<String, Long> accounts = accounts(cluster.node(0));
+
+            assertThatThrownBy(() -> cluster.node(0).transact(Duration.ofSeconds(1), tx -> {
+                        tx.put(accounts, "carol", tx.get(accounts, "alice").orElseThrow());
+                        return accounts.update("alice", old -> old.orElseThrow() + 1);
+                    }))
+                    .isInstanceOfSatisfying(
+                            ReplicasFailedException.class,
+                            e -> assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED));
+            assertThat(accounts.get("carol")).isEmpty();
+        });
+    }
+
+    @Test
+    void the_transactions_of_one_node_take_turns_instead_of_conflicting() {
+        run(() -> {
+            List<CompletableFuture<Void>> done = new ArrayList<>();
+            for (int caller = 0; caller < 4; caller++) {
+                done.add(world.spawn(
+                        cluster.platform(0), "caller-" + caller, () -> transfer(cluster.node(0), "alice", "bob", 1)));
+            }
+            world.await("all transfers are done", () -> done.stream().allMatch(CompletableFuture::isDone));
+
+            assertThat(balance(cluster.node(0), "bob")).isEqualTo(4);
+            assertThat(counter("transaction_conflicts")).isZero();
+        });
+    }
+
+    @Test
+    void contention_until_the_timeout_is_reported_as_a_timeout_of_the_transaction() {
+        run(() -> {
+            List<WhorlException> failures = new ArrayList<>();
+            List<CompletableFuture<Void>> done = new ArrayList<>();
+            for (int caller = 0; caller < 64; caller++) {
+                BucketOperations node = cluster.node(caller % 3);
+                Registers<String, Long> accounts = accounts(node);
+                Duration timeout = Duration.ofMillis(5 + caller);
+                done.add(world.spawn(cluster.platform(caller % 3), "caller-" + caller, () -> {
+                    try {
+                        node.transact(timeout, tx -> move(tx, accounts, "alice", "bob", 1));
+                    } catch (WhorlException e) {
+                        failures.add(e);
+                    }
+                }));
+            }
+            world.await("all transfers have ended", () -> done.stream().allMatch(CompletableFuture::isDone));
+
+            assertThat(failures)
+                    .filteredOn(failure -> failure.outcome() == Outcome.NOT_APPLIED)
+                    .isNotEmpty()
+                    .hasOnlyElementsOfType(ReplicasFailedException.class);
+        });
+    }
+}
