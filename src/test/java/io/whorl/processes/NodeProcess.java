@@ -49,6 +49,7 @@ public final class NodeProcess {
                     .movesAtOnce(MAX_CONCURRENT_MOVES);
         }
         Optional.ofNullable(Long.getLong("whorl.test.bandwidth")).ifPresent(builder::moveBandwidth);
+        Optional.ofNullable(System.getProperty("whorl.test.zone")).ifPresent(builder::zone);
         String pem = System.getProperty("whorl.test.tls");
         if (pem != null) {
             Tls tls = Tls.pem(Path.of(pem));

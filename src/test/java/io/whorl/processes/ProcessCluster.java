@@ -102,6 +102,11 @@ final class ProcessCluster implements RequestTargets, AutoCloseable {
         options.set(node, List.of("-Dwhorl.test.tls=" + pem, "-Dwhorl.test.plain=" + acceptingPlain));
     }
 
+    /** Sets the zone with which a node joins. */
+    void setZone(int node, String zone) {
+        options.set(node, List.of("-Dwhorl.test.zone=" + zone));
+    }
+
     /** Limits the bytes per second that a node receives for moves and repair, from its next start. */
     void setMoveBandwidth(int node, long bytesPerSecond) {
         options.set(node, List.of("-Dwhorl.test.bandwidth=" + bytesPerSecond));

@@ -96,6 +96,30 @@ public interface ClusterOperations extends ClusterPlans {
     void reweigh(int weight);
 
     /**
+     * Removes all members of a zone that is permanently lost, as {@link #remove} does for one. If the other zones lack a
+     * majority of the voters, it {@linkplain #recoverFrom recovers} the cluster with their members, which must then all be
+     * running. <b>If the zone is merely unreachable, that causes a split brain.</b> A call that fails may have removed
+     * some of the members, and can be repeated.
+     *
+     * @throws ChangeRefusedException if the zone has no member, if one of its members responds or is this node, or if no
+     *     other zone has an active member
+     */
+    default void removeZone(String zone) {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot remove a zone");
+    }
+
+    /**
+     * Spreads the replicas evenly over the zones, if an older version has placed them otherwise. That raises the cluster
+     * to level 8. Any other change of the members has the same effect on the replicas. Does nothing if they are spread
+     * evenly already.
+     *
+     * @throws ChangeRefusedException if the level must be raised, but a member is down or does not support it
+     */
+    default void rebalance() {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot rebalance the zones");
+    }
+
+    /**
      * Limits the bandwidth of moves and repair on every node of the cluster, including the moves in progress. Each node
      * may receive this many bytes per second, and send as many. The limit is part of the cluster state, so it survives
      * restarts and applies to nodes that join later. It overrides each node's {@link WhorlBuilder#moveBandwidth}, and

@@ -66,4 +66,14 @@ public interface ClusterPlans {
      * @throws io.whorl.api.BucketMismatchException if {@code conflicts} or {@code durability} differs from the bucket's
      */
     ClusterPlan planBucket(String name, BucketOptions options);
+
+    /** Returns the plan for removing all members of a permanently lost zone. They may still be running. */
+    default ClusterPlan planRemoveZone(String zone) {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot plan the removal of a zone");
+    }
+
+    /** Returns the plan for {@linkplain ClusterOperations#rebalance spreading the replicas evenly} over the zones. */
+    default ClusterPlan planRebalance() {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot plan a rebalance");
+    }
 }

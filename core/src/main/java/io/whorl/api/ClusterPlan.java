@@ -15,7 +15,7 @@ import java.util.List;
  * @param bytes the estimated total number of bytes to copy: for each bucket, the number of moving replicas times the
  *     mean size of the planning node's own replicas. A bucket of which that node has no replica counts as empty
  * @param shares the number of replicas on each node before and after the change, sorted by node
- * @param zoneViolations the partitions whose replicas will share a zone although other zones exist; empty if no member
+ * @param zoneViolations the partitions whose replicas will be spread unevenly over the zones; empty if no member
  *     has a zone
  * @param losses the data that the change leaves with no copy, no reachable copy, or only one copy; empty if there is
  *     none
@@ -68,7 +68,7 @@ public record ClusterPlan(
         shares.forEach(share -> lines.add(
                 "node " + share.nodeId() + ": " + Plural.of(share.before(), "replica") + ", then " + share.after()));
         zoneViolations.forEach(violation -> lines.add("partition " + violation.partition() + " of bucket '"
-                + violation.bucket() + "' has several copies in " + violation.zones()));
+                + violation.bucket() + "' has too many replicas in " + violation.zones()));
         return List.copyOf(lines);
     }
 

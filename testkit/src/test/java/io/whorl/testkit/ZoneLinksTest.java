@@ -4,6 +4,8 @@ import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.whorl.api.Bucket;
+import io.whorl.api.Codec;
 import io.whorl.api.MemberStatus;
 import java.time.Duration;
 import java.util.List;
@@ -47,6 +49,19 @@ class ZoneLinksTest {
                 .filter(member -> member.zone().equals("b"))
                 .flatMap(member -> member.roundTrip().stream())
                 .anyMatch(roundTrip -> roundTrip.compareTo(latency.multipliedBy(2)) >= 0));
+    }
+
+    @Test
+    void the_metrics_show_the_traffic_between_zones_and_the_writes_that_a_cut_holds_back() {
+        Bucket<String, String> carts = cluster.node(0).bucket("carts", Codec.utf8(), Codec.utf8());
+        cluster.splitZones("a", "b");
+        carts.put("alice", "x".repeat(10_000));
+        assertThat(cluster.node(2).metrics().counters().get("bytes_from_other_zones"))
+                .isGreaterThan(10_000);
+        await().until(() -> cluster.node(0).metrics().gauges().get("events_ahead_of_zones") == 1);
+
+        cluster.heal();
+        await().until(() -> cluster.node(0).metrics().gauges().get("events_ahead_of_zones") == 0);
     }
 
     @Test

@@ -148,6 +148,10 @@ public enum PlantedBug {
     FALLBACK_SAYS_ABSENT,
     /** A member is accepted although its disk was rolled back to an earlier state. */
     SET_BACK_ACCEPTED,
+    /** Placement gives every zone a replica, but spreads the other replicas without regard to zones. */
+    UNEVEN_ZONES,
+    /** The downtime of a member counts toward {@code removeAfter} although its whole zone is unreachable. */
+    ZONE_REMOVED_AUTOMATICALLY,
     /** The cluster's level is raised without checking that every member supports it. */
     LEVEL_RAISED_UNASKED,
     /** A writer changes a register after reading it in its term from one replica instead of a majority. */

@@ -54,7 +54,7 @@ final class AutomaticRemoval {
                 .find(NodeOptions.REMOVE_AFTER)
                 .map(Duration::toNanos)
                 .orElse(0L);
-        this.downtimes = new DowntimeTracker(maxDowntimeNanos);
+        this.downtimes = new DowntimeTracker(maxDowntimeNanos, membershipHost.bugs());
     }
 
     void start() {

@@ -138,7 +138,9 @@ public final class ChangeSubmitter {
         if (change instanceof ClusterChange.CreateIndex || change instanceof ClusterChange.DropIndex) {
             return ClusterLevel.INDEXES;
         }
-        return change instanceof ClusterChange.LimitMoveBandwidth ? ClusterLevel.TRANSACTIONS : ClusterLevel.FIRST;
+        return change instanceof ClusterChange.LimitMoveBandwidth || change instanceof ClusterChange.Rebalance
+                ? ClusterLevel.TRANSACTIONS
+                : ClusterLevel.FIRST;
     }
 
     private void submit(ClusterChange change, long timeoutNanos, Callback<ClusterState> callback) {

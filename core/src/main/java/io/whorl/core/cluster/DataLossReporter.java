@@ -238,14 +238,17 @@ public final class DataLossReporter {
      * copy of any data.
      */
     void warnBeforeRecovery(List<NodeId> survivors) {
-        ClusterState state = context.newestState();
-        if (state == null) {
-            return;
-        }
-        NewLineage.after(state, survivors, state.lineage())
-                .ifPresent(next -> LastCopies.between(state, next)
-                        .forEach(lost -> toDataLoss(lost, CopiesLeft.NONE)
-                                .ifPresent(loss -> LOG.warn(WARNING, context.describe(context.id()), loss))));
+        context.state()
+                .ifPresent(state -> forecastWithOnly(state, survivors)
+                        .forEach(loss -> LOG.warn(WARNING, context.describe(context.id()), loss)));
+    }
+
+    /** Returns the data whose last copy is on other members than these. Callable on any thread; reads the disk. */
+    public List<DataLoss> forecastWithOnly(ClusterState state, List<NodeId> survivors) {
+        return NewLineage.after(state, survivors, state.lineage()).stream()
+                .flatMap(next -> LastCopies.between(state, next).stream())
+                .flatMap(lost -> toDataLoss(lost, CopiesLeft.NONE).stream())
+                .toList();
     }
 
     /**

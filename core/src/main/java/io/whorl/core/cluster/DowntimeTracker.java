@@ -1,5 +1,8 @@
 package io.whorl.core.cluster;
 
+import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.message.LivenessMessage.PeerStatus;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.runtime.MemberSnapshot;
@@ -16,13 +19,18 @@ import java.util.TreeSet;
  * member dead. A restart therefore resets the measurement, and a wrong wall clock has no effect. No member is selected
  * unless more than half of all members respond: an isolated node, or one on the minority side of a network partition,
  * sees the others as dead and must not act on that.
+ *
+ * <p>The downtime of a member in another zone counts only while some member of that zone responds to this node
+ * directly. A zone that is silent as a whole may be alive behind a cut link, however small it is.
  */
 final class DowntimeTracker {
     private final long maxDowntimeNanos;
+    private final PlantedBugs bugs;
     private final TreeMap<NodeId, Long> deadSince = new TreeMap<>();
 
     /** @param maxDowntimeNanos how long a member may be dead, in nanoseconds */
-    DowntimeTracker(long maxDowntimeNanos) {
+    DowntimeTracker(long maxDowntimeNanos, PlantedBugs bugs) {
+        this.bugs = bugs;
         this.maxDowntimeNanos = maxDowntimeNanos;
     }
 
@@ -51,6 +59,8 @@ final class DowntimeTracker {
                 }
             }
         }
+        TreeSet<String> reachedZones = reachedZones(state, liveness, self);
+        dead.removeIf(member -> !reachedZones.contains(state.zoneOf(member)));
         deadSince.keySet().retainAll(dead);
         dead.forEach(member -> deadSince.putIfAbsent(member, now));
         if (2 * responding <= members.size()) {
@@ -61,5 +71,17 @@ final class DowntimeTracker {
                 .sorted(Comparator.comparingLong(entry -> entry.getValue()))
                 .map(entry -> entry.getKey())
                 .toList();
+    }
+
+    private TreeSet<String> reachedZones(ClusterState state, List<MemberSnapshot> liveness, NodeId self) {
+        TreeSet<String> zones = new TreeSet<>(List.of(state.zoneOf(self)));
+        if (bugs.has(PlantedBug.ZONE_REMOVED_AUTOMATICALLY)) {
+            state.members().forEach(member -> zones.add(member.zone()));
+        }
+        liveness.stream()
+                .filter(member -> member.status() == PeerStatus.ALIVE && member.connected() && member.direct())
+                .forEach(member ->
+                        state.member(member.member()).map(Member::zone).ifPresent(zones::add));
+        return zones;
     }
 }

@@ -72,6 +72,7 @@ public final class FailureDetectorHost {
         TreeSet<NodeId> members = new TreeSet<>();
         state.members().stream().map(Member::id).forEach(members::add);
         detector.setMembers(now(), members);
+        detector.setZones(state::zoneOf);
         hintReports.setMembers(members);
         members.remove(context.id());
         context.clock().setMembers(members);

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /**
  * A SWIM failure detector with the Lifeguard extensions, written as a state machine. The caller passes in events and
@@ -27,6 +28,9 @@ import java.util.TreeSet;
  * <p>A node lengthens its timeouts if its own timers fire late, if its indirect probers stay silent, or if it has to
  * refute a suspicion (Lifeguard, section IV). A lost connection only triggers an immediate probe, and an open
  * connection does not replace one.
+ *
+ * <p>Silence from another zone may be a cut link, so it neither lengthens the timeouts nor delays a verdict about a member
+ * of this node's zone.
  *
  * <p>In each period the detector also probes up to three members that respond to other nodes but not to this one.
  *
@@ -48,6 +52,8 @@ public final class FailureDetector {
     private final Prober prober;
     private final Map<NodeId, Long> connections = new TreeMap<>();
     private long nextRound = NEVER;
+    private long lastInputAt;
+    private boolean hasOtherZones;
 
     /**
      * Creates a detector that knows no members yet.
@@ -94,6 +100,16 @@ public final class FailureDetector {
             // Start at a random offset, so that nodes that start together do not always probe at the same time.
             nextRound = now + Long.remainderUnsigned(random.nextLong(), settings.interval());
         }
+    }
+
+    /** Sets the zones of the current members. Until then, all members are in one zone. */
+    public void setZones(Function<NodeId, String> zoneOf) {
+        String ownZone = zoneOf.apply(self);
+        for (MemberView view : table.views()) {
+            String zone = zoneOf.apply(view.id);
+            view.otherZone = zone.equals(ownZone) ? null : zone;
+        }
+        hasOtherZones = table.views().stream().anyMatch(MemberView::isInOtherZone);
     }
 
     /** Handles a new connection to an incarnation of a node. */
@@ -186,7 +202,7 @@ public final class FailureDetector {
         } else if (message instanceof LivenessMessage.IndirectPingAck ack) {
             prober.onIndirectAck(ack, now);
         } else if (message instanceof LivenessMessage.Nack nack) {
-            prober.onNack(nack);
+            prober.onNack(from, nack);
         }
         if (accused && view != null && !(message instanceof LivenessMessage.Ping)) {
             // Probe the sender, so that it is the first to receive the refutation.
@@ -271,6 +287,12 @@ public final class FailureDetector {
      */
     private void detectPause(long now) {
         long wakeAt = wakeAt();
+        if (hasOtherZones) {
+            // Behind a cut link, confirmations come late and move the end of a suspicion into the past. That is no
+            // pause.
+            wakeAt = Math.min(nextRound, Math.min(prober.wakeAt(), Math.max(table.wakeAt(), lastInputAt)));
+        }
+        lastInputAt = now;
         if (wakeAt == NEVER || now - wakeAt <= settings.timeout()) {
             return;
         }

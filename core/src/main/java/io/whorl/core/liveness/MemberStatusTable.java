@@ -63,6 +63,28 @@ final class MemberStatusTable {
         return views.size() + 1;
     }
 
+    /**
+     * Returns the number of members that determines the timeout of a suspicion. For a member of this node's zone, that
+     * leaves out the unresponsive members of other zones, whose confirmations cannot arrive.
+     */
+    private int witnessesOf(MemberView suspect) {
+        int witnesses = count();
+        if (!suspect.isInOtherZone()) {
+            for (MemberView view : views.values()) {
+                witnesses -= view.isInOtherZone() && view.status != PeerStatus.ALIVE ? 1 : 0;
+            }
+        }
+        return witnesses;
+    }
+
+    /**
+     * Returns true if the member's silence suggests that this node is slow: the member is in this node's zone, or no
+     * member is.
+     */
+    boolean isEvidenceOfHealth(MemberView member) {
+        return !member.isInOtherZone() || views.values().stream().allMatch(MemberView::isInOtherZone);
+    }
+
     Collection<MemberView> views() {
         return views.values();
     }
@@ -308,7 +330,7 @@ final class MemberStatusTable {
         for (NodeId member : new ArrayList<>(suspected)) {
             MemberView view = views.get(member);
             Suspicion suspicion = view.suspicion;
-            if (isolated || suspicion.isUnfounded() || suspicion.endsAt(count()) > now) {
+            if (isolated || suspicion.isUnfounded() || suspicion.endsAt(witnessesOf(view)) > now) {
                 continue;
             }
             declareDead(view, self, now);
@@ -322,7 +344,7 @@ final class MemberStatusTable {
             for (NodeId member : suspected) {
                 Suspicion suspicion = views.get(member).suspicion;
                 if (!suspicion.isUnfounded()) {
-                    first = Math.min(first, suspicion.endsAt(count()));
+                    first = Math.min(first, suspicion.endsAt(witnessesOf(views.get(member))));
                 }
             }
         }

@@ -14,6 +14,9 @@ final class MemberView {
     /** The incarnation to which this view applies, or 0 if none is known yet. */
     long processIncarnation;
 
+    /** The member's zone if that differs from this node's, and otherwise null. */
+    String otherZone;
+
     long refutationCounter;
     PeerStatus status = PeerStatus.ALIVE;
     long since;
@@ -34,6 +37,10 @@ final class MemberView {
     MemberView(NodeId id, long now) {
         this.id = id;
         this.since = now;
+    }
+
+    boolean isInOtherZone() {
+        return otherZone != null;
     }
 
     boolean isConnected() {

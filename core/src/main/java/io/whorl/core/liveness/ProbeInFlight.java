@@ -1,5 +1,9 @@
 package io.whorl.core.liveness;
 
+import io.whorl.core.ring.NodeId;
+import java.util.Set;
+import java.util.TreeSet;
+
 /** A probe that this node has started and that has not been acknowledged yet. */
 final class ProbeInFlight {
     final long number;
@@ -11,7 +15,8 @@ final class ProbeInFlight {
 
     boolean indirect;
     int indirectProbers;
-    int nacks;
+    /** The indirect probers that have sent no nack, and whose silence suggests a problem on this node. */
+    final Set<NodeId> awaitedNacks = new TreeSet<>();
 
     ProbeInFlight(long number, MemberView target, long startedAt, long indirectAt, long endsAt) {
         this.number = number;
@@ -23,13 +28,5 @@ final class ProbeInFlight {
 
     long wakeAt() {
         return indirect ? endsAt : Math.min(indirectAt, endsAt);
-    }
-
-    /**
-     * Returns the number of indirect probers that sent no nack. Their silence suggests a problem on this node rather
-     * than on the target.
-     */
-    int missingNacks() {
-        return Math.max(0, indirectProbers - nacks);
     }
 }

@@ -14,6 +14,7 @@ import io.whorl.core.ring.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /** Runs the probes in flight: this node's own, and those that it relays for other members (SWIM, section 3.1). */
@@ -81,20 +82,37 @@ final class Prober {
 
     private void startIndirect(ProbeInFlight probe) {
         probe.indirect = true;
+        for (MemberView prober : indirectProbers(probe.target)) {
+            probe.indirectProbers++;
+            if (table.isEvidenceOfHealth(prober)) {
+                probe.awaitedNacks.add(prober.id);
+            }
+            LivenessUpdate target = probe.target.toUpdate(table.self());
+            send(
+                    prober.id,
+                    prober.connectedIncarnation,
+                    new IndirectPing(probe.number, table.refutationCounter(), target, table.updatesFor(prober.id)));
+        }
+    }
+
+    /**
+     * Chooses indirect probers at random. For a target in this node's zone, members of that zone come first. For any other
+     * target, one member of each zone comes first, because a third zone may still reach the target.
+     */
+    private List<MemberView> indirectProbers(MemberView target) {
+        List<MemberView> preferred = new ArrayList<>();
+        List<MemberView> others = new ArrayList<>();
         for (NodeId member : probeOrder.shuffled(table.others())) {
             MemberView candidate = table.view(member);
-            boolean eligible =
-                    candidate != probe.target && candidate.isConnected() && candidate.status != PeerStatus.DEAD;
-            if (eligible && probe.indirectProbers < settings.indirectProbes()) {
-                probe.indirectProbers++;
-                LivenessUpdate target = probe.target.toUpdate(table.self());
-                send(
-                        candidate.id,
-                        candidate.connectedIncarnation,
-                        new IndirectPing(
-                                probe.number, table.refutationCounter(), target, table.updatesFor(candidate.id)));
+            if (candidate != target && candidate.isConnected() && candidate.status != PeerStatus.DEAD) {
+                boolean isPreferred = target.isInOtherZone()
+                        ? preferred.stream().noneMatch(chosen -> Objects.equals(chosen.otherZone, candidate.otherZone))
+                        : !candidate.isInOtherZone();
+                (isPreferred ? preferred : others).add(candidate);
             }
         }
+        preferred.addAll(others);
+        return preferred.subList(0, Math.min(preferred.size(), settings.indirectProbes()));
     }
 
     /** Acknowledges another member's probe. */
@@ -194,10 +212,10 @@ final class Prober {
     /**
      * Handles a nack, which shows that the indirect prober is responsive but has no acknowledgement from the target.
      */
-    void onNack(Nack nack) {
+    void onNack(NodeId from, Nack nack) {
         ProbeInFlight probe = pending.get(nack.number());
         if (probe != null) {
-            probe.nacks++;
+            probe.awaitedNacks.remove(from);
         }
     }
 
@@ -225,7 +243,9 @@ final class Prober {
     private void fail(ProbeInFlight probe, long now) {
         end(probe);
         meters.add(Counter.PROBES_FAILED);
-        health.degrade(probe.indirectProbers == 0 ? 1 : probe.missingNacks());
+        if (table.isEvidenceOfHealth(probe.target)) {
+            health.degrade(probe.indirectProbers == 0 ? 1 : probe.awaitedNacks.size());
+        }
         setMisses(probe.target, probe.target.misses + 1);
         table.onProbeFailed(probe.target, probe.startedAt, now);
     }

@@ -199,7 +199,7 @@ final class ChangeQueue implements PaxosParticipant.AgreementListener {
 
     private void proposeBatch() {
         ClusterState known = currentState.known();
-        ClusterStateDraft draft = new ClusterStateDraft(known);
+        ClusterStateDraft draft = new ClusterStateDraft(known, context.bugs());
         List<QueuedChange> included = new ArrayList<>();
         for (QueuedChange entry : List.copyOf(queue.values())) {
             Optional<Failure> objection = ClusterLevelCheck.objection(known, entry.change, context);

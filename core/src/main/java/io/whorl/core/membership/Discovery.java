@@ -3,6 +3,7 @@ package io.whorl.core.membership;
 import io.whorl.core.membership.Membership.MembershipSettings;
 import io.whorl.core.message.ClusterMessage;
 import io.whorl.core.message.ClusterMessage.DiscoverCluster;
+import io.whorl.core.placement.Placement;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.ClusterId;
 import io.whorl.core.ring.ClusterLevel;
@@ -309,7 +310,7 @@ final class Discovery {
                         new ClusterId(random.nextIdentity()),
                         settings.clusterName(),
                         initialMembers,
-                        settings.partitions(),
+                        Placement.plan(initialMembers, settings.partitions(), Optional.empty(), context.bugs()),
                         List.of())
                 .withLevel(ClusterLevel.forBootstrap(supportedBy(initialMembers)));
         LOG.info(

@@ -150,6 +150,11 @@ public final class NodeMonitor {
         return cluster.losses().forecast(state, change);
     }
 
+    /** Returns the data that is lost if all members but these are removed. Reads the disk. */
+    public List<DataLoss> forecastWithOnly(ClusterState state, List<NodeId> survivors) {
+        return cluster.losses().forecastWithOnly(state, survivors);
+    }
+
     /**
      * Estimates the size of the node's records of a bucket. This method may read the disk, so it must not be called on
      * a lane.

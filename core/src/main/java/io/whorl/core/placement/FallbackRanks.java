@@ -7,8 +7,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Completes the preference lists after the balanced ranks. The remaining nodes follow in descending order of their
- * rendezvous score, except that the highest-scoring node of each zone that is not yet in the list comes first.
+ * Completes the preference lists after the balanced ranks. The remaining nodes follow in rounds, each with the
+ * highest-scoring node of every zone that has the fewest nodes in the list so far. The first N nodes are therefore spread
+ * evenly for every N, and every zone has fallback nodes. Within a round, nodes are ordered by their rendezvous score.
  */
 final class FallbackRanks {
     private static final int NO_NODE = -1;
@@ -26,34 +27,44 @@ final class FallbackRanks {
             scores[node] = nodes.score(partition, node, 0);
         }
         boolean[] isListed = new boolean[nodes.count()];
-        boolean[] hasZone = new boolean[nodes.zoneCount()];
-        List<NodeId> list = new ArrayList<>(Math.min(nodes.count(), Ring.MAX_LIST_LENGTH));
-        for (int node : first) {
-            list.add(nodes.id(node));
-            isListed[node] = true;
-            hasZone[nodes.zone(node)] = true;
+        int[] listedInZone = new int[nodes.zoneCount()];
+        int length = Math.min(nodes.count(), Ring.MAX_LIST_LENGTH);
+        List<NodeId> list = new ArrayList<>(length);
+        for (int[] round = first; ; ) {
+            for (int node : round) {
+                list.add(nodes.id(node));
+                isListed[node] = true;
+                listedInZone[nodes.zone(node)]++;
+            }
+            if (list.size() == length) {
+                return list;
+            }
+            int[] candidates = nodes.zoneCount() == 1 ? unlisted(isListed) : nextRound(isListed, listedInZone, scores);
+            round = highestScoring(candidates, scores, list.size());
         }
-        for (int node : highestScoring(bestPerZone(hasZone, scores), scores, list.size())) {
-            list.add(nodes.id(node));
-            isListed[node] = true;
-        }
-        int[] rest = new int[nodes.count()];
-        for (int node = 0; node < rest.length; node++) {
-            rest[node] = isListed[node] ? NO_NODE : node;
-        }
-        for (int node : highestScoring(rest, scores, list.size())) {
-            list.add(nodes.id(node));
-        }
-        return list;
     }
 
-    /** Returns the highest-scoring node of each zone, or {@link #NO_NODE} for a zone that is already in the list. */
-    private int[] bestPerZone(boolean[] hasZone, double[] scores) {
-        int[] best = new int[hasZone.length];
+    private static int[] unlisted(boolean[] isListed) {
+        int[] unlisted = new int[isListed.length];
+        Arrays.setAll(unlisted, node -> isListed[node] ? NO_NODE : node);
+        return unlisted;
+    }
+
+    /** Returns the highest-scoring unlisted node of each zone, or {@link #NO_NODE} for a zone that skips this round. */
+    private int[] nextRound(boolean[] isListed, int[] listedInZone, double[] scores) {
+        int fewest = Integer.MAX_VALUE;
+        for (int zone = 0; zone < listedInZone.length; zone++) {
+            if (listedInZone[zone] < nodes.zoneSize(zone)) {
+                fewest = Math.min(fewest, listedInZone[zone]);
+            }
+        }
+        int[] best = new int[listedInZone.length];
         Arrays.fill(best, NO_NODE);
         for (int node = 0; node < scores.length; node++) {
             int zone = nodes.zone(node);
-            if (!hasZone[zone] && (best[zone] == NO_NODE || scores[node] > scores[best[zone]])) {
+            if (!isListed[node]
+                    && listedInZone[zone] == fewest
+                    && (best[zone] == NO_NODE || scores[node] > scores[best[zone]])) {
                 best[zone] = node;
             }
         }

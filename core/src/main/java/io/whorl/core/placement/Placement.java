@@ -1,5 +1,7 @@
 package io.whorl.core.placement;
 
+import io.whorl.api.BucketOptions;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.Ring;
@@ -8,32 +10,38 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /**
  * Computes the ring for a set of members. The result is a pure function of the arguments. It is the same on every JVM,
  * and does not depend on the order of the members.
  *
- * <p>The first {@link #BALANCED_RANKS} nodes of each preference list are chosen so that, for every N up to that number:
+ * <p>For every N, the primaries are spread evenly over the zones, as {@link ZoneQuotas} defines. This has priority over
+ * equal load. Members without a zone share the zone {@code ""}.
+ *
+ * <p>The first {@link #BALANCED_RANKS} nodes of each preference list, or one more if there are several zones, are chosen
+ * so that, for every N up to that number:
  * <ul>
- *   <li>The primaries are in N distinct zones, or in all zones if there are fewer. Members without a zone share the
- *       zone {@code ""}.
  *   <li>Every node owns its fair share of the slots, rounded down or up. Shares are proportional to the weights, within
  *       the limits that {@link FairShares} defines.
  *   <li>As few replicas as possible move from the previous ring. For the default N, the bound is 1.2 times the minimum.
  *   <li>Remaining ties are broken by rendezvous hashing.
  * </ul>
  *
- * <p>{@link PrimaryRanks} makes this choice, and further attempts follow if one misses a bound. The fallback nodes come
- * next in rendezvous order, starting with nodes from zones that are not yet in the list.
+ * <p>{@link PrimaryRanks} makes this choice, and further attempts follow if one misses a bound. {@link FallbackRanks}
+ * adds the remaining nodes.
  *
- * <p>The share and zone guarantees have held in every plan that was tested. The movement bound is exceeded in some
+ * <p>The guarantee for shares has held in every plan that was tested, except with two partitions, where the
+ * zones' quotas can cost a node one slot more or less. The movement bound is exceeded in some
  * small clusters with unequal weights or zones, where nodes reach their share limit for N = 4 and 5. There, satisfying
  * the constraints for all N together forces most of the additional moves.
  */
 public final class Placement {
-    /** The largest N for which the bounds on load, zones and movement apply. */
+    /** The largest N for which the bounds on load and movement apply in any cluster. */
     public static final int BALANCED_RANKS = 5;
+
+    /** Two zones with three replicas each need one more balanced rank. */
+    private static final int BALANCED_RANKS_WITH_ZONES = 6;
 
     /** The number of tie-breaking orders that are tried with each strategy. */
     private static final int SALTS = 4;
@@ -66,6 +74,11 @@ public final class Placement {
      *     invalid, or if {@code previous} has a different number of partitions
      */
     public static Ring plan(List<Member> members, int partitions, Optional<Ring> previous) {
+        return plan(members, partitions, previous, PlantedBugs.NONE);
+    }
+
+    /** Like {@link #plan(List, int, Optional)}, on a node that may have a planted bug. */
+    public static Ring plan(List<Member> members, int partitions, Optional<Ring> previous, PlantedBugs bugs) {
         Ring.requirePartitions(partitions);
         PlacementNodes nodes = PlacementNodes.of(members);
         if (previous.isPresent() && previous.get().partitions() != partitions) {
@@ -73,9 +86,9 @@ public final class Placement {
                     "the previous ring has " + previous.get().partitions() + " partitions, not " + partitions
                             + "; the number of partitions never changes");
         }
-        int ranks = Math.min(BALANCED_RANKS, nodes.count());
+        int ranks = balancedRanks(nodes);
         PrimaryRanks primaries =
-                primaries(new PlacementTarget(nodes, new PreviousRanks(nodes, partitions, ranks, previous)));
+                primaries(new PlacementTarget(nodes, new PreviousRanks(nodes, partitions, ranks, previous), bugs));
         FallbackRanks fallbacks = new FallbackRanks(nodes);
         List<List<NodeId>> lists = new ArrayList<>(partitions);
         for (int partition = 0; partition < partitions; partition++) {
@@ -86,6 +99,10 @@ public final class Placement {
             lists.add(fallbacks.listAfter(first, partition));
         }
         return Ring.of(lists);
+    }
+
+    static int balancedRanks(PlacementNodes nodes) {
+        return Math.min(nodes.count(), nodes.zoneCount() > 1 ? BALANCED_RANKS_WITH_ZONES : BALANCED_RANKS);
     }
 
     /** Returns the first attempt that meets all bounds, or the best attempt if none does. */
@@ -107,8 +124,8 @@ public final class Placement {
     }
 
     /**
-     * Returns the partitions whose primaries are in fewer zones than possible, that is, fewer than both N and the
-     * number of zones.
+     * Returns the partitions whose primaries are spread unevenly: a zone has two more of them than another zone that has
+     * a node to spare.
      *
      * @param ring the ring to check
      * @param members provides the zones; a node of the ring that is not among the members is ignored
@@ -119,26 +136,31 @@ public final class Placement {
     public static List<ZoneSpreadViolation> violations(Ring ring, List<Member> members, int replicas) {
         TreeMap<NodeId, String> zoneOf = new TreeMap<>();
         members.forEach(member -> zoneOf.put(member.id(), member.zone()));
-        int zones = new TreeSet<>(zoneOf.values()).size();
+        TreeMap<String, Integer> sizes = new TreeMap<>();
+        zoneOf.values().forEach(zone -> sizes.merge(zone, 1, Integer::sum));
         List<ZoneSpreadViolation> violations = new ArrayList<>();
         for (int partition = 0; partition < ring.partitions(); partition++) {
-            TreeSet<String> usedZones = new TreeSet<>();
-            TreeSet<String> repeated = new TreeSet<>();
-            int primaryCount = 0;
-            for (NodeId node : ring.primaries(partition, replicas)) {
-                String zone = zoneOf.get(node);
-                if (zone != null) {
-                    primaryCount++;
-                    if (!usedZones.add(zone)) {
-                        repeated.add(zone);
-                    }
-                }
-            }
-            if (usedZones.size() < Math.min(primaryCount, zones)) {
-                violations.add(new ZoneSpreadViolation(partition, List.copyOf(repeated)));
+            TreeMap<String, Integer> counts = new TreeMap<>();
+            ring.primaries(partition, replicas).stream()
+                    .filter(zoneOf::containsKey)
+                    .forEach(node -> counts.merge(zoneOf.get(node), 1, Integer::sum));
+            int fewest = sizes.keySet().stream()
+                    .filter(zone -> counts.getOrDefault(zone, 0) < sizes.get(zone))
+                    .mapToInt(zone -> counts.getOrDefault(zone, 0))
+                    .min()
+                    .orElse(replicas);
+            counts.values().removeIf(count -> count <= fewest + 1);
+            if (!counts.isEmpty()) {
+                violations.add(new ZoneSpreadViolation(partition, List.copyOf(counts.keySet())));
             }
         }
         return List.copyOf(violations);
+    }
+
+    /** Returns true if the ring has no {@linkplain #violations violations} for any N that a bucket can have. */
+    public static boolean isEven(Ring ring, List<Member> members) {
+        return IntStream.rangeClosed(2, Math.min(members.size(), BucketOptions.MAX_REPLICAS))
+                .allMatch(replicas -> violations(ring, members, replicas).isEmpty());
     }
 
     /**

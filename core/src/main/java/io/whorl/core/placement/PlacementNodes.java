@@ -19,16 +19,16 @@ public final class PlacementNodes {
     private final NodeId[] ids;
     private final int[] weights;
     private final int[] zones;
-    private final long[] zoneWeights;
+    private final int[] zoneSizes;
     private final boolean equalWeights;
 
     private PlacementNodes(NodeId[] ids, int[] weights, int[] zones, int zoneCount) {
         this.ids = ids;
         this.weights = weights;
         this.zones = zones;
-        this.zoneWeights = new long[zoneCount];
+        this.zoneSizes = new int[zoneCount];
         for (int node = 0; node < ids.length; node++) {
-            zoneWeights[zones[node]] += weights[node];
+            zoneSizes[zones[node]]++;
         }
         this.equalWeights = Arrays.stream(weights).distinct().count() == 1;
     }
@@ -76,17 +76,12 @@ public final class PlacementNodes {
 
     /** Returns the number of zones, at least one. */
     int zoneCount() {
-        return zoneWeights.length;
+        return zoneSizes.length;
     }
 
-    /** Returns the sum of the weights in a zone. */
-    long zoneWeight(int zone) {
-        return zoneWeights[zone];
-    }
-
-    /** Returns the sum of all weights. */
-    long weight() {
-        return Arrays.stream(zoneWeights).sum();
+    /** Returns the number of nodes in a zone. */
+    int zoneSize(int zone) {
+        return zoneSizes[zone];
     }
 
     /** Returns the index of a node, or a negative number if it does not take part. */

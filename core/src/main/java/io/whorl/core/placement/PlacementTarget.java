@@ -1,5 +1,6 @@
 package io.whorl.core.placement;
 
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.placement.AssignmentCosts.Guide;
 
 /**
@@ -10,21 +11,24 @@ import io.whorl.core.placement.AssignmentCosts.Guide;
 final class PlacementTarget {
     private final PlacementNodes nodes;
     private final PreviousRanks before;
+    private final ZoneQuotas[] quotas;
     private final FairShares[] shares;
     /** The optimal primaries, indexed by N − 1 and partition. */
     private final int[][][] sets;
 
     private final int[] minMoves;
 
-    PlacementTarget(PlacementNodes nodes, PreviousRanks before) {
+    PlacementTarget(PlacementNodes nodes, PreviousRanks before, PlantedBugs bugs) {
         this.nodes = nodes;
         this.before = before;
+        this.quotas = new ZoneQuotas[before.ranks()];
         this.shares = new FairShares[before.ranks()];
         this.sets = new int[shares.length][][];
         this.minMoves = new int[shares.length];
         int[][] noNodes = new int[before.partitions()][0];
         for (int n = 1; n <= shares.length; n++) {
-            shares[n - 1] = FairShares.of(nodes, n, before.partitions());
+            quotas[n - 1] = ZoneQuotas.of(nodes, n, bugs);
+            shares[n - 1] = FairShares.of(nodes, quotas[n - 1], before.partitions());
             sets[n - 1] = choose(n, noNodes, Guide.NONE, null, 0);
             minMoves[n - 1] = before.moves(sets[n - 1], n);
         }
@@ -66,7 +70,6 @@ final class PlacementTarget {
      */
     int[][] choose(int n, int[][] fixed, Guide guide, int[][] within, int salt) {
         AssignmentCosts costs = AssignmentCosts.of(before, n, guide, within);
-        int zones = Math.min(n, nodes.zoneCount());
-        return new SlotAssignment(nodes, shares[n - 1], costs, fixed, n - fixed[0].length, zones, salt).solve();
+        return new SlotAssignment(nodes, shares[n - 1], costs, fixed, n - fixed[0].length, quotas[n - 1], salt).solve();
     }
 }

@@ -7,7 +7,7 @@ import io.whorl.core.placement.AssignmentCosts.Guide;
  * partition's primaries for N = 1 are a subset of those for N = 2, and so on.
  *
  * <p>Each set is the optimum of a {@link SlotAssignment} that gives every node its {@link FairShares fair share} and
- * every partition as many zones as possible. The main cost is the number of replicas that move for that N. The sets
+ * every zone its {@link ZoneQuotas quota}. The main cost is the number of replicas that move for that N. The sets
  * constrain each other, so the order in which they are chosen matters. There are three strategies:
  * <ul>
  *   <li>{@link #guided} works upward from N = 1, and prefers the nodes of the optimal set for the default N.

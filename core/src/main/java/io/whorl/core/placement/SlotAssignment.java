@@ -4,8 +4,8 @@ import io.whorl.core.ring.Ring;
 import java.util.Arrays;
 
 /**
- * Assigns nodes to every partition at minimum cost, such that each node gets its fair share and each partition spans
- * the required number of zones.
+ * Assigns nodes to every partition at minimum cost, such that each node gets its fair share and each partition keeps
+ * the quotas of the zones.
  *
  * <p>This is a minimum-cost flow from partitions through zones to nodes, with a convex penalty for the distance of each
  * node's load from its share. It is solved by successive shortest paths (Ahuja, Magnanti and Orlin, <i>Network
@@ -30,7 +30,7 @@ final class SlotAssignment {
     /** For each partition, the nodes that it already has and that this assignment cannot change. */
     private final int[][] fixed;
 
-    private final int requiredZones;
+    private final ZoneQuotas quotas;
     private final FairShares shares;
     private final int salt;
     /** For each node, its total number of slots, including the fixed ones. */
@@ -53,7 +53,7 @@ final class SlotAssignment {
      * @param fixed for each partition the nodes that it already has; empty arrays if none
      * @param size the number of additional nodes that each partition needs. That many choices must be allowed,
      *     whichever are made first.
-     * @param requiredZones the number of zones that each partition must span, including the zones of its fixed nodes
+     * @param quotas the number of each partition's nodes in each zone, including its fixed nodes
      * @param salt varies the tie-breaking order
      */
     SlotAssignment(
@@ -62,14 +62,14 @@ final class SlotAssignment {
             AssignmentCosts costs,
             int[][] fixed,
             int size,
-            int requiredZones,
+            ZoneQuotas quotas,
             int salt) {
         this.nodes = nodes;
         this.shares = shares;
         this.costs = costs;
         this.fixed = fixed;
         this.size = size;
-        this.requiredZones = requiredZones;
+        this.quotas = quotas;
         this.salt = salt;
         this.load = loads(fixed, nodes.count());
         this.owner = new int[fixed.length * size];
@@ -197,46 +197,28 @@ final class SlotAssignment {
         return AssignmentCosts.contains(fixed[partition], node);
     }
 
-    /**
-     * Returns true if the zone constraint allows a node of this zone to own the slot. The slots that are still
-     * unassigned must suffice to reach the required number of zones.
-     */
+    /** Returns true if the quotas of the zones allow a node of this zone to own the slot. */
     boolean permitsZone(int slot, int zone) {
-        if (requiredZones < 2) {
+        if (!quotas.isConstraint()) {
             return true;
         }
         int partition = slot / size;
-        int distinct = 1;
-        int[] seen = new int[fixed[partition].length + size];
+        int[] chosen = new int[fixed[partition].length + size];
         int count = 0;
-        seen[count++] = zone;
         for (int node : fixed[partition]) {
-            distinct += addZone(seen, count, nodes.zone(node));
-            seen[count++] = nodes.zone(node);
+            chosen[count++] = nodes.zone(node);
         }
         for (int other = partition * size; other < (partition + 1) * size; other++) {
-            if (other != slot && owner[other] < 0) {
-                distinct++;
-            } else if (other != slot) {
-                distinct += addZone(seen, count, nodes.zone(owner[other]));
-                seen[count++] = nodes.zone(owner[other]);
+            if (other != slot && owner[other] >= 0) {
+                chosen[count++] = nodes.zone(owner[other]);
             }
         }
-        return distinct >= requiredZones;
-    }
-
-    private static int addZone(int[] seen, int count, int zone) {
-        for (int i = 0; i < count; i++) {
-            if (seen[i] == zone) {
-                return 0;
-            }
-        }
-        return 1;
+        return quotas.permits(chosen, count, zone);
     }
 
     /** Returns true if transferring a slot to another zone affects which zones may own the partition's other slots. */
     boolean hasZoneRule() {
-        return requiredZones > 1;
+        return quotas.isConstraint();
     }
 
     /** Transfers a slot to another node. */

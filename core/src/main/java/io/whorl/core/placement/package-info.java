@@ -2,11 +2,11 @@
  * The placement solver, which computes the preference lists for a set of members: balanced by weight, spread over
  * zones, and close to the previous ring so that little data moves.
  *
- * <p>Entry class: {@link io.whorl.core.placement.Placement}. {@code FairShares} computes how many slots each node
- * should own, {@code SlotAssignment} assigns them as a minimum-cost flow, {@code PrimaryRanks} nests the assignments
+ * <p>Entry class: {@link io.whorl.core.placement.Placement}. {@code ZoneQuotas} and {@code FairShares} compute how
+ * many slots each zone and each node should own, {@code SlotAssignment} assigns them as a minimum-cost flow, {@code PrimaryRanks} nests the assignments
  * for successive values of N, and {@code FallbackRanks} completes the lists by rendezvous hashing.
  *
- * <p>May import: the JDK, {@code io.whorl.api}, {@code version}, {@code ring}.
+ * <p>May import: the JDK, {@code io.whorl.api}, {@code version}, {@code bugs}, {@code ring}.
  *
  * <p>Invariants:
  * <ul>

@@ -194,7 +194,38 @@ public final class AntiEntropy {
 
     private PeerRepair peerRepair(NodeId peer) {
         return peerRepairs.computeIfAbsent(
-                peer, peerId -> new PeerRepair(peerId, shard, requestIds, settings, permits, receiveLimiter, throttle));
+                peer,
+                peerId -> new PeerRepair(
+                        peerId,
+                        shard,
+                        requestIds,
+                        settings,
+                        permits,
+                        receiveLimiter,
+                        throttle,
+                        this::leaveToNearSource));
+    }
+
+    /**
+     * Returns true if a large transfer from another zone should wait, because a source in this node's zone has at least
+     * half as much to send. That source is then pulled from. A stream that has begun is finished.
+     */
+    private boolean leaveToNearSource(RepairExchange far) {
+        String zone = shard.state().zoneOf(shard.self());
+        if (zone.equals(shard.state().zoneOf(far.peer())) || far.receiver().isOpen()) {
+            return false;
+        }
+        RepairExchange near = exchanges.get(far.replica().id()).values().stream()
+                .filter(other -> other.isSource() && zone.equals(shard.state().zoneOf(other.peer())))
+                .filter(other ->
+                        shard.isReachable(other.peer()) && 2 * other.dotsBehind() >= Math.max(1, far.dotsBehind()))
+                .findFirst()
+                .orElse(null);
+        boolean waits = far.waitsFor(near, shard.now());
+        if (waits) {
+            peerRepair(near.peer()).pullNow(near);
+        }
+        return waits;
     }
 
     /**
@@ -299,6 +330,24 @@ public final class AntiEntropy {
             replicasBehind += dots == dotsBefore ? 0 : 1;
         }
         return new RepairLag(replicasBehind, dots, openStreams);
+    }
+
+    /** Returns the number of dots that a replica node in another zone may lack, summed over the lane's replicas. */
+    public long dotsAheadOfOtherZones() {
+        long dots = 0;
+        for (Map<NodeId, RepairExchange> byPeer : exchanges.values()) {
+            long most = 0;
+            for (Map.Entry<NodeId, RepairExchange> peer : byPeer.entrySet()) {
+                if (peer.getValue().isPeerReplicaNode()
+                        && !shard.state()
+                                .zoneOf(peer.getKey())
+                                .equals(shard.state().zoneOf(shard.self()))) {
+                    most = Math.max(most, peer.getValue().dotsAhead());
+                }
+            }
+            dots += most;
+        }
+        return dots;
     }
 
     /** Returns the repair status of each replica with each of its peers, in order. */

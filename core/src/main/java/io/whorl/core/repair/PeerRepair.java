@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * The repair traffic from one lane to one peer: one summary of changes per round, and a bounded number of requests in
@@ -34,6 +35,7 @@ final class PeerRepair {
     private final CatchUpLimiter permits;
     private final RepairRateLimiter limiter;
     private final RepairThrottle throttle;
+    private final Predicate<RepairExchange> leftToNearSource;
     private final SummaryExchange summaries;
     private final Map<ReplicaId, RepairExchange> exchanges = new TreeMap<>();
     private final Deque<RepairExchange> due = new ArrayDeque<>();
@@ -55,7 +57,9 @@ final class PeerRepair {
             RepairSettings settings,
             CatchUpLimiter permits,
             RepairRateLimiter limiter,
-            RepairThrottle throttle) {
+            RepairThrottle throttle,
+            Predicate<RepairExchange> leftToNearSource) {
+        this.leftToNearSource = leftToNearSource;
         this.peer = peer;
         this.shard = shard;
         this.bugs = shard.bugs();
@@ -308,6 +312,10 @@ final class PeerRepair {
     }
 
     private boolean tryAcquirePermit(ReplicaId id) {
+        if (leftToNearSource.test(exchanges.get(id))) {
+            permits.release(id, peer);
+            return false;
+        }
         return permits.tryAcquire(id, peer, () -> onPermitGranted(id));
     }
 

@@ -65,6 +65,7 @@ final class RepairExchange {
     private final Watermarks marks = new Watermarks();
     private final StreamReceiver receiver;
     private final CatchUpTracker catchUp = new CatchUpTracker();
+    private NearSourceWait nearSourceWait;
     private DotSet hashed = DotSet.empty();
     private long hash;
     private DotSet peerSeenAtLastRound = DotSet.empty();
@@ -147,13 +148,17 @@ final class RepairExchange {
         return marks.peerSeen().minus(replica.seen()).size();
     }
 
+    /** Returns the number of dots that this replica has seen and the peer is not known to have. */
+    long dotsAhead() {
+        return replica.seen().minus(marks.peerSeen()).size();
+    }
+
     RepairStatus status(long now) {
-        DotSet seen = replica.seen();
         return new RepairStatus(
                 replica.id(),
                 peer,
                 dotsBehind(),
-                seen.minus(marks.peerSeen()).size(),
+                dotsAhead(),
                 !marks.peerSeen().isEmpty(),
                 catchUp.nanosSinceResponse(now),
                 catchUp.isCaughtUp(),
@@ -182,6 +187,22 @@ final class RepairExchange {
     void onDisconnected() {
         phase = ExchangePhase.IDLE;
         interrupted = receiver.isOpen();
+    }
+
+    /** Returns true if this exchange should leave a large transfer to a source in this node's zone, which may be null. */
+    boolean waitsFor(RepairExchange near, long now) {
+        if (near == null) {
+            nearSourceWait = null;
+            return false;
+        }
+        if (nearSourceWait == null) {
+            nearSourceWait = new NearSourceWait(now);
+        }
+        return nearSourceWait.continues(now, settings.timeout(), dotsBehind(), near.receiver.keys());
+    }
+
+    NodeId peer() {
+        return peer;
     }
 
     CatchUpTracker catchUp() {

@@ -167,6 +167,11 @@ final class BufferingTransport implements Transport {
     }
 
     @Override
+    public long receivedBytes(NodeId from) {
+        return transport.receivedBytes(from);
+    }
+
+    @Override
     public TransportMemory memory() {
         return transport.memory();
     }

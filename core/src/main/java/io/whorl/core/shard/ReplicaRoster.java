@@ -314,9 +314,15 @@ final class ReplicaRoster {
             sources.retainAll(slots.readers());
             move.filter(active -> active.phase() == MovePhase.COPYING)
                     .flatMap(Move::outgoing)
-                    .ifPresent(outgoing -> sources.retainAll(List.of(outgoing)));
+                    .ifPresent(outgoing ->
+                            sources.removeIf(source -> !source.equals(outgoing) && !isNearer(newer, source, outgoing)));
         }
         return new ReplicaPeers(others, sources, replicaNodes, possiblyReset(before, newer, partition, others), fresh);
+    }
+
+    private boolean isNearer(ClusterState state, NodeId node, NodeId than) {
+        String zone = state.zoneOf(self);
+        return zone.equals(state.zoneOf(node)) && !zone.equals(state.zoneOf(than));
     }
 
     /**

@@ -57,6 +57,11 @@ public interface Transport extends AutoCloseable {
         return TransportCounters.NONE;
     }
 
+    /** Returns the size of all messages that a member has sent to this node, or 0 if messages have no size. */
+    default long receivedBytes(NodeId from) {
+        return 0;
+    }
+
     /** Returns the current memory usage. */
     default TransportMemory memory() {
         return TransportMemory.NONE;

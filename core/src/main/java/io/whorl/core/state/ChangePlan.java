@@ -49,9 +49,17 @@ public record ChangePlan(
 
     /** Returns the plan for applying a change to the latest state. The plan for a rejected change has no moves. */
     public static ChangePlan of(ClusterState state, ClusterChange change) {
+        return of(state, List.of(change));
+    }
+
+    /** Returns the plan for several changes, of which only the last can be rejected. Its verdict is the plan's. */
+    public static ChangePlan of(ClusterState state, List<ClusterChange> changes) {
         ClusterStateDraft draft = new ClusterStateDraft(state);
         Map<NodeId, Long> before = replicaCounts(draft, draft.members);
-        ChangeVerdict verdict = draft.apply(change);
+        ChangeVerdict verdict = ClusterChange.ALREADY_APPLIED;
+        for (ClusterChange change : changes) {
+            verdict = draft.apply(change);
+        }
         boolean possible = verdict == ClusterChange.APPLIED || verdict == ClusterChange.ALREADY_APPLIED;
         List<UpcomingMove> moves = possible ? remainingMoves(draft) : List.of();
         List<Member> members = possible ? draft.activeMembers() : draft.members;

@@ -96,6 +96,9 @@ public sealed interface ClusterChange {
     /** Changes a member's weight, and with it the member's share of the data. */
     record Reweigh(NodeId node, int weight) implements ClusterChange {}
 
+    /** Computes a new target ring if the latest one, which an older version has computed, is uneven over the zones. */
+    record Rebalance() implements ClusterChange {}
+
     /** Starts moving a member's slots to other nodes so that it can leave the cluster. */
     record Leave(NodeId node) implements ClusterChange {}
 

@@ -178,7 +178,12 @@ public record ClusterState(
      */
     public static ClusterState bootstrap(
             ClusterId id, String name, List<Member> members, int partitions, List<BucketDefinition> initialBuckets) {
-        Ring ring = Placement.plan(members, partitions, Optional.empty());
+        return bootstrap(id, name, members, Placement.plan(members, partitions, Optional.empty()), initialBuckets);
+    }
+
+    /** Returns the state of epoch 1 with the given ring. */
+    public static ClusterState bootstrap(
+            ClusterId id, String name, List<Member> members, Ring ring, List<BucketDefinition> initialBuckets) {
         return new ClusterState(
                 id,
                 0,

@@ -1,5 +1,6 @@
 package io.whorl.core.state;
 
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.BucketResize;
 import io.whorl.core.ring.ClusterLevel;
@@ -28,6 +29,7 @@ import java.util.Optional;
  */
 public final class ClusterStateDraft {
     private final ClusterState before;
+    final PlantedBugs bugs;
     final long epoch;
     private final List<NodeId> removed;
     private final MemberChanges memberChanges = new MemberChanges(this);
@@ -50,6 +52,12 @@ public final class ClusterStateDraft {
 
     /** Creates a draft for the epoch that follows the given state. */
     public ClusterStateDraft(ClusterState before) {
+        this(before, PlantedBugs.NONE);
+    }
+
+    /** Creates the draft of a proposer, which may have a planted bug. */
+    public ClusterStateDraft(ClusterState before, PlantedBugs bugs) {
+        this.bugs = bugs;
         Layout layout = before.layout();
         this.before = before;
         this.epoch = before.epoch() + 1;
@@ -210,6 +218,10 @@ public final class ClusterStateDraft {
 
     Optional<Member> member(NodeId node) {
         return members.stream().filter(member -> member.id().equals(node)).findFirst();
+    }
+
+    String zoneOf(NodeId node) {
+        return member(node).map(Member::zone).orElse("");
     }
 
     boolean has(NodeId node, Member.MembershipStatus status) {

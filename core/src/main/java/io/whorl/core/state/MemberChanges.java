@@ -35,6 +35,8 @@ final class MemberChanges {
             return remove(remove.node(), Optional.empty());
         } else if (change instanceof ClusterChange.Replace replace) {
             return replace(replace);
+        } else if (change instanceof ClusterChange.Rebalance) {
+            return rebalance();
         }
         throw new IllegalArgumentException("unknown kind of change: " + change);
     }
@@ -114,6 +116,15 @@ final class MemberChanges {
         }
         draft.put(new Member(current.id(), current.address(), current.zone(), reweigh.weight(), current.status()));
         planTarget(latestRing());
+        return ClusterChange.APPLIED;
+    }
+
+    private ChangeVerdict rebalance() {
+        Ring previous = latestRing();
+        if (Placement.isEven(previous, draft.activeMembers())) {
+            return ClusterChange.ALREADY_APPLIED;
+        }
+        planTarget(previous);
         return ClusterChange.APPLIED;
     }
 
@@ -246,7 +257,7 @@ final class MemberChanges {
     }
 
     private void planTarget(Ring previous) {
-        Ring target = Placement.plan(draft.activeMembers(), previous.partitions(), Optional.of(previous));
+        Ring target = Placement.plan(draft.activeMembers(), previous.partitions(), Optional.of(previous), draft.bugs);
         draft.target = Optional.of(target);
     }
 

@@ -108,11 +108,7 @@ final class MoveChanges {
             return Optional.empty();
         }
         List<NodeId> list = draft.preferenceLists.get(partition);
-        Optional<ListStep> step = draft.target.isEmpty()
-                ? Optional.empty()
-                : new PreferenceListSteps(
-                                list, draft.target.get().preferenceList(partition), draft.distinctSlotCounts(partition))
-                        .next();
+        Optional<ListStep> step = nextStep(partition);
         Optional<Move> move = step.isPresent() ? move(partition, list, step.get()) : resize(partition, list);
         if (move.isPresent() && move.get().phase() == MovePhase.EXCLUDED && hasLostAllReplicas(partition)) {
             // Former replicas wait for a replica node to hand their data to, so this move must not wait for them.
@@ -121,6 +117,15 @@ final class MoveChanges {
         return move.filter(candidate -> draft.formerReplicas.stream()
                 .noneMatch(entry -> entry.partition() == partition
                         && (candidate.bucket() != 0 || candidate.involves(entry.node()))));
+    }
+
+    private Optional<ListStep> nextStep(int partition) {
+        return draft.target.flatMap(target -> new PreferenceListSteps(
+                        draft.preferenceLists.get(partition),
+                        target.preferenceList(partition),
+                        draft.distinctSlotCounts(partition),
+                        draft::zoneOf)
+                .next());
     }
 
     /** Returns true if all replica nodes of the bucket with the smallest N have been removed. */
@@ -337,13 +342,7 @@ final class MoveChanges {
         for (int partition = 0; partition < draft.preferenceLists.size() && draft.target.isPresent(); partition++) {
             List<NodeId> target = draft.target.get().preferenceList(partition);
             if (draft.move(partition).isEmpty()
-                    && new PreferenceListSteps(
-                                            draft.preferenceLists.get(partition),
-                                            target,
-                                            draft.distinctSlotCounts(partition))
-                                    .next()
-                                    .orElse(null)
-                            instanceof PreferenceListSteps.FreeStep free) {
+                    && nextStep(partition).orElse(null) instanceof PreferenceListSteps.FreeStep free) {
                 draft.preferenceLists.set(partition, free.list());
             }
             reached &= draft.preferenceLists.get(partition).equals(target);

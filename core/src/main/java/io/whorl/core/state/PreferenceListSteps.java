@@ -6,6 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * Computes the next step from a partition's preference list toward its target list, such that at most one slot changes
@@ -15,11 +16,15 @@ import java.util.Set;
  * one node that does not belong among the first N with one that does. It picks the pair that leaves the fewest
  * misplaced nodes, summed over all N. A reordering that changes no bucket's set of replica nodes moves no data, and is
  * applied immediately.
+ *
+ * <p>If possible, the incoming node replaces a node of its own zone. The zones then keep their numbers of replicas while
+ * the slots move, and the data does not cross zones.
  */
 final class PreferenceListSteps {
     private final List<NodeId> list;
     private final List<NodeId> target;
     private final int[] slotCounts;
+    private final Function<NodeId, String> zoneOf;
 
     /** The next step for a partition. */
     sealed interface ListStep {}
@@ -42,11 +47,13 @@ final class PreferenceListSteps {
      * @param list the current preference list
      * @param target the target preference list
      * @param slotCounts the distinct slot counts of the buckets, in ascending order
+     * @param zoneOf returns the zone of a node
      */
-    PreferenceListSteps(List<NodeId> list, List<NodeId> target, int[] slotCounts) {
+    PreferenceListSteps(List<NodeId> list, List<NodeId> target, int[] slotCounts, Function<NodeId, String> zoneOf) {
         this.list = list;
         this.target = target;
         this.slotCounts = slotCounts;
+        this.zoneOf = zoneOf;
     }
 
     /** Returns the next step, or empty if the list equals the target. */
@@ -58,7 +65,7 @@ final class PreferenceListSteps {
             Set<NodeId> surplus = difference(list, target, n);
             Set<NodeId> missing = difference(target, list, n);
             if (!surplus.isEmpty() && !missing.isEmpty()) {
-                return Optional.of(exchange(surplus, missing));
+                return Optional.of(withinZone(exchange(surplus, missing)));
             } else if (!missing.isEmpty()) {
                 return Optional.of(new AddStep(missing.iterator().next()));
             } else if (!surplus.isEmpty()) {
@@ -74,7 +81,7 @@ final class PreferenceListSteps {
         return difference;
     }
 
-    private ListStep exchange(Set<NodeId> surplus, Set<NodeId> missing) {
+    private ReplaceStep exchange(Set<NodeId> surplus, Set<NodeId> missing) {
         ReplaceStep best = null;
         int fewest = Integer.MAX_VALUE;
         for (NodeId outgoing : surplus) {
@@ -88,6 +95,28 @@ final class PreferenceListSteps {
             }
         }
         return best;
+    }
+
+    /**
+     * Returns a step in which the same incoming node replaces a node of its own zone, for the largest N that has one to
+     * spare, or the given step if there is none. The incoming node must stay the same: it drives the move, and members of
+     * older versions wait for the node that the given step names.
+     */
+    private ReplaceStep withinZone(ReplaceStep step) {
+        String zone = zoneOf.apply(step.incoming);
+        if (zone.equals(zoneOf.apply(list.get(step.rank)))) {
+            return step;
+        }
+        for (int i = slotCounts.length - 1; i >= 0; i--) {
+            if (difference(target, list, slotCounts[i]).contains(step.incoming)) {
+                for (NodeId outgoing : difference(list, target, slotCounts[i])) {
+                    if (zone.equals(zoneOf.apply(outgoing))) {
+                        return new ReplaceStep(list.indexOf(outgoing), step.incoming);
+                    }
+                }
+            }
+        }
+        return step;
     }
 
     private int misplacedCount(List<NodeId> candidate) {

@@ -6,7 +6,7 @@
  * {@code MoveChanges} or {@code ActorRetirementChanges}. {@link io.whorl.core.state.ChangePlan} predicts the moves that
  * a change would cause. The subpackage {@code codec} has the binary formats.
  *
- * <p>May import: the JDK, {@code io.whorl.api}, {@code version}, {@code ring}, {@code placement}.
+ * <p>May import: the JDK, {@code io.whorl.api}, {@code version}, {@code bugs}, {@code ring}, {@code placement}.
  *
  * <p>Invariants:
  * <ul>

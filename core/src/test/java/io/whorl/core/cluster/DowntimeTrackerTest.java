@@ -2,11 +2,13 @@ package io.whorl.core.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.LivenessMessage.PeerStatus;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.ClusterId;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.RingFixtures;
 import io.whorl.core.runtime.MemberSnapshot;
 import io.whorl.core.state.ClusterChange;
 import io.whorl.core.state.ClusterState;
@@ -20,7 +22,7 @@ class DowntimeTrackerTest {
     private static final long MAX_DOWNTIME = 100;
     private static final NodeId SELF = new NodeId(1);
 
-    private final DowntimeTracker tracker = new DowntimeTracker(MAX_DOWNTIME);
+    private final DowntimeTracker tracker = new DowntimeTracker(MAX_DOWNTIME, PlantedBugs.NONE);
     private ClusterState state = ClusterState.bootstrap(
             new ClusterId(7), "absences", List.of(member(1), member(2), member(3), member(4), member(5)), 1, List.of());
 
@@ -82,5 +84,19 @@ class DowntimeTrackerTest {
         assertThat(check(201, dead)).contains(new NodeId(2));
         state = state.after(new ClusterChange.Remove(new NodeId(2))).state();
         assertThat(check(202, dead)).isEmpty();
+    }
+
+    @Test
+    void downtime_counts_only_while_a_member_of_the_same_zone_responds() {
+        List<Member> members = state.members().stream()
+                .map(member -> RingFixtures.placed(member, member.id().value() <= 3 ? "near" : "far", 1))
+                .toList();
+        state = ClusterState.bootstrap(new ClusterId(7), "zones", members, 1, List.of());
+        PeerStatus[] statuses = {PeerStatus.ALIVE, PeerStatus.ALIVE, PeerStatus.DEAD, PeerStatus.DEAD};
+        check(0, statuses);
+        assertThat(check(1_000, statuses)).isEmpty();
+        statuses[2] = PeerStatus.ALIVE;
+        assertThat(check(1_001, statuses)).as("the link has just healed").isEmpty();
+        assertThat(check(1_101, statuses)).contains(new NodeId(5));
     }
 }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.core.liveness.DetectorNetwork.DetectorProcess;
 import io.whorl.core.message.LivenessMessage.PeerStatus;
 import io.whorl.core.meter.Counter;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -216,6 +217,33 @@ class FailureDetectorPropertyTest {
             assertThat(source.detector.snapshot(other.id).orElseThrow().isDegraded())
                     .as("seed %d", seed)
                     .isFalse();
+        }
+    }
+
+    @Test
+    void a_silent_link_to_another_zone_does_not_slow_down_detection_within_the_zone() {
+        for (long seed = 0; seed < 20; seed++) {
+            DetectorNetwork network = new DetectorNetwork(seed, 8);
+            List<DetectorProcess> near = network.processes.subList(0, 3);
+            for (DetectorProcess process : network.processes) {
+                process.detector.setZones(id -> id.compareTo(near.get(2).id) <= 0 ? "near" : "far");
+            }
+            network.run(10 * SECOND);
+            for (DetectorProcess far : network.processes.subList(3, 8)) {
+                near.forEach(process -> network.cut(process, far));
+                near.forEach(process -> network.cut(far, process));
+            }
+            FailureDetector observer = near.get(0).detector;
+            assertThat(network.runUntil(() -> observer.healthMultiplier() > 0, 60 * SECOND))
+                    .as("seed %d: the timeouts have grown", seed)
+                    .isFalse();
+
+            DetectorProcess victim = near.get(2);
+            victim.crash();
+            long bound = 2 * SETTINGS.interval() + SETTINGS.minSuspicionTimeout(8);
+            assertThat(network.runUntil(() -> near.get(0).statusOf(victim) == PeerStatus.DEAD, 2 * bound))
+                    .as("seed %d", seed)
+                    .isTrue();
         }
     }
 }

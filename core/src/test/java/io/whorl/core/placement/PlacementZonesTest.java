@@ -3,6 +3,8 @@ package io.whorl.core.placement;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whorl.api.BucketOptions;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.Ring;
@@ -10,10 +12,13 @@ import io.whorl.core.ring.RingFixtures;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,8 +81,48 @@ class PlacementZonesTest {
      */
     private static int minMoves(Ring ring, List<Member> members, int replicas) {
         PlacementNodes nodes = PlacementNodes.of(members);
-        PreviousRanks before = new PreviousRanks(nodes, ring.partitions(), Placement.BALANCED_RANKS, Optional.of(ring));
-        return before.moves(new PlacementTarget(nodes, before).set(replicas), replicas);
+        PreviousRanks before =
+                new PreviousRanks(nodes, ring.partitions(), Placement.balancedRanks(nodes), Optional.of(ring));
+        return before.moves(new PlacementTarget(nodes, before, PlantedBugs.NONE).set(replicas), replicas);
+    }
+
+    @Test
+    void the_replicas_in_two_zones_differ_by_at_most_one_for_every_n_and_after_every_change() {
+        for (int seed = 0; seed < 30; seed++) {
+            SplittableRandom random = new SplittableRandom(seed);
+            int zones = random.nextInt(2, 5);
+            List<Member> nonMembers = new ArrayList<>();
+            for (Member plain : RingFixtures.members(24, random)) {
+                int weight = seed % 2 == 0 ? 1 : random.nextInt(1, 20);
+                nonMembers.add(RingFixtures.placed(plain, "zone-" + nonMembers.size() % zones, weight));
+            }
+            List<Member> members = new ArrayList<>(nonMembers.subList(0, random.nextInt(4, 20)));
+            nonMembers.removeAll(members);
+            Optional<Ring> ring = Optional.empty();
+            for (int step = 0; step < 4; step++) {
+                ring = Optional.of(Placement.plan(members, 8, ring));
+                assertEven(ring.get(), members, seed);
+                assertThat(Placement.isEven(ring.get(), members)).isTrue();
+                change(members, nonMembers, random);
+            }
+        }
+    }
+
+    @Test
+    void two_zones_of_four_nodes_share_six_replicas_equally() {
+        List<Member> members = inZones(8, "a", "b");
+        Ring ring = Placement.plan(members, 64, Optional.empty());
+        assertThat(members)
+                .allSatisfy(
+                        member -> assertThat(ring.partitionsOf(member.id(), 6)).hasSize(48));
+    }
+
+    @Test
+    void three_replicas_in_one_zone_and_one_in_the_other_are_a_violation_unless_that_zone_has_one_node() {
+        List<Member> members = inZones(5, "a", "a", "a", "b", "b");
+        Ring ring = Ring.of(List.of(members.stream().map(Member::id).toList()));
+        assertThat(Placement.violations(ring, members, 4)).containsExactly(new ZoneSpreadViolation(0, List.of("a")));
+        assertThat(Placement.violations(ring, members.subList(0, 4), 4)).isEmpty();
     }
 
     @Test
@@ -167,16 +212,38 @@ class PlacementZonesTest {
         }
     }
 
+    /** Checks the promise as the manual states it, without the code that is being tested. */
+    private static void assertEven(Ring ring, List<Member> members, int seed) {
+        Map<String, List<NodeId>> zones = members.stream()
+                .collect(Collectors.groupingBy(Member::zone, Collectors.mapping(Member::id, Collectors.toList())));
+        int smallest = zones.values().stream().mapToInt(List::size).min().orElseThrow();
+        for (int n = 1; n <= Math.min(BucketOptions.MAX_REPLICAS, smallest * zones.size()); n++) {
+            for (int partition = 0; partition < ring.partitions(); partition++) {
+                List<NodeId> primaries = ring.primaries(partition, n);
+                LongSummaryStatistics counts = zones.values().stream()
+                        .mapToLong(zone ->
+                                zone.stream().filter(primaries::contains).count())
+                        .summaryStatistics();
+                assertThat(counts.getMax() - counts.getMin())
+                        .as("seed %d, N=%d, partition %d", seed, n, partition)
+                        .isLessThanOrEqualTo(1);
+            }
+        }
+    }
+
     private static void assertKeepsRules(Ring ring, List<Member> members, int seed) {
         PlacementNodes nodes = PlacementNodes.of(members);
-        for (int n = 1; n <= Math.min(Placement.BALANCED_RANKS, members.size()); n++) {
+        assertEven(ring, members, seed);
+        for (int n = 1; n <= Placement.balancedRanks(nodes); n++) {
             String description = "seed " + seed + ", " + members.size() + " members, N=" + n;
             assertThat(Placement.violations(ring, members, n)).as(description).isEmpty();
-            FairShares shares = FairShares.of(nodes, n, ring.partitions());
+            // With two partitions, the solver may find no order that has both. An even spread then has priority.
+            int slack = ring.partitions() == 2 && nodes.zoneCount() > 1 ? 1 : 0;
+            FairShares shares = FairShares.of(nodes, ZoneQuotas.of(nodes, n, PlantedBugs.NONE), ring.partitions());
             for (int node = 0; node < nodes.count(); node++) {
                 assertThat(ring.partitionsOf(nodes.id(node), n).size())
                         .as(description)
-                        .isBetween(shares.min(node), shares.max(node));
+                        .isBetween(shares.min(node) - slack, shares.max(node) + slack);
             }
         }
     }

@@ -2,6 +2,7 @@ package io.whorl.core.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.Ring;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -44,14 +46,14 @@ class SlotAssignmentTest {
         private final FairShares shares;
         private final AssignmentCosts costs;
         private final int[][] fixed = new int[PARTITIONS][0];
-        private final int zones;
+        private final ZoneQuotas quotas;
 
         AssignmentProblem(SplittableRandom random) {
             List<Member> members = RingFixtures.placedMembers(random.nextInt(2, 6), random);
             nodes = PlacementNodes.of(members);
-            n = random.nextInt(1, Math.min(3, members.size()) + 1);
-            zones = Math.min(n, nodes.zoneCount());
-            shares = FairShares.of(nodes, n, PARTITIONS);
+            n = random.nextInt(1, Math.min(4, members.size()) + 1);
+            quotas = ZoneQuotas.of(nodes, n, PlantedBugs.NONE);
+            shares = FairShares.of(nodes, quotas, PARTITIONS);
             Optional<Ring> previous = random.nextInt(3) == 0 ? Optional.empty() : Optional.of(anyRing(members, random));
             PreviousRanks before = new PreviousRanks(nodes, PARTITIONS, Math.min(5, nodes.count()), previous);
             int[][] guide = new int[PARTITIONS][];
@@ -74,25 +76,31 @@ class SlotAssignmentTest {
 
         int[][] solve() {
             int size = n - fixed[0].length;
-            return new SlotAssignment(nodes, shares, costs, fixed, size, zones, 0).solve();
+            return new SlotAssignment(nodes, shares, costs, fixed, size, quotas, 0).solve();
         }
 
         /** Returns the sets of nodes that a partition may have, as bit masks. */
         List<Integer> permitted(int partition) {
             List<Integer> permitted = new ArrayList<>();
             for (int set = 0; set < 1 << nodes.count(); set++) {
-                TreeSet<Integer> usedZones = new TreeSet<>();
+                int[] inZone = new int[nodes.zoneCount()];
                 for (int node = 0; node < nodes.count(); node++) {
                     if ((set >> node & 1) == 1) {
-                        usedZones.add(nodes.zone(node));
+                        inZone[nodes.zone(node)]++;
                     }
                 }
                 boolean hasFixed = (bits(fixed[partition]) & ~set) == 0;
-                if (Integer.bitCount(set) == n && hasFixed && usedZones.size() >= zones) {
+                if (Integer.bitCount(set) == n && hasFixed && isEven(inZone)) {
                     permitted.add(set);
                 }
             }
             return permitted;
+        }
+
+        private boolean isEven(int[] inZone) {
+            int most = Arrays.stream(inZone).max().orElseThrow();
+            return IntStream.range(0, inZone.length)
+                    .allMatch(zone -> inZone[zone] >= most - 1 || inZone[zone] == nodes.zoneSize(zone));
         }
 
         long minCost() {

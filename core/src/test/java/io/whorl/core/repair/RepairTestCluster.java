@@ -32,6 +32,7 @@ import io.whorl.core.version.ActorRole;
 import io.whorl.core.version.RetiredIncarnations;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -75,9 +76,16 @@ final class RepairTestCluster {
     private record Event(long at, long number, Runnable task) {}
 
     RepairTestCluster(int count, int partitions) {
+        this(Collections.nCopies(count, ""), partitions);
+    }
+
+    /** Creates a node in each of the given zones. */
+    RepairTestCluster(List<String> zones, int partitions) {
+        int count = zones.size();
         List<Member> members = new ArrayList<>();
         for (int i = 1; i <= count; i++) {
-            members.add(Member.of(new NodeId(i), new Address("n" + i, 1)));
+            members.add(new Member(
+                    new NodeId(i), new Address("n" + i, 1), zones.get(i - 1), 1, Member.MembershipStatus.ACTIVE));
         }
         state = ClusterState.bootstrap(new ClusterId(1), "bench", members, partitions, List.of())
                 .after(new ClusterChange.CreateBucket(

@@ -13,8 +13,10 @@ import io.whorl.cli.cluster.BandwidthCommand;
 import io.whorl.cli.cluster.LeaveCommand;
 import io.whorl.cli.cluster.MetricsCommand;
 import io.whorl.cli.cluster.PlanCommand;
+import io.whorl.cli.cluster.RebalanceCommand;
 import io.whorl.cli.cluster.RecoverCommand;
 import io.whorl.cli.cluster.RemoveCommand;
+import io.whorl.cli.cluster.RemoveZoneCommand;
 import io.whorl.cli.cluster.ReplaceCommand;
 import io.whorl.cli.cluster.ReweighCommand;
 import io.whorl.cli.cluster.StatusCommand;
@@ -74,8 +76,10 @@ final class RootCommand implements CommandContext {
             PlanCommand.class,
             LeaveCommand.class,
             RemoveCommand.class,
+            RemoveZoneCommand.class,
             ReplaceCommand.class,
             ReweighCommand.class,
+            RebalanceCommand.class,
             BandwidthCommand.class,
             RecoverCommand.class,
             AcceptLossCommand.class,

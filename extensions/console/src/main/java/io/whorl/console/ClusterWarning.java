@@ -13,6 +13,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * A condition that needs an operator's attention.
@@ -38,7 +40,20 @@ record ClusterWarning(boolean critical, String problem, String remedy) {
                 loss.failsRequests(),
                 loss.description(),
                 "Start the missing members with their data, or repair the network.")));
-        members.forEach(member -> addLiveness(member, warnings));
+        Map<String, List<ClusterOverview.MemberReport>> zones = members.stream()
+                .filter(member -> member.standing() != Standing.REMOVED)
+                .collect(Collectors.groupingBy(ClusterOverview.MemberReport::zone, TreeMap::new, Collectors.toList()));
+        zones.forEach((zone, inZone) -> {
+            if (zones.size() > 1 && isAway(zone, inZone)) {
+                warnings.add(new ClusterWarning(
+                        false,
+                        "Zone " + zone + " is away: all " + inZone.size() + " of its members are down or cut off.",
+                        "Repair the link or restart them, and they catch up. If the zone is lost for good, run: whorl"
+                                + " remove-zone " + zone));
+            } else {
+                inZone.forEach(member -> addLiveness(member, warnings));
+            }
+        });
         for (NodeStatus status : statuses) {
             addDataProblems(status, warnings);
             addNodeProblems(status, warnings);
@@ -57,10 +72,14 @@ record ClusterWarning(boolean critical, String problem, String remedy) {
                 .toList();
     }
 
+    /** A zone with a single member is reported as that member. */
+    private static boolean isAway(String zone, List<ClusterOverview.MemberReport> members) {
+        return !zone.isEmpty()
+                && members.size() > 1
+                && members.stream().allMatch(member -> member.liveness() == Liveness.DEAD);
+    }
+
     private static void addLiveness(ClusterOverview.MemberReport member, List<ClusterWarning> warnings) {
-        if (member.standing() == Standing.REMOVED) {
-            return;
-        }
         if (member.liveness() == Liveness.DEAD) {
             warnings.add(new ClusterWarning(
                     false,

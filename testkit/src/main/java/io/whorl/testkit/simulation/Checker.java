@@ -73,6 +73,10 @@ public enum Checker {
     SET_BACK_TAKEN("P8"),
     /** P8: the cluster's level is raised above what one of its members supports. */
     MEMBER_SHUT_OUT("P8"),
+    /** Z1: the replicas of a partition are spread unevenly over the zones. */
+    UNEVEN_PLACEMENT("Z1"),
+    /** Z5: a running member is removed because the link to its zone is cut. */
+    LIVING_MEMBER_REMOVED("Z5"),
     /** P9: a node stopped itself although its disk was healthy, or failed to start. */
     NODE_STOPPED("P9"),
     /** P9: a node keeps running after a disk error. */

@@ -381,6 +381,7 @@ public final class Connection {
     public void deliverBatch() {
         if (!batch.isEmpty()) {
             try {
+                registry.countReceived(node, batchBytes);
                 registry.deliver(this, batch);
             } finally {
                 batch.clear();

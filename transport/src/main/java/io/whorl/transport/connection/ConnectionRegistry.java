@@ -279,4 +279,17 @@ public final class ConnectionRegistry {
         }
         carrier.schedule(options.idleTimeout(), this::closeIdleContactPoints);
     }
+
+    void countReceived(NodeId from, long bytes) {
+        PeerConnections peer = peers.get(from);
+        if (peer != null) {
+            peer.receivedBytes().addAndGet(bytes);
+        }
+    }
+
+    /** Returns the size of all messages that a member has sent to this node. */
+    public long receivedBytes(NodeId from) {
+        PeerConnections peer = peers.get(from);
+        return peer == null ? 0 : peer.receivedBytes().get();
+    }
 }

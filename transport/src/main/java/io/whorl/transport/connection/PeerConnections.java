@@ -10,6 +10,7 @@ import io.whorl.transport.connection.Dialer.DialerOwner;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The connections with one peer, and the incarnation of the peer that they lead to. Modified only on the registry
@@ -22,6 +23,7 @@ import java.util.Optional;
  */
 final class PeerConnections implements DialerOwner {
     private final NodeId node;
+    private final AtomicLong receivedBytes = new AtomicLong();
     private final List<Connection> established = new ArrayList<>();
     private final List<Connection> waiting = new ArrayList<>();
     private volatile Connection active;
@@ -29,6 +31,10 @@ final class PeerConnections implements DialerOwner {
 
     PeerConnections(NodeId node) {
         this.node = node;
+    }
+
+    AtomicLong receivedBytes() {
+        return receivedBytes;
     }
 
     NodeId node() {

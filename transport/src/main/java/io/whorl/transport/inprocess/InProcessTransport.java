@@ -70,6 +70,11 @@ public final class InProcessTransport implements Transport {
     }
 
     @Override
+    public long receivedBytes(NodeId from) {
+        return carrier.registry().receivedBytes(from);
+    }
+
+    @Override
     public TransportMemory memory() {
         return new TransportMemory(carrier.registry().inFlight().bytes(), 0);
     }

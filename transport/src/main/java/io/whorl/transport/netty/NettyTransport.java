@@ -245,6 +245,11 @@ public final class NettyTransport implements Transport {
     }
 
     @Override
+    public long receivedBytes(NodeId from) {
+        return carrier.registry().receivedBytes(from);
+    }
+
+    @Override
     public TransportMemory memory() {
         return new TransportMemory(carrier.registry().inFlight().bytes(), memory.usedBytes());
     }

@@ -601,6 +601,7 @@ public final class MessageGenerator {
             new ClusterChange.Relocate(node(), member().address()),
             new ClusterChange.Reweigh(node(), 1 + upTo(9)),
             new ClusterChange.LimitMoveBandwidth(positive()),
+            new ClusterChange.Rebalance(),
             new ClusterChange.CreateIndex(1 + upTo(9), field()),
             new ClusterChange.DropIndex(1 + upTo(9), positive()),
             new ClusterChange.Leave(node()),

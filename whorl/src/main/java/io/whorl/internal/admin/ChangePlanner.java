@@ -29,6 +29,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Plans cluster changes, and converts the protocol's {@link ChangePlan} to the API's {@link ClusterPlan}. */
@@ -70,6 +71,19 @@ public final class ChangePlanner {
         return plan(new ClusterChange.Reweigh(self(), weight));
     }
 
+    public ClusterPlan rebalance() {
+        return plan(new ClusterChange.Rebalance());
+    }
+
+    public ClusterPlan removeZone(String zone) {
+        ClusterState state = changes.newestState();
+        LostZone lost = LostZone.of(state, zone);
+        List<ClusterChange> removals = lost.members().stream()
+                .<ClusterChange>map(ClusterChange.Remove::new)
+                .toList();
+        return plan(state, ChangePlan.of(state, removals), () -> node.forecastWithOnly(state, lost.survivors()));
+    }
+
     public ClusterPlan bucket(String name, BucketOptions options) {
         return plan(new ChangeBucket(Objects.requireNonNull(name, "name"), Objects.requireNonNull(options, "options")));
     }
@@ -84,12 +98,15 @@ public final class ChangePlanner {
 
     private ClusterPlan plan(ClusterChange change) {
         ClusterState state = changes.newestState();
-        ChangePlan plan = ChangePlan.of(state, change);
+        return plan(state, ChangePlan.of(state, change), () -> node.forecast(state, change));
+    }
+
+    private ClusterPlan plan(ClusterState state, ChangePlan plan, Supplier<List<DataLoss>> losses) {
         if (plan.verdict() instanceof ChangeRejected rejection) {
             throw toException(rejection);
         }
         try {
-            return toClusterPlan(state, plan, node.forecast(state, change));
+            return toClusterPlan(state, plan, losses.get());
         } catch (StorageException e) {
             if (requests.isClosed()) {
                 throw requests.closedException();

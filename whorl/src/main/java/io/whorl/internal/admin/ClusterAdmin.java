@@ -52,6 +52,30 @@ public final class ClusterAdmin {
         changes.submit("changing this node's weight", new ClusterChange.Reweigh(node.id(), weight));
     }
 
+    public void rebalance() {
+        // The change raises the level, which a ring that is even already does not justify.
+        if (changes.newestState().after(new ClusterChange.Rebalance()).verdict() == ClusterChange.APPLIED) {
+            changes.submit("rebalancing the zones", new ClusterChange.Rebalance());
+        }
+    }
+
+    /**
+     * Removes the members one by one, with changes that need no cluster level, because a level cannot be raised while
+     * members are down. Each removal chooses the voters again.
+     */
+    public void removeZone(String zone) {
+        ClusterState state = changes.newestState();
+        LostZone lost = LostZone.of(state, zone);
+        lost.members().forEach(this::requireLost);
+        for (NodeId member : lost.members()) {
+            if (lost.blocksAgreement(state)) {
+                changes.recover(lost.survivors());
+                return;
+            }
+            state = changes.submit("removing member " + member, new ClusterChange.Remove(member));
+        }
+    }
+
     public void limitMoveBandwidth(OptionalLong bytesPerSecond) {
         Objects.requireNonNull(bytesPerSecond, "bytesPerSecond");
         bytesPerSecond.ifPresent(ClusterAdmin::requireValidBandwidth);

@@ -118,6 +118,24 @@ public sealed interface NodeCall<R> extends ClientCall<R> {
         }
     }
 
+    /** See {@link Whorl#planRemoveZone}. */
+    @WireName("PlanRemoveZone")
+    record PlanRemoveZoneCall(String zone) implements MonitoringCall<ClusterPlan> {
+        @Override
+        public ClusterPlan run(Whorl node) {
+            return node.planRemoveZone(zone);
+        }
+    }
+
+    /** See {@link Whorl#planRebalance}. */
+    @WireName("PlanRebalance")
+    record PlanRebalanceCall() implements MonitoringCall<ClusterPlan> {
+        @Override
+        public ClusterPlan run(Whorl node) {
+            return node.planRebalance();
+        }
+    }
+
     /** See {@link Whorl#planReweigh}. */
     @WireName("PlanReweigh")
     record PlanReweighCall(int weight) implements MonitoringCall<ClusterPlan> {
@@ -186,6 +204,26 @@ public sealed interface NodeCall<R> extends ClientCall<R> {
         @Override
         public Void run(Whorl node) {
             node.reweigh(weight);
+            return null;
+        }
+    }
+
+    /** See {@link Whorl#removeZone}. */
+    @WireName("RemoveZone")
+    record RemoveZoneCall(String zone) implements AdminCall<Void> {
+        @Override
+        public Void run(Whorl node) {
+            node.removeZone(zone);
+            return null;
+        }
+    }
+
+    /** See {@link Whorl#rebalance}. */
+    @WireName("Rebalance")
+    record RebalanceCall() implements AdminCall<Void> {
+        @Override
+        public Void run(Whorl node) {
+            node.rebalance();
             return null;
         }
     }

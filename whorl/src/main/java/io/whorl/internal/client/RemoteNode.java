@@ -27,11 +27,15 @@ import io.whorl.internal.call.NodeCall.MetricsCall;
 import io.whorl.internal.call.NodeCall.PlanBucketCall;
 import io.whorl.internal.call.NodeCall.PlanJoinCall;
 import io.whorl.internal.call.NodeCall.PlanLeaveCall;
+import io.whorl.internal.call.NodeCall.PlanRebalanceCall;
 import io.whorl.internal.call.NodeCall.PlanRemoveCall;
+import io.whorl.internal.call.NodeCall.PlanRemoveZoneCall;
 import io.whorl.internal.call.NodeCall.PlanReplaceCall;
 import io.whorl.internal.call.NodeCall.PlanReweighCall;
+import io.whorl.internal.call.NodeCall.RebalanceCall;
 import io.whorl.internal.call.NodeCall.RecoverFromCall;
 import io.whorl.internal.call.NodeCall.RemoveCall;
+import io.whorl.internal.call.NodeCall.RemoveZoneCall;
 import io.whorl.internal.call.NodeCall.ReplaceCall;
 import io.whorl.internal.call.NodeCall.ReweighCall;
 import io.whorl.internal.call.NodeCall.StatusCall;
@@ -229,6 +233,26 @@ final class RemoteNode implements NodeOperations {
     @Override
     public void reweigh(int weight) {
         call(new ReweighCall(weight));
+    }
+
+    @Override
+    public void removeZone(String zone) {
+        call(new RemoveZoneCall(required(zone, "zone")));
+    }
+
+    @Override
+    public void rebalance() {
+        call(new RebalanceCall());
+    }
+
+    @Override
+    public ClusterPlan planRemoveZone(String zone) {
+        return call(new PlanRemoveZoneCall(required(zone, "zone")));
+    }
+
+    @Override
+    public ClusterPlan planRebalance() {
+        return call(new PlanRebalanceCall());
     }
 
     @Override

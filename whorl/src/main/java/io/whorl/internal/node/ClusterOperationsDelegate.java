@@ -60,6 +60,26 @@ abstract class ClusterOperationsDelegate implements Whorl, NodeCall.Decommission
     }
 
     @Override
+    public void removeZone(String zone) {
+        admin().removeZone(zone);
+    }
+
+    @Override
+    public void rebalance() {
+        admin().rebalance();
+    }
+
+    @Override
+    public ClusterPlan planRemoveZone(String zone) {
+        return planner().removeZone(zone);
+    }
+
+    @Override
+    public ClusterPlan planRebalance() {
+        return planner().rebalance();
+    }
+
+    @Override
     public void limitMoveBandwidth(OptionalLong bytesPerSecond) {
         admin().limitMoveBandwidth(bytesPerSecond);
     }

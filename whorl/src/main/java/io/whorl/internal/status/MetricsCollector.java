@@ -30,6 +30,7 @@ public record MetricsCollector(NodeMonitor node, NodeResources resources, Option
                 resources.transport().map(Transport::counters).orElse(TransportCounters.NONE);
         counters.put("transport_violations", transport.violations());
         counters.put("transport_unknown_messages", transport.unknownMessages());
+        counters.put("bytes_from_other_zones", bytesFromOtherZones());
         counters.put("transport_refusals", transport.rejections());
         resources
                 .transport()
@@ -37,6 +38,17 @@ public record MetricsCollector(NodeMonitor node, NodeResources resources, Option
                 .ifPresent(certificate -> counters.put("certificate_failures", certificate.failures()));
         access.ifPresent(file -> counters.put("access_failures", file.failures()));
         return new Metrics(meters.requests().snapshot(), counters, gauges(meters));
+    }
+
+    private long bytesFromOtherZones() {
+        return node.state()
+                .flatMap(state -> resources
+                        .transport()
+                        .map(transport -> state.members().stream()
+                                .filter(member -> !member.zone().equals(state.zoneOf(node.id())))
+                                .mapToLong(member -> transport.receivedBytes(member.id()))
+                                .sum()))
+                .orElse(0L);
     }
 
     private SortedMap<String, Long> gauges(Meters meters) {

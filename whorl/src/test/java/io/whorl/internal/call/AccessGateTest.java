@@ -42,11 +42,15 @@ import io.whorl.internal.call.NodeCall.MetricsCall;
 import io.whorl.internal.call.NodeCall.PlanBucketCall;
 import io.whorl.internal.call.NodeCall.PlanJoinCall;
 import io.whorl.internal.call.NodeCall.PlanLeaveCall;
+import io.whorl.internal.call.NodeCall.PlanRebalanceCall;
 import io.whorl.internal.call.NodeCall.PlanRemoveCall;
+import io.whorl.internal.call.NodeCall.PlanRemoveZoneCall;
 import io.whorl.internal.call.NodeCall.PlanReplaceCall;
 import io.whorl.internal.call.NodeCall.PlanReweighCall;
+import io.whorl.internal.call.NodeCall.RebalanceCall;
 import io.whorl.internal.call.NodeCall.RecoverFromCall;
 import io.whorl.internal.call.NodeCall.RemoveCall;
+import io.whorl.internal.call.NodeCall.RemoveZoneCall;
 import io.whorl.internal.call.NodeCall.ReplaceCall;
 import io.whorl.internal.call.NodeCall.ReweighCall;
 import io.whorl.internal.call.NodeCall.StatusCall;
@@ -108,12 +112,16 @@ class AccessGateTest {
                 new PlanRemoveCall("1"),
                 new PlanReplaceCall("1"),
                 new PlanReweighCall(1),
+                new PlanRemoveZoneCall("a"),
+                new PlanRebalanceCall(),
                 new PlanBucketCall("carts", OPTIONS),
                 new LeaveCall(),
                 new RemoveCall("1"),
                 new ReplaceCall("1"),
                 new ReweighCall(1),
                 new LimitMoveBandwidthCall(OptionalLong.empty()),
+                new RemoveZoneCall("a"),
+                new RebalanceCall(),
                 new ChangeBucketCall("carts", OPTIONS),
                 new DropBucketCall("carts"),
                 new RecoverFromCall(Set.of("1")),

@@ -19,7 +19,7 @@ import java.util.Optional;
  * Encodes and decodes cluster changes for messages.
  *
  * <pre>
- * change  = u8 format (1) | u8 kind, 1 to 23 as in the cases below | the change's components in order
+ * change  = u8 format (1) | u8 kind, 1 to 24 as in the cases below | the change's components in order
  * node    = i64
  * member  = as in {@link ClusterStateCodec}
  * options = as in {@code BucketCodec}
@@ -71,6 +71,8 @@ public final class ChangeCodec {
             BucketCodec.write(out.u8(22).varint(create.bucket()), create.field());
         } else if (change instanceof ClusterChange.DropIndex drop) {
             out.u8(23).varint(drop.bucket()).varint(drop.number());
+        } else if (change instanceof ClusterChange.Rebalance) {
+            out.u8(24);
         } else {
             encodeMoves(out, change);
         }
@@ -176,9 +178,10 @@ public final class ChangeCodec {
             case 23 ->
                 new ClusterChange.DropIndex(
                         in.varint(Long.MAX_VALUE, "a bucket number"), in.varint(Long.MAX_VALUE, "an index number"));
+            case 24 -> new ClusterChange.Rebalance();
             default ->
                 throw new MalformedBytesException(
-                        MalformationType.UNKNOWN_FORMAT, "a change of kind " + kind, offset, "kinds 1 to 23");
+                        MalformationType.UNKNOWN_FORMAT, "a change of kind " + kind, offset, "kinds 1 to 24");
         };
     }
 

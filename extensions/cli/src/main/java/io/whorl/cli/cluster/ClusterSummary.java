@@ -1,7 +1,9 @@
 package io.whorl.cli.cluster;
 
+import io.whorl.api.MemberStatus;
 import io.whorl.api.MoveProgress;
 import io.whorl.api.NodeStatus;
+import io.whorl.api.Standing;
 import io.whorl.cli.command.Quantities;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.internal.CountedNoun;
@@ -12,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -41,6 +44,7 @@ record ClusterSummary(List<NodeStatus> members) {
         }
         List<String> lines = new ArrayList<>(settingLines());
         NodeStatus newest = Collections.max(members, Comparator.comparingLong(NodeStatus::epoch));
+        lines.addAll(zoneLines(newest));
         if (!newest.isAtRest()) {
             lines.add(CountedNoun.of(newest.moves().size(), "move") + " in progress, "
                     + CountedNoun.of(newest.slotsLeft(), "slot") + " to move, "
@@ -48,6 +52,39 @@ record ClusterSummary(List<NodeStatus> members) {
         }
         progress().ifPresent(progress -> lines.add(progress.toString()));
         return lines;
+    }
+
+    /** Returns a line for each zone, if there are several. */
+    private List<String> zoneLines(NodeStatus newest) {
+        Map<String, List<String>> zones = newest.members().stream()
+                .filter(member -> member.standing() != Standing.REMOVED)
+                .collect(Collectors.groupingBy(
+                        MemberStatus::zone,
+                        TreeMap::new,
+                        Collectors.mapping(MemberStatus::nodeId, Collectors.toList())));
+        return zones.size() < 2
+                ? List.of()
+                : zones.entrySet().stream()
+                        .map(zone -> zoneLine(zone.getKey(), zone.getValue()))
+                        .toList();
+    }
+
+    private String zoneLine(String zone, List<String> ids) {
+        long responding =
+                members.stream().filter(member -> ids.contains(member.nodeId())).count();
+        long missingWrites = members.stream()
+                .filter(member -> !ids.contains(member.nodeId()))
+                .flatMap(member -> member.members().stream())
+                .filter(view -> ids.contains(view.nodeId()))
+                .mapToLong(view -> view.ahead().events())
+                .max()
+                .orElse(0);
+        return (zone.isEmpty() ? "the unnamed zone" : "zone " + zone)
+                + (responding == 0 ? " is away" : ": " + responding + " of " + ids.size() + " members respond")
+                + (missingWrites == 0
+                        ? ""
+                        : "; a member may lack " + CountedNoun.of(missingWrites, "write")
+                                + " of a node in another zone");
     }
 
     Optional<MoveProgress> progress() {

@@ -26,17 +26,18 @@ public final class PlanCommand extends ClusterCommand {
         JOIN,
         LEAVE,
         REMOVE,
-        REWEIGH
+        REWEIGH,
+        REBALANCE
     }
 
-    @Parameters(index = "0", paramLabel = "CHANGE", description = "join, leave, remove or reweigh.")
+    @Parameters(index = "0", paramLabel = "CHANGE", description = "join, leave, remove, reweigh or rebalance.")
     private PlannedChange change;
 
     @Parameters(
             index = "1",
             arity = "0..1",
             paramLabel = "NODE",
-            description = "The member's id or address. Omit it for join.")
+            description = "The member's id or address. Omit it for join and rebalance, and to remove a zone.")
     private String node;
 
     @Option(
@@ -45,7 +46,10 @@ public final class PlanCommand extends ClusterCommand {
             description = "For join and reweigh: the node's share of the data relative to the other nodes. Default: 1.")
     private int weight;
 
-    @Option(names = "--zone", defaultValue = "", description = "For join: the new node's zone.")
+    @Option(
+            names = "--zone",
+            defaultValue = "",
+            description = "For join: the new node's zone. For remove: the lost zone.")
     private String zone;
 
     @Override
@@ -55,7 +59,7 @@ public final class PlanCommand extends ClusterCommand {
 
     @Override
     protected int run(WhorlClient client) {
-        if (change != PlannedChange.JOIN && node == null) {
+        if (change != PlannedChange.JOIN && change != PlannedChange.REBALANCE && !removesZone() && node == null) {
             throw new IllegalArgumentException("NODE is missing; add the member's id or address");
         }
         ClusterPlan plan = plan(client);
@@ -63,7 +67,17 @@ public final class PlanCommand extends ClusterCommand {
         return 0;
     }
 
+    private boolean removesZone() {
+        return change == PlannedChange.REMOVE && node == null && !zone.isEmpty();
+    }
+
     private ClusterPlan plan(WhorlClient client) {
+        if (change == PlannedChange.REBALANCE) {
+            return reachableNode(client, null).planRebalance();
+        }
+        if (removesZone()) {
+            return reachableNode(client, null).planRemoveZone(zone);
+        }
         if (change == PlannedChange.JOIN) {
             return reachableNode(client, null).planJoin(zone, weight);
         }

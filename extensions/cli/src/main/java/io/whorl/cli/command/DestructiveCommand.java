@@ -2,9 +2,11 @@ package io.whorl.cli.command;
 
 import io.whorl.ClusterMember;
 import io.whorl.WhorlClient;
+import io.whorl.api.ClusterPlan;
 import io.whorl.api.DataLoss;
 import io.whorl.api.WhorlException;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Mixin;
 
@@ -23,10 +25,17 @@ public abstract class DestructiveCommand extends ClusterCommand {
      * at risk is listed in the question, and again afterwards, because {@code --yes} skips the question.
      */
     protected boolean removeIfConfirmed(WhorlClient client, ClusterMember member, Runnable removal) {
-        List<DataLoss> losses = lossesOfRemoving(client, member);
-        if (!confirm("Node " + member.nodeId() + " at " + member.address()
-                + " will never be able to rejoin with its data."
-                + losses.stream().map(loss -> " In " + loss + ".").collect(Collectors.joining()))) {
+        return removeIfConfirmed(
+                "Node " + member.nodeId() + " at " + member.address() + " will never be able to rejoin with its data.",
+                () -> reachableNode(client, member).planRemove(member.nodeId()),
+                removal);
+    }
+
+    /** Like the removal of one member, for any removal that has a plan. */
+    protected boolean removeIfConfirmed(String consequence, Supplier<ClusterPlan> plan, Runnable removal) {
+        List<DataLoss> losses = lossesOf(plan);
+        if (!confirm(
+                consequence + losses.stream().map(loss -> " In " + loss + ".").collect(Collectors.joining()))) {
             return false;
         }
         removal.run();
@@ -34,9 +43,9 @@ public abstract class DestructiveCommand extends ClusterCommand {
         return true;
     }
 
-    private static List<DataLoss> lossesOfRemoving(WhorlClient client, ClusterMember member) {
+    private static List<DataLoss> lossesOf(Supplier<ClusterPlan> plan) {
         try {
-            return reachableNode(client, member).planRemove(member.nodeId()).losses();
+            return plan.get().losses();
         } catch (WhorlException e) {
             // Planning requires the right 'watch', but removing does not. If the removal is impossible, it fails with
             // its own message.

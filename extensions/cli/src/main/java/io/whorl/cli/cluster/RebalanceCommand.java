@@ -1,0 +1,25 @@
+package io.whorl.cli.cluster;
+
+import io.whorl.WhorlClient;
+import io.whorl.cli.command.ClusterCommand;
+import picocli.CommandLine.Command;
+
+/** Spreads the replicas evenly over the zones. */
+@Command(
+        name = "rebalance",
+        description = "Spreads the replicas evenly over the zones, if an older version has placed them otherwise. That"
+                + " raises the cluster to level 8. 'whorl plan rebalance' shows the moves first.",
+        footer = {"", "Example:", "  whorl rebalance"})
+public final class RebalanceCommand extends ClusterCommand {
+    /** The JSON output. Public because it is serialized by reflection. */
+    public record RebalanceOutput(boolean accepted) {}
+
+    @Override
+    protected int run(WhorlClient client) {
+        reachableNode(client, null).rebalance();
+        print(
+                "the replicas are spread evenly over the zones when no slot is left to move; see 'whorl status'",
+                new RebalanceOutput(true));
+        return 0;
+    }
+}
