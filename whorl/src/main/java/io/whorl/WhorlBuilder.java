@@ -226,6 +226,9 @@ public final class WhorlBuilder {
      * over as many zones as possible. The zone takes effect when the node joins, and cannot be changed later. By
      * default the node has no zone.
      *
+     * <p>A node or client with a zone sends its requests to nodes in that zone where it can, and may use
+     * {@link io.whorl.api.Bucket#local}.
+     *
      * @param name 1 to 128 ASCII letters, digits and {@code - . _}, beginning with a letter, a digit or {@code _}
      */
     public WhorlBuilder zone(String name) {

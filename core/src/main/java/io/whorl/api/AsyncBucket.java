@@ -108,6 +108,11 @@ public interface AsyncBucket<K, V> {
         return sync().strict().async();
     }
 
+    /** See {@link Bucket#local}. */
+    default AsyncBucket<K, V> local() {
+        return sync().local().async();
+    }
+
     /** See {@link Bucket#timeout}. */
     default AsyncBucket<K, V> timeout(Duration timeout) {
         return sync().timeout(timeout).async();

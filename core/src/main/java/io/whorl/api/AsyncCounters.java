@@ -33,6 +33,11 @@ public interface AsyncCounters<K> {
         return sync().strict().async();
     }
 
+    /** See {@link Counters#local}. */
+    default AsyncCounters<K> local() {
+        return sync().local().async();
+    }
+
     /** See {@link Counters#timeout}. */
     default AsyncCounters<K> timeout(Duration timeout) {
         return sync().timeout(timeout).async();

@@ -47,6 +47,11 @@ public interface AsyncSets<K, E> {
         return sync().strict().async();
     }
 
+    /** See {@link Sets#local}. */
+    default AsyncSets<K, E> local() {
+        return sync().local().async();
+    }
+
     /** See {@link Sets#timeout}. */
     default AsyncSets<K, E> timeout(Duration timeout) {
         return sync().timeout(timeout).async();

@@ -358,6 +358,25 @@ public interface Bucket<K, V> {
     }
 
     /**
+     * Returns a handle whose reads and writes need a majority of the key's replicas in the caller's zone, and never wait
+     * for another zone. It keeps all other options. Writes reach the other zones in the background.
+     *
+     * <p>A local read returns every local write of the same zone that was acknowledged before the read began, and a
+     * local write replaces those. Writes in different zones that have not seen each other become siblings. A delete can
+     * therefore miss a write that has not arrived from another zone, and {@link #update} is atomic only within a zone.
+     *
+     * <p>A request throws {@link QuorumUnavailableException} if its zone has no replica of the key, or if a majority of
+     * them is known to be down. The first local write raises the cluster's level, which needs a majority of the voters
+     * and fails while a member runs an older version.
+     *
+     * @throws IllegalStateException if the node or client has no zone
+     * @throws IllegalArgumentException if this handle's writes require several {@linkplain WriteOptions#zones(int) zones}
+     */
+    default Bucket<K, V> local() {
+        throw new UnsupportedOperationException("only the buckets of a Whorl node or client support this");
+    }
+
+    /**
      * Returns a handle whose reads and writes have the given timeout.
      *
      * @throws IllegalArgumentException if the timeout is not positive, or longer than an hour

@@ -100,6 +100,16 @@ public interface Counters<K> {
     }
 
     /**
+     * Returns a handle whose reads and writes wait only for the caller's zone, and that keeps all other options; see
+     * {@link Bucket#local}. The adds of all zones add up, but {@link #addAndGet} is atomic only within a zone.
+     *
+     * @throws IllegalStateException if the node or client has no zone
+     */
+    default Counters<K> local() {
+        throw new UnsupportedOperationException("only the counters of a Whorl node or client support this");
+    }
+
+    /**
      * Returns a handle whose reads and writes have the given timeout, and that keeps all other options.
      *
      * @throws IllegalArgumentException if the timeout is not positive, or longer than an hour

@@ -11,12 +11,25 @@ import java.util.OptionalInt;
  * @param quorum R, the number of replicas that must respond; capped at the key's number of replicas
  * @param timeout how long a read may take, measured from the call
  * @param quorums whether fallback nodes count toward the quorum
+ * @param isLocal whether the quorum is a majority of the replicas in the caller's zone; see {@link #local}
  */
-public record ReadOptions(OptionalInt quorum, Optional<Duration> timeout, Optional<Quorums> quorums) {
+public record ReadOptions(OptionalInt quorum, Optional<Duration> timeout, Optional<Quorums> quorums, boolean isLocal) {
 
+    /**
+     * Validates the options that are set.
+     *
+     * @throws IllegalArgumentException if the quorum is less than 1 or is set for local reads, or the timeout is not
+     *     positive or longer than an hour
+     */
     public ReadOptions {
         RequestOptionBounds.check(quorum, timeout);
         Objects.requireNonNull(quorums, "quorums");
+        RequestOptionBounds.checkLocal(isLocal, quorum);
+    }
+
+    /** Creates options for reads that are not local. */
+    public ReadOptions(OptionalInt quorum, Optional<Duration> timeout, Optional<Quorums> quorums) {
+        this(quorum, timeout, quorums, false);
     }
 
     /** Returns options in which nothing is set. */
@@ -40,14 +53,14 @@ public record ReadOptions(OptionalInt quorum, Optional<Duration> timeout, Option
      * @throws IllegalArgumentException if the timeout is not positive, or longer than an hour
      */
     public ReadOptions timeout(Duration limit) {
-        return new ReadOptions(quorum, Optional.of(limit), quorums);
+        return new ReadOptions(quorum, Optional.of(limit), quorums, isLocal);
     }
 
     /**
      * Returns a copy of these options in which only replica nodes count toward the quorum; see {@link Quorums#STRICT}.
      */
     public ReadOptions strict() {
-        return new ReadOptions(quorum, timeout, Optional.of(Quorums.STRICT));
+        return new ReadOptions(quorum, timeout, Optional.of(Quorums.STRICT), isLocal);
     }
 
     /**
@@ -55,6 +68,14 @@ public record ReadOptions(OptionalInt quorum, Optional<Duration> timeout, Option
      * {@link Quorums#SLOPPY}.
      */
     public ReadOptions sloppy() {
-        return new ReadOptions(quorum, timeout, Optional.of(Quorums.SLOPPY));
+        return new ReadOptions(quorum, timeout, Optional.of(Quorums.SLOPPY), isLocal);
+    }
+
+    /**
+     * Returns a copy of these options in which a read needs a majority of the key's replicas in the caller's zone, in
+     * place of any other quorum. Neither other zones nor fallback nodes count; see {@link Bucket#local}.
+     */
+    public ReadOptions local() {
+        return new ReadOptions(OptionalInt.empty(), timeout, quorums, true);
     }
 }

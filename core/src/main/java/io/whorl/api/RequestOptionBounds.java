@@ -22,4 +22,12 @@ final class RequestOptionBounds {
                     + ", was " + DurationText.of(timeout.get()));
         }
     }
+
+    static void checkLocal(boolean isLocal, OptionalInt quorum) {
+        if (isLocal && quorum.isPresent()) {
+            throw new IllegalArgumentException(
+                    "a local quorum is always a majority of the zone's replicas, but the quorum was "
+                            + quorum.getAsInt());
+        }
+    }
 }

@@ -63,6 +63,16 @@ public interface Sets<K, E> {
     }
 
     /**
+     * Returns a handle whose reads and writes wait only for the caller's zone, and that keeps all other options; see
+     * {@link Bucket#local}.
+     *
+     * @throws IllegalStateException if the node or client has no zone
+     */
+    default Sets<K, E> local() {
+        throw new UnsupportedOperationException("only the sets of a Whorl node or client support this");
+    }
+
+    /**
      * Returns a handle whose reads and writes have the given timeout, and that keeps all other options.
      *
      * @throws IllegalArgumentException if the timeout is not positive, or longer than an hour

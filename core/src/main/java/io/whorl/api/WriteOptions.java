@@ -14,19 +14,21 @@ import java.util.OptionalInt;
  * @param quorums whether fallback nodes count toward the quorum
  * @param zones the number of zones from which acknowledgements must come; see {@link #zones(int)}
  * @param expireAfter the time to live of the value; if empty, that of the bucket applies
+ * @param isLocal whether the quorum is a majority of the replicas in the caller's zone; see {@link #local}
  */
 public record WriteOptions(
         OptionalInt quorum,
         Optional<Duration> timeout,
         Optional<Quorums> quorums,
         OptionalInt zones,
-        Optional<Duration> expireAfter) {
+        Optional<Duration> expireAfter,
+        boolean isLocal) {
 
     /**
      * Validates the options that are set.
      *
-     * @throws IllegalArgumentException if the quorum or the number of zones is less than 1, or the timeout is not
-     *     positive or longer than an hour
+     * @throws IllegalArgumentException if the quorum or the number of zones is less than 1, if the timeout is not
+     *     positive or longer than an hour, or if local writes have a quorum or need several zones
      */
     public WriteOptions {
         RequestOptionBounds.check(quorum, timeout);
@@ -35,6 +37,21 @@ public record WriteOptions(
         if (zones.isPresent() && zones.getAsInt() < 1) {
             throw new IllegalArgumentException("a write needs at least one zone, but zones was " + zones.getAsInt());
         }
+        RequestOptionBounds.checkLocal(isLocal, quorum);
+        if (isLocal && zones.orElse(1) > 1) {
+            throw new IllegalArgumentException("a local write counts only the caller's zone, but zones was "
+                    + zones.getAsInt() + "; use either local() or zones(...)");
+        }
+    }
+
+    /** Creates options for writes that are not local. */
+    public WriteOptions(
+            OptionalInt quorum,
+            Optional<Duration> timeout,
+            Optional<Quorums> quorums,
+            OptionalInt zones,
+            Optional<Duration> expireAfter) {
+        this(quorum, timeout, quorums, zones, expireAfter, false);
     }
 
     /** Creates options that inherit the expiry from the bucket. */
@@ -62,14 +79,14 @@ public record WriteOptions(
      * @throws IllegalArgumentException if the timeout is not positive, or longer than an hour
      */
     public WriteOptions timeout(Duration limit) {
-        return new WriteOptions(quorum, Optional.of(limit), quorums, zones, expireAfter);
+        return new WriteOptions(quorum, Optional.of(limit), quorums, zones, expireAfter, isLocal);
     }
 
     /**
      * Returns a copy of these options in which only replica nodes count toward the quorum; see {@link Quorums#STRICT}.
      */
     public WriteOptions strict() {
-        return new WriteOptions(quorum, timeout, Optional.of(Quorums.STRICT), zones, expireAfter);
+        return new WriteOptions(quorum, timeout, Optional.of(Quorums.STRICT), zones, expireAfter, isLocal);
     }
 
     /**
@@ -77,7 +94,17 @@ public record WriteOptions(
      * {@link Quorums#SLOPPY}.
      */
     public WriteOptions sloppy() {
-        return new WriteOptions(quorum, timeout, Optional.of(Quorums.SLOPPY), zones, expireAfter);
+        return new WriteOptions(quorum, timeout, Optional.of(Quorums.SLOPPY), zones, expireAfter, isLocal);
+    }
+
+    /**
+     * Returns a copy of these options in which a write needs a majority of the key's replicas in the caller's zone, in
+     * place of any other quorum. Neither other zones nor fallback nodes count; see {@link Bucket#local}.
+     *
+     * @throws IllegalArgumentException if these options require several {@linkplain #zones(int) zones}
+     */
+    public WriteOptions local() {
+        return new WriteOptions(OptionalInt.empty(), timeout, quorums, zones, expireAfter, true);
     }
 
     /**
@@ -91,10 +118,10 @@ public record WriteOptions(
      * <p>While a required zone is down, the write fails like one that lacks its quorum. If the zone is already known to
      * be down, it throws {@link QuorumUnavailableException} and is not applied. Otherwise its outcome is unknown.
      *
-     * @throws IllegalArgumentException if {@code atLeast} is less than 1
+     * @throws IllegalArgumentException if {@code atLeast} is less than 1, or more than 1 for {@linkplain #local local} writes
      */
     public WriteOptions zones(int atLeast) {
-        return new WriteOptions(quorum, timeout, quorums, OptionalInt.of(atLeast), expireAfter);
+        return new WriteOptions(quorum, timeout, quorums, OptionalInt.of(atLeast), expireAfter, isLocal);
     }
 
     /**
@@ -108,6 +135,6 @@ public record WriteOptions(
      * @throws IllegalArgumentException if the time is not between 1 millisecond and 100 years
      */
     public WriteOptions expireAfter(Duration time) {
-        return new WriteOptions(quorum, timeout, quorums, zones, Optional.of(time));
+        return new WriteOptions(quorum, timeout, quorums, zones, Optional.of(time), isLocal);
     }
 }

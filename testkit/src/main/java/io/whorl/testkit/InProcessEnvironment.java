@@ -41,8 +41,8 @@ final class InProcessEnvironment implements TestClusterEnvironment {
     }
 
     @Override
-    public Transport clientTransport(ThreadFactory threads) {
-        return new InProcessTransport(network, new Address("client", 0));
+    public Transport clientTransport(Address address, ThreadFactory threads) {
+        return new InProcessTransport(network, address);
     }
 
     @Override

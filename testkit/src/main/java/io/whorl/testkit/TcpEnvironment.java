@@ -51,7 +51,7 @@ final class TcpEnvironment implements TestClusterEnvironment {
     }
 
     @Override
-    public Transport clientTransport(ThreadFactory threads) {
+    public Transport clientTransport(Address address, ThreadFactory threads) {
         return NettyTransport.ofClient(FAST_RECONNECT, threads, NettyMemory.defaults(), Optional.empty());
     }
 

@@ -7,6 +7,7 @@ import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.Member;
+import io.whorl.core.ring.NameRules;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.state.ClusterState;
 import io.whorl.internal.client.ConnectedClient;
@@ -14,9 +15,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -52,6 +55,8 @@ public class TestCluster implements AutoCloseable {
     private final LoopbackPorts ports = new LoopbackPorts();
     private TestClusterEnvironment environment;
     private final List<ConnectedClient> clients = new CopyOnWriteArrayList<>();
+    private final Map<String, ConnectedClient> zoneClients = new TreeMap<>();
+    private int zoneClientCount;
     private ConnectedClient client;
 
     TestCluster(TestClusterConfig config) {
@@ -120,11 +125,39 @@ public class TestCluster implements AutoCloseable {
         return client;
     }
 
+    /**
+     * Returns a client in a zone, like {@link #client()}. It shares the links of its zone, which {@link #splitZones} and
+     * {@link #slowZones} affect.
+     *
+     * @throws IllegalArgumentException if the name is not a valid zone name
+     * @throws IllegalStateException if the cluster is not running
+     */
+    public synchronized WhorlClient client(String zone) {
+        NameRules.require(zone, "zone name");
+        if (!isOpen()) {
+            throw new IllegalStateException("the cluster is not running; start it before connecting a client");
+        }
+        ConnectedClient connected = zoneClients.get(zone);
+        if (connected == null || connected.isClosed()) {
+            Address address = new Address("client-in-zone", ++zoneClientCount);
+            links.zones().add(address, zone);
+            connected = newClient(address, zone);
+            zoneClients.put(zone, connected);
+        }
+        return connected;
+    }
+
     /** Connects another client, which the caller must close. */
     ConnectedClient newClient() {
-        Config options =
-                config.clientConfig(addressesExcept(size())).with(NodeOptions.SKIPPED_TIME, environment.skips());
-        ConnectedClient connected = ConnectedClient.open(options, environment::clientTransport);
+        return newClient(new Address("client", 0), "");
+    }
+
+    private ConnectedClient newClient(Address address, String zone) {
+        Config options = config.clientConfig(addressesExcept(size()))
+                .with(NodeOptions.SKIPPED_TIME, environment.skips())
+                .with(NodeOptions.ZONE, zone);
+        ConnectedClient connected =
+                ConnectedClient.open(options, threads -> environment.clientTransport(address, threads));
         clients.removeIf(ConnectedClient::isClosed);
         clients.add(connected);
         return connected;

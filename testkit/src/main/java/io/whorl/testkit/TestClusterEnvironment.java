@@ -26,8 +26,8 @@ interface TestClusterEnvironment extends AutoCloseable {
     /** Creates the transport of a node. */
     Transport transport(Address address, ThreadFactory threads, NodeMemory memory);
 
-    /** Creates the transport of a client. */
-    Transport clientTransport(ThreadFactory threads);
+    /** Creates the transport of a client, which has the given address if the network is in this process. */
+    Transport clientTransport(Address address, ThreadFactory threads);
 
     /**
      * Returns the in-process network, whose links can be cut.

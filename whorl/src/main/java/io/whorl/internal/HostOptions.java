@@ -91,6 +91,7 @@ public final class HostOptions {
     public static final List<ConfigOption<?>> CLIENT_OPTIONS = List.of(
             NodeOptions.CLUSTER_NAME,
             NodeOptions.CONTACT_POINTS,
+            NodeOptions.ZONE,
             TLS,
             REQUEST_TIMEOUT,
             START_TIMEOUT,

@@ -122,6 +122,10 @@ public enum PlantedBug {
     LATEST_SIBLING_INDEXED,
     /** A query takes the candidates of a partition from one replica. */
     CANDIDATES_OF_ONE,
+    /** A local write counts the acknowledgements of other zones. */
+    REMOTE_COUNTS_AS_LOCAL,
+    /** A local read asks the incoming owner of a moving slot, as if the move had ended. */
+    LOCAL_READ_IGNORES_MOVE,
     /** A query returns a candidate whose key has a value, although that value lacks the term. */
     CANDIDATE_UNCHECKED,
     /** The candidates of a partition extend to the latest end of any replica's page. */

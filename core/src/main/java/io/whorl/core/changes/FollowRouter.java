@@ -146,9 +146,9 @@ public final class FollowRouter {
         }
     }
 
-    /** Returns the reachable replica nodes: this node, then the previous source, and unresponsive nodes last. */
+    /** Returns the reachable replica nodes: this node, the previous source, this zone, and unresponsive nodes last. */
     private List<NodeId> candidates(RequestParameters parameters, FollowSource previous) {
-        List<NodeId> nodes = new ArrayList<>(parameters.slots(shard).readers());
+        List<NodeId> nodes = new ArrayList<>(parameters.keySlots(shard).nearestReaders());
         nodes.removeIf(node -> !shard.isReachable(node));
         nodes.sort(Comparator.comparingInt(node -> rank(node, previous)));
         return nodes;

@@ -20,13 +20,21 @@ final class KeySlotsCache {
     private static final int PARTITIONS_PER_MISS = 256;
 
     private final ClusterState state;
+    private final String zone;
+    private final boolean isLocal;
     private final ReplicaTable<KeySlots> byReplica = new ReplicaTable<>();
 
     /** Many partitions have equal slots. They share one object, which then stays in the CPU cache. */
     private final Map<List<?>, KeySlots> interned = new LinkedHashMap<>();
 
-    KeySlotsCache(ClusterState state) {
+    /**
+     * @param zone the zone of this node
+     * @param isLocal true for the slots of local requests
+     */
+    KeySlotsCache(ClusterState state, String zone, boolean isLocal) {
         this.state = state;
+        this.zone = zone;
+        this.isLocal = isLocal;
     }
 
     /** @param assumed the definition to use if the state does not have the bucket yet; such a result is not cached */
@@ -37,18 +45,22 @@ final class KeySlotsCache {
 
     private KeySlots compute(ReplicaId id, BucketDefinition assumed) {
         if (state.bucket(id.bucket()).isEmpty()) {
-            return KeySlots.of(state, id, assumed);
+            return derive(id, assumed);
         }
         int first = id.partition() - id.partition() % PARTITIONS_PER_MISS;
         int end = Math.min(first + PARTITIONS_PER_MISS, state.ring().partitions());
         for (int partition = first; partition < end; partition++) {
             ReplicaId neighbour = new ReplicaId(id.bucket(), partition);
-            byReplica.put(neighbour, intern(id.bucket(), KeySlots.of(state, neighbour, assumed)));
+            byReplica.put(neighbour, intern(id.bucket(), derive(neighbour, assumed)));
         }
         return Objects.requireNonNull(byReplica.get(id), "the partition does not exist");
     }
 
+    private KeySlots derive(ReplicaId id, BucketDefinition assumed) {
+        return isLocal ? KeySlots.local(state, id, assumed, zone) : KeySlots.of(state, id, assumed, zone);
+    }
+
     private KeySlots intern(long bucket, KeySlots slots) {
-        return interned.computeIfAbsent(List.of(bucket, slots.slots().slots(), slots.fallbacks()), absent -> slots);
+        return interned.computeIfAbsent(List.of(bucket, slots.slots(), slots.fallbacks()), absent -> slots);
     }
 }

@@ -9,6 +9,7 @@ import io.whorl.core.message.Failure.SizeFailure;
 import io.whorl.core.quorum.QuorumVerdict;
 import io.whorl.core.quorum.ReadTally;
 import io.whorl.core.quorum.SlotTally;
+import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.spi.StorageFailure;
 
 /** Creates the failures of requests. Their messages are written for the user who reads the exception. */
@@ -19,6 +20,9 @@ public final class RequestFailures {
     private RequestFailures() {}
 
     public static Failure unavailable(RequestParameters params, int required, int reachable, String subject) {
+        if (params.isLocal()) {
+            return noLocalMajority(required, reachable, subject);
+        }
         return new GeneralFailure(
                 FailureType.QUORUM_UNAVAILABLE,
                 Outcome.NOT_APPLIED,
@@ -28,6 +32,30 @@ public final class RequestFailures {
                         + (params.strict() ? "" : ", or fallbacks for them") + ", but only " + reachable
                         + " can be reached; nothing was done. Bring nodes back online, or use a smaller quorum"
                         + (params.allowsSingleReplica() ? "" : " or a sloppy one"));
+    }
+
+    /** Too few replicas in the caller's zone can be reached for a local request. */
+    public static Failure noLocalMajority(int required, int reachable, String subject) {
+        return new GeneralFailure(
+                FailureType.QUORUM_UNAVAILABLE,
+                Outcome.NOT_APPLIED,
+                reachable,
+                required,
+                subject + " needs " + required + " of the key's replicas in the caller's zone, but only " + reachable
+                        + " can be reached; nothing was done. Bring the zone's nodes back online, or use a handle"
+                        + " without local()");
+    }
+
+    /** The caller of a local request is in a zone that has no replica of the key. */
+    public static Failure noReplicaInZone(String zone, BucketDefinition bucket) {
+        return new GeneralFailure(
+                FailureType.QUORUM_UNAVAILABLE,
+                Outcome.NOT_APPLIED,
+                0,
+                1,
+                "local() needs a replica in the caller's zone, but zone '" + zone + "' has none of this key in bucket '"
+                        + bucket.name() + "'; nothing was done. Give the bucket at least as many replicas as there are"
+                        + " zones, and wait until they have moved");
     }
 
     public static Failure replicasFailed(SlotTally tally, Outcome outcome, String subject, String reason) {
@@ -159,7 +187,7 @@ public final class RequestFailures {
                         + " of the key's replicas, any replica that is being added or"
                         + " removed, and nodes in the requested number of zones. One of these is unreachable; nothing"
                         + " was done. Bring the node back online, or abort its move"
-                        + (params.allowsSingleReplica() ? "" : ", or use a sloppy quorum"));
+                        + (params.allowsSingleReplica() || params.isLocal() ? "" : ", or use a sloppy quorum"));
     }
 
     /** A node has other options for the bucket than the request assumes, or knows that the bucket was dropped. */

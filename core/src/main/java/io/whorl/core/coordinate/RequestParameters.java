@@ -20,7 +20,7 @@ import java.util.function.Consumer;
  *     change
  * @param key the key
  * @param quorum the number of slots that must acknowledge a write, or of nodes that must respond to a read, capped at
- *     the number of slots; 0 to use the bucket's
+ *     the number of slots; 0 to use the bucket's; {@link ReplicaSlots#LOCAL_QUORUM} for a majority in this node's zone
  * @param strict whether only replica nodes count toward the quorum
  * @param allowsSingleReplica whether one of two replica nodes suffices while the other is unreachable and there is no
  *     fallback node
@@ -68,9 +68,19 @@ public record RequestParameters(
                 other, bucket, key, quorum, strict, allowsSingleReplica, zones, deadlineNanos, synced);
     }
 
-    /** Returns the key's slots in the shard's current epoch. */
+    /** Returns true if only the slots in this node's zone count. Such a request is always strict. */
+    public boolean isLocal() {
+        return quorum == ReplicaSlots.LOCAL_QUORUM;
+    }
+
+    /** Returns the slots that count for this request in the shard's current epoch. */
+    public KeySlots keySlots(ShardContext shard) {
+        return isLocal() ? shard.localSlots(replicaId, bucket) : shard.slots(replicaId, bucket);
+    }
+
+    /** Returns the slots of {@link #keySlots}. */
     public ReplicaSlots slots(ShardContext shard) {
-        return shard.slots(replicaId, bucket).slots();
+        return keySlots(shard).slots();
     }
 
     /** Returns the epoch in which the partition's slots last changed. */
@@ -96,6 +106,10 @@ public record RequestParameters(
     /** Returns how many nodes must respond to a read, given the current slots and the nodes that are reachable now. */
     public int readQuorum(ShardContext shard) {
         ReplicaSlots slots = slots(shard);
+        if (isLocal()) {
+            // The zone may have lost its last slot since the request began. The request then fails.
+            return Math.max(1, slots.readQuorum());
+        }
         return effectiveQuorum(shard, slots, quorum == 0 ? slots.readQuorum() : slots.cappedRead(quorum));
     }
 
@@ -119,6 +133,9 @@ public record RequestParameters(
      */
     public int writeQuorum(ShardContext shard) {
         ReplicaSlots slots = slots(shard);
+        if (isLocal()) {
+            return Math.max(1, slots.writeQuorum());
+        }
         int fullQuorum = quorum == 0 ? slots.writeQuorum() : slots.cappedWrite(quorum);
         // Only a replica node may lower the quorum: a hint is not a copy that suffices on its own.
         return slots.isReader(shard.self()) ? effectiveQuorum(shard, slots, fullQuorum) : fullQuorum;
@@ -159,9 +176,9 @@ public record RequestParameters(
         return reachable;
     }
 
-    /** Returns the fallback nodes in order of preference. */
+    /** Returns the fallback nodes in the order in which to ask them. */
     public List<NodeId> fallbacks(ShardContext shard) {
-        return shard.slots(replicaId, bucket).fallbacks();
+        return FallbackOrder.of(shard, keySlots(shard));
     }
 
     /** Returns the failure to report if the bucket was dropped; empty while the bucket exists. */

@@ -67,7 +67,9 @@ public final class ShardContext implements ReplicaContext {
     private final UpdateFences updateFences = new UpdateFences(this::now);
 
     private ClusterState state;
+    private String zone = "";
     private KeySlotsCache slots;
+    private KeySlotsCache localSlots;
 
     /**
      * @param onMissedWrite called with a replica node that has not acknowledged a write, and the replica that the write
@@ -165,7 +167,23 @@ public final class ShardContext implements ReplicaContext {
     /** Switches to a newer cluster state. Requests in flight learn of it from {@link RequestTable#onStateChanged}. */
     public void adopt(ClusterState newer) {
         state = newer;
-        slots = new KeySlotsCache(newer);
+        zone = newer.zoneOf(node.self);
+        slots = new KeySlotsCache(newer, zone, false);
+        localSlots = new KeySlotsCache(newer, zone, true);
+    }
+
+    /** Returns the zone of this node, or {@code ""} if it has none. */
+    public String zone() {
+        return zone;
+    }
+
+    /** Returns true if both this node and the peer have zones, and those differ. */
+    public boolean isInOtherZone(NodeId peer) {
+        if (zone.isEmpty()) {
+            return false;
+        }
+        String other = state.zoneOf(peer);
+        return !other.isEmpty() && !other.equals(zone);
     }
 
     @Override
@@ -185,6 +203,11 @@ public final class ShardContext implements ReplicaContext {
      */
     public KeySlots slots(ReplicaId id, BucketDefinition assumed) {
         return slots.get(id, assumed);
+    }
+
+    /** Like {@link #slots}, but returns only the slots in this node's zone. */
+    KeySlots localSlots(ReplicaId id, BucketDefinition assumed) {
+        return localSlots.get(id, assumed);
     }
 
     /** Returns true if the partition's slots have changed since the given epoch. */

@@ -23,6 +23,7 @@ import io.whorl.core.replica.ClusterClock;
 import io.whorl.core.request.Gateway;
 import io.whorl.core.request.KeyRequest;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.runtime.ConnectionTable;
 import io.whorl.core.runtime.LivenessTable;
@@ -124,6 +125,14 @@ public final class Node implements Gateway, ShutdownControl {
     /** Returns the random number that identifies this incarnation of the node. */
     public long incarnation() {
         return context.incarnation();
+    }
+
+    /** A member keeps the zone with which it joined, whatever its option says now. */
+    @Override
+    public String zone() {
+        return state().flatMap(state -> state.member(id()))
+                .map(Member::zone)
+                .orElse(context.options().get(NodeOptions.ZONE));
     }
 
     @Override

@@ -62,15 +62,22 @@ final class RequestRouter {
             @SuppressWarnings("unchecked") // the result type of a CandidateRequest
             Callback<List<CandidatePage>> caller = (Callback<List<CandidatePage>>) callback;
             routeToEachLane(state, bucket, candidates, options, caller);
-        } else if (state == null || state.level() >= request.requiredLevel()) {
+        } else if (state == null || state.level() >= requiredLevel(request, options)) {
             route(state, bucket, request, options, callback);
         } else {
             changes.ensureLevel(
-                    request.requiredLevel(),
+                    requiredLevel(request, options),
                     options,
                     callback,
                     remaining -> route(context.newestState(), bucket, request, remaining, callback));
         }
+    }
+
+    /** A local read needs no level, because the other nodes see an ordinary strict read. */
+    private static int requiredLevel(KeyRequest<?> request, CoordinatorOptions options) {
+        return options.isLocal() && request.type() == RequestType.WRITE
+                ? Math.max(ClusterLevel.LOCAL_WRITES, request.requiredLevel())
+                : request.requiredLevel();
     }
 
     /** See {@link io.whorl.core.request.Gateway#follow}. */

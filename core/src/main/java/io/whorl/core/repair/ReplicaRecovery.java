@@ -9,6 +9,7 @@ import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.ring.ReplicaSlots;
 import io.whorl.core.state.ClusterState;
+import io.whorl.core.state.ZoneSlots;
 import io.whorl.core.store.layout.ReplicaHealth;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,8 @@ import org.slf4j.LoggerFactory;
  * <p>The replica needs min(N−W+1, N−1) peers, because fewer might all lack an acknowledged write. A quarantined replica
  * without peers stays quarantined until an operator accepts the loss. While a slot is excluded, the remaining peers are
  * enough: writes that only the excluded node has are not guaranteed to be visible then.
+ *
+ * <p>Once the cluster permits local writes, the replica also needs a majority of its own zone, as far as that has peers.
  *
  * <p>See the sections on crashes and quarantine in docs/internals/replication.md.
  */
@@ -240,7 +243,22 @@ public final class ReplicaRecovery {
         }
         boolean alone = recovery.replica.quarantineReason().isPresent()
                 && peers(recovery.replica).isEmpty();
-        return recovery.lossAccepted || (!alone && recovery.caughtUpPeers.size() >= requiredPeers(recovery.replica));
+        return recovery.lossAccepted
+                || (!alone
+                        && recovery.caughtUpPeers.size() >= requiredPeers(recovery.replica)
+                        && hasWritesOfZone(recovery));
+    }
+
+    /** A local write may have been on a bare majority of this node's zone, and in no other zone. */
+    private boolean hasWritesOfZone(RecoveryProgress recovery) {
+        ClusterState state = shard.state();
+        if (!ZoneSlots.mayHaveLocalWrites(state, shard.self())) {
+            return true;
+        }
+        ReplicaId id = recovery.replica.id();
+        BucketDefinition bucket = state.bucket(id.bucket()).orElse(recovery.replica.bucket());
+        ReplicaSlots slots = ZoneSlots.of(state, bucket, id.partition(), state.zoneOf(shard.self()));
+        return recovery.caughtUpPeers.stream().filter(slots::isReader).count() >= slots.sourcesInZone(shard.self());
     }
 
     private void finish(RecoveryProgress recovery) {

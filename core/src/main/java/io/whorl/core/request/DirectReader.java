@@ -17,6 +17,7 @@ import io.whorl.core.runtime.NodeContext;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.state.ClusterState;
+import io.whorl.core.state.ZoneSlots;
 import io.whorl.core.store.LockFreeReader;
 import io.whorl.core.version.MalformedBytesException;
 import io.whorl.core.version.Record;
@@ -87,21 +88,33 @@ public final class DirectReader {
         }
     }
 
-    /** Whether this node may serve reads of a replica in one cluster state. The bucket is null if it may not. */
-    private record ReadPermission(ClusterState state, BucketDefinition bucket, ReplicaSlots slots) {
+    /**
+     * Whether this node may serve reads of a replica in one cluster state. The bucket is null if it may not.
+     *
+     * @param isLocalQuorum whether this node alone is a majority of the replicas in its zone
+     */
+    private record ReadPermission(
+            ClusterState state, BucketDefinition bucket, ReplicaSlots slots, boolean isLocalQuorum) {
         static ReadPermission of(ClusterState state, long bucketNumber, int partition, NodeId self) {
             Optional<BucketDefinition> bucket = state.bucket(bucketNumber);
             if (bucket.isEmpty()) {
-                return new ReadPermission(state, null, null);
+                return new ReadPermission(state, null, null, false);
             }
             ReplicaSlots slots = state.slots(bucket.get(), partition);
-            return new ReadPermission(state, slots.isReader(self) ? bucket.get() : null, slots);
+            String zone = state.zoneOf(self);
+            boolean isLocalQuorum = !zone.isEmpty()
+                    && ZoneSlots.of(state, bucket.get(), partition, zone).readQuorum() == 1;
+            return new ReadPermission(state, slots.isReader(self) ? bucket.get() : null, slots, isLocalQuorum);
         }
 
         boolean allows(BucketDefinition assumed, int quorum) {
             return bucket != null
                     && (bucket == assumed || bucket.fingerprint() == assumed.fingerprint())
-                    && (quorum == 0 ? slots.readQuorum() : slots.cappedRead(quorum)) == 1;
+                    && (quorum == ReplicaSlots.LOCAL_QUORUM ? isLocalQuorum : readQuorum(quorum) == 1);
+        }
+
+        private int readQuorum(int quorum) {
+            return quorum == 0 ? slots.readQuorum() : slots.cappedRead(quorum);
         }
     }
 

@@ -22,6 +22,9 @@ public interface Gateway {
     /** Returns the identity of the node. A client connection has an identity that no member has. */
     NodeId id();
 
+    /** Returns the zone of the callers, or {@code ""} if they have none. */
+    String zone();
+
     /** Returns the newest cluster state that this gateway knows; empty until it knows one. */
     Optional<ClusterState> state();
 

@@ -42,8 +42,8 @@ final class RequestPreconditions {
     }
 
     /**
-     * Returns true if the lane is running and has capacity, the deadline has not passed, and the bucket was not
-     * dropped.
+     * Returns true if the lane is running and has capacity, the deadline has not passed, the bucket was not
+     * dropped, and the zone of a local request has a replica.
      */
     boolean admits(RequestParameters parameters, Callback<?> callback) {
         if (shard.requests().isStopped()) {
@@ -67,6 +67,14 @@ final class RequestPreconditions {
         if (dropped.isPresent()) {
             callback.onFailure(dropped.get());
         }
-        return dropped.isEmpty();
+        return dropped.isEmpty() && hasReplicaInZone(parameters, callback);
+    }
+
+    private boolean hasReplicaInZone(RequestParameters parameters, Callback<?> callback) {
+        boolean lacksReplica = parameters.isLocal() && parameters.slots(shard).count() == 0;
+        if (lacksReplica) {
+            callback.onFailure(RequestFailures.noReplicaInZone(shard.zone(), parameters.bucket()));
+        }
+        return !lacksReplica;
     }
 }

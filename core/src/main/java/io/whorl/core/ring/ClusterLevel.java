@@ -35,6 +35,9 @@ public final class ClusterLevel {
     /** Adds indexes on JSON fields. An older node would store records without their index entries. */
     public static final int INDEXES = TRANSACTIONS;
 
+    /** Adds writes with a local quorum. An older node could neither coordinate them, nor protect them in a move. */
+    public static final int LOCAL_WRITES = TRANSACTIONS;
+
     /** The highest level that this version supports. */
     public static final int LATEST = TRANSACTIONS;
 

@@ -12,6 +12,9 @@ import java.util.stream.Stream;
  * values that every request needs are computed once, in the constructor.
  */
 public final class ReplicaSlots {
+    /** In place of a request's own R or W, asks for a majority of the slots in the coordinator's zone. */
+    public static final int LOCAL_QUORUM = -1;
+
     private final List<Slot> slots;
     private final List<NodeId> readers;
     private final List<NodeId> writers;
@@ -28,6 +31,10 @@ public final class ReplicaSlots {
      * @param writeQuorum W
      */
     public ReplicaSlots(List<Slot> slots, int readQuorum, int writeQuorum) {
+        this(slots, readQuorum, writeQuorum, List.of());
+    }
+
+    private ReplicaSlots(List<Slot> slots, int readQuorum, int writeQuorum, List<NodeId> otherWriters) {
         this.slots = List.copyOf(slots);
         Set<NodeId> writerNodes = new LinkedHashSet<>();
         List<NodeId> readerNodes = new ArrayList<>(slots.size());
@@ -39,12 +46,23 @@ public final class ReplicaSlots {
             writeSlots += slot.required() ? 0 : 1;
             readSlots += slot.required() && slot.reader().isEmpty() ? 0 : 1;
         }
+        writerNodes.addAll(otherWriters);
         this.readers = List.copyOf(readerNodes);
         this.writers = List.copyOf(writerNodes);
         this.count = writeSlots;
         this.readSlotCount = readSlots;
         this.readQuorum = Math.min(readQuorum, readSlots);
         this.writeQuorum = Math.min(writeQuorum, writeSlots);
+    }
+
+    /**
+     * Returns the slots of one zone, with majorities of them as R and W.
+     *
+     * @param allWriters the writers of all zones, which get every write although only these slots count
+     */
+    public static ReplicaSlots withMajorities(List<Slot> slots, List<NodeId> allWriters) {
+        ReplicaSlots counted = new ReplicaSlots(slots, 0, 0);
+        return new ReplicaSlots(slots, counted.readSlotCount / 2 + 1, counted.count / 2 + 1, allWriters);
     }
 
     /** Returns the slots as an immutable list. A slot that is being added or removed comes last. */
@@ -63,8 +81,8 @@ public final class ReplicaSlots {
     }
 
     /**
-     * Returns the number of slots from which write quorums are formed, including excluded slots. It is at least 1, and
-     * equals min(N, members) when nothing is moving.
+     * Returns the number of slots from which write quorums are formed, including excluded slots. For the slots of all
+     * zones it is at least 1, and equals min(N, members) when nothing is moving.
      */
     public int count() {
         return count;
@@ -150,6 +168,14 @@ public final class ReplicaSlots {
     }
 
     /**
+     * Returns, for the slots of one zone, the number of other readers from which a node must copy to have the zone's local
+     * writes: a majority of the slots, or all other readers if they are fewer.
+     */
+    public int sourcesInZone(NodeId node) {
+        return Math.min(readQuorum, readers.size() - (isReader(node) ? 1 : 0));
+    }
+
+    /**
      * Returns the number of complete slots from which the owner of an added slot must copy the replica: R, but at most
      * the number of readers. Each source must first have reached the epoch in which the move began.
      *
@@ -192,6 +218,7 @@ public final class ReplicaSlots {
     public boolean equals(Object other) {
         return other instanceof ReplicaSlots that
                 && slots.equals(that.slots)
+                && writers.equals(that.writers)
                 && readQuorum == that.readQuorum
                 && writeQuorum == that.writeQuorum;
     }

@@ -37,6 +37,8 @@ import java.util.function.ToIntFunction;
  * REMOVING_LOST   always
  * </pre>
  *
+ * <p>A move that changes the replicas of a zone also needs the conditions of {@link ZoneHandover}.
+ *
  * <p>"All data" means the seen-set that a source reported when it was queried. Once that is durable here, so is every
  * write acknowledged earlier, because the source rejects requests from older epochs.
  */
@@ -46,6 +48,7 @@ final class DrivenMove {
     private final SlotMover.TransferServices services;
     private final Move move;
     private final SeenSetQueries queries;
+    private final ZoneHandover zones;
     private final long excludeAfter;
     private final long since;
     private final StoppedReads stops;
@@ -70,6 +73,7 @@ final class DrivenMove {
         this.services = services;
         this.move = move;
         this.queries = new SeenSetQueries(shard, move.partition(), slotsEpoch);
+        this.zones = new ZoneHandover(shard, move, queries);
         this.excludeAfter = excludeAfter;
         this.since = shard.now();
     }
@@ -135,6 +139,8 @@ final class DrivenMove {
         for (BucketDefinition bucket : buckets) {
             responded &= queries.seen(outgoing, bucket.number()).isPresent();
             satisfied &= hasAllDataOf(bucket, outgoing);
+            satisfied &= hasWritesOfOwnZone(bucket);
+            satisfied &= isKeptInZoneOf(outgoing, bucket);
         }
         if (!responded) {
             queries.query(outgoing, false);
@@ -145,6 +151,19 @@ final class DrivenMove {
             requestStop(outgoing);
         }
         return satisfied && stopped;
+    }
+
+    private boolean hasWritesOfOwnZone(BucketDefinition bucket) {
+        return zones.hasWritesOfOwnZone(bucket, source -> hasAllDataOf(bucket, source));
+    }
+
+    private boolean isKeptInZoneOf(NodeId outgoing, BucketDefinition bucket) {
+        Optional<DotSet> seen = queries.seen(outgoing, bucket.number());
+        if (seen.isPresent() && !zones.isKeptInZone(bucket, seen.get())) {
+            queries.refresh(outgoing);
+            return false;
+        }
+        return true;
     }
 
     /**
@@ -172,7 +191,7 @@ final class DrivenMove {
             long others = sources(slots).stream()
                     .filter(node -> !node.equals(without) && shard.isReachable(node))
                     .count();
-            if (others < slots.sourcesForRebuild(Integer.MAX_VALUE)) {
+            if (others < slots.sourcesForRebuild(Integer.MAX_VALUE) || !zones.mayExclude(bucket)) {
                 return false;
             }
         }
@@ -209,6 +228,7 @@ final class DrivenMove {
                 needed = move.phase() == MovePhase.EXCLUDED ? Math.min(1, needed) : needed;
             }
             satisfied &= completeSources >= needed;
+            satisfied &= hasWritesOfOwnZone(bucket);
         }
         return satisfied;
     }
@@ -268,6 +288,7 @@ final class DrivenMove {
                 }
             }
             satisfied &= upToDate >= slots.receiversForRemoval();
+            satisfied &= zones.isKeptInZone(bucket, initialSeen);
         }
         return satisfied;
     }

@@ -51,6 +51,7 @@ public final class ConfiguredBuckets {
 
     private final WhorlProperties.Cache cache;
     private final boolean hasCaches;
+    private final boolean hasLocalCaches;
     private final Map<String, WhorlProperties.Bucket> buckets = new TreeMap<>();
     private final Map<String, String> cacheNames = new TreeMap<>();
 
@@ -60,6 +61,8 @@ public final class ConfiguredBuckets {
      */
     ConfiguredBuckets(WhorlProperties properties, Environment environment, boolean hasCaches) {
         this.cache = properties.cache();
+        this.hasLocalCaches =
+                Binder.get(environment).bind("whorl.cache.local", Boolean.class).orElse(false);
         this.hasCaches = hasCaches;
         checkExpiry("whorl.cache.expire-after", hasCaches ? cache.expireAfter() : null);
         checkSize("whorl.cache.max-bytes", hasCaches ? cache.maxBytes() : null);
@@ -258,6 +261,11 @@ public final class ConfiguredBuckets {
     /** Returns the prefix of the names of cache buckets. */
     public String cachePrefix() {
         return cache.bucketPrefix();
+    }
+
+    /** Returns true if the requests of caches wait only for the node's zone. */
+    public boolean hasLocalCaches() {
+        return hasLocalCaches;
     }
 
     /** Returns true if the name and the options of a bucket are those of a cache. */

@@ -95,6 +95,8 @@ public enum Checker {
     WRONG_BUCKET("P2"),
     /** P5: a lock has two owners, its tokens do not rise, or it stays taken without an owner. */
     UNSAFE_LOCK("P5"),
+    /** P6: a request waits for another zone more often than its quorum demands. */
+    CROSSED_ZONES("P6"),
     /** A caller, a final check or one of Whorl's threads threw something that it did not handle. */
     CALLER_FAILED("callers"),
     /** A thread waits outside the simulator, or never waits, so that simulated time cannot advance. */

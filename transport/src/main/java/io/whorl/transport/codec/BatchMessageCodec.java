@@ -105,7 +105,7 @@ final class BatchMessageCodec {
                 FieldCodec.replica(m.hasReplica(), m.getReplica()),
                 m.getFingerprint(),
                 List.copyOf(writes),
-                FieldCodec.nonNegative(m.getQuorum(), "a quorum"),
+                FieldCodec.quorum(m.getQuorum()),
                 m.getTimeoutNanos(),
                 m.getLatestTimestamp(),
                 m.getZones());

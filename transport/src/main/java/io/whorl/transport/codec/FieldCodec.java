@@ -22,6 +22,7 @@ import io.whorl.core.ring.Address;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.ring.ReplicaSlots;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.state.codec.ClusterStateCodec;
 import io.whorl.core.version.Dot;
@@ -65,6 +66,11 @@ public final class FieldCodec {
     }
 
     /** Validates a number that is unsigned on the wire and must fit in a non-negative {@code int}. */
+    /** Returns the write quorum of a forwarded write. */
+    static int quorum(int value) {
+        return value == ReplicaSlots.LOCAL_QUORUM ? value : nonNegative(value, "a quorum");
+    }
+
     static int nonNegative(int value, String what) {
         if (value < 0) {
             throw malformed(what + " of " + Integer.toUnsignedString(value), "at most " + Integer.MAX_VALUE);

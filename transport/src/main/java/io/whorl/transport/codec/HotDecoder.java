@@ -378,7 +378,7 @@ public final class HotDecoder {
                         fixed3,
                         key(),
                         mutation(),
-                        FieldCodec.nonNegative((int) number6, "a quorum"),
+                        FieldCodec.quorum((int) number6),
                         number9 != 0,
                         number7,
                         fixed8,

@@ -359,7 +359,7 @@ final class ReplicaMessageCodec {
                 m.getFingerprint(),
                 m.getKey().toByteArray(),
                 FieldCodec.write(m.hasWrite(), m.getWrite()),
-                FieldCodec.nonNegative(m.getQuorum(), "a quorum"),
+                FieldCodec.quorum(m.getQuorum()),
                 m.getStrict(),
                 m.getTimeoutNanos(),
                 m.getLatestTimestamp(),

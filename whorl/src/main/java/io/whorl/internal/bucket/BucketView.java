@@ -20,6 +20,7 @@ import io.whorl.core.request.Gateway;
 import io.whorl.core.request.KeyRequest;
 import io.whorl.core.request.KeyRequest.WriteRequest;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.ReplicaSlots;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.DotSet.DotSetBuilder;
 import io.whorl.core.version.Sibling;
@@ -116,6 +117,10 @@ public record BucketView<K, V>(
         return withOptions(reading.strict(), writing.strict(), keepsExpiry);
     }
 
+    public BucketView<K, V> local() {
+        return withOptions(reading.local(), writing.local(), keepsExpiry);
+    }
+
     public BucketView<K, V> timeout(Duration timeout) {
         Objects.requireNonNull(timeout, "timeout");
         return withOptions(reading.timeout(timeout), writing.timeout(timeout), keepsExpiry);
@@ -172,6 +177,10 @@ public record BucketView<K, V>(
     }
 
     private BucketView<K, V> withOptions(ReadOptions reads, WriteOptions writes, boolean keeps) {
+        if ((reads.isLocal() || writes.isLocal()) && requests.node().zone().isEmpty()) {
+            throw new IllegalStateException("local() needs the caller's zone, but this node or client has none; set"
+                    + " zone(...) on its builder. A node keeps the zone with which it joined");
+        }
         return new BucketView<>(
                 requests,
                 cluster,
@@ -189,13 +198,15 @@ public record BucketView<K, V>(
 
     /** Returns the request options for a read with the given timeout. */
     public CoordinatorOptions reading(long nanos) {
-        return new CoordinatorOptions(reading.quorum().orElse(0), reading.quorums(), nanos);
+        int quorum =
+                reading.isLocal() ? ReplicaSlots.LOCAL_QUORUM : reading.quorum().orElse(0);
+        return new CoordinatorOptions(quorum, reading.quorums(), nanos);
     }
 
     /** Returns the request options for a write with the given timeout. */
     public CoordinatorOptions writing(long nanos) {
         return new CoordinatorOptions(
-                writing.quorum().orElse(0),
+                writing.isLocal() ? ReplicaSlots.LOCAL_QUORUM : writing.quorum().orElse(0),
                 writing.quorums(),
                 nanos,
                 writing.zones().orElse(1));

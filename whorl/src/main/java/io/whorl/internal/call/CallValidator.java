@@ -48,9 +48,12 @@ final class CallValidator {
     /** Validates the options, and returns them with the given timeout. */
     static CoordinatorOptions validateOptions(CoordinatorOptions options, long timeoutNanos) {
         require(
-                options != null && options.quorum() >= 0 && options.quorum() <= BucketOptions.MAX_REPLICAS,
+                options != null
+                        && (options.quorum() >= 0 || options.isLocal())
+                        && options.quorum() <= BucketOptions.MAX_REPLICAS,
                 "an invalid quorum");
         require(options.zones() >= 1 && options.zones() <= BucketOptions.MAX_REPLICAS, "an invalid number of zones");
+        require(!options.isLocal() || options.zones() == 1, "a local quorum in several zones");
         return new CoordinatorOptions(options.quorum(), options.quorums(), timeoutNanos, options.zones());
     }
 

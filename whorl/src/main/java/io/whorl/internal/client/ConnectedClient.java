@@ -85,6 +85,7 @@ public final class ConnectedClient implements WhorlClient, OnPlatform, IndexDire
         PlantedBugs bugs = PlantedBugs.of(config.find(NodeOptions.PLANTED_BUG));
         this.connections = new MemberConnections(
                 config.get(NodeOptions.CLUSTER_NAME),
+                config.get(NodeOptions.ZONE),
                 config.get(NodeOptions.CONTACT_POINTS),
                 transport,
                 lanes.cluster(),

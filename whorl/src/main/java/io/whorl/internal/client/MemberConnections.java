@@ -2,6 +2,7 @@ package io.whorl.internal.client;
 
 import io.whorl.core.admission.AdmissionController;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.ClientMessage;
 import io.whorl.core.message.Envelope;
@@ -58,6 +59,7 @@ public final class MemberConnections implements Transport.Sink {
     private final NodeId id;
     private final ClusterBinding binding;
     private final CallAdmission admission;
+    private final ClientZone zone;
     private final CallFormat format = new CallFormat(this::resolveRetirements);
     private final Map<NodeId, Long> connected = new ConcurrentSkipListMap<>();
     /** For members without a connection, the time at which a call first waited for one. */
@@ -65,7 +67,7 @@ public final class MemberConnections implements Transport.Sink {
 
     private final Map<Long, OutgoingCall<?>> inFlight = new ConcurrentHashMap<>();
     private final Map<Long, ReplicaRead> replicaReads = new ConcurrentHashMap<>();
-    /** The members whose last handshake showed a release that serves a {@link ReplicaRead}. */
+    /** The members whose last handshake showed a release that serves a {@link ReplicaRead} and local requests. */
     private final Set<NodeId> replicaReaders = ConcurrentHashMap.newKeySet();
 
     private final AtomicLong requestIds = new AtomicLong();
@@ -76,13 +78,22 @@ public final class MemberConnections implements Transport.Sink {
     private volatile Optional<String> lastRejection = Optional.empty();
     private volatile Runnable progressListener = () -> {};
 
+    /** The members that may execute a call. */
+    private enum CallScope {
+        ANY_MEMBER,
+        OWN_ZONE,
+        ONE_MEMBER
+    }
+
     MemberConnections(
             String clusterName,
+            String zone,
             List<Address> contactPoints,
             Transport transport,
             Lane timer,
             RandomSource random,
             PlantedBugs bugs) {
+        this.zone = new ClientZone(zone, this);
         this.contactPoints = contactPoints;
         this.nextDiscovery = new AtomicLong(timer.nanoTime());
         this.transport = transport;
@@ -95,6 +106,10 @@ public final class MemberConnections implements Transport.Sink {
 
     NodeId id() {
         return id;
+    }
+
+    ClientZone zone() {
+        return zone;
     }
 
     public Optional<ClusterState> state() {
@@ -193,36 +208,43 @@ public final class MemberConnections implements Transport.Sink {
      * @param preferred the members to try first, in order
      */
     public <R> void call(ClientCall<R> call, List<NodeId> preferred, long timeoutNanos, Callback<R> callback) {
-        startCall(call, NO_BUCKET, false, preferred, timeoutNanos, callback);
+        startCall(call, NO_BUCKET, CallScope.ANY_MEMBER, preferred, timeoutNanos, callback);
     }
 
-    /** Sends a call to any member, which executes it only if the bucket with the call's number is this one. */
+    /**
+     * Sends a call to a member, which executes it only if the bucket with the call's number is this one.
+     *
+     * @param options the remaining timeout, and whether only members of the client's zone may execute the call
+     */
     <R> void call(
             DataCall<R> call,
             BucketDefinition bucket,
             List<NodeId> preferred,
-            long timeoutNanos,
+            CoordinatorOptions options,
             Callback<R> callback) {
-        startCall(call, bucket.fingerprint(), false, preferred, timeoutNanos, callback);
+        CallScope scope = options.isLocal() ? CallScope.OWN_ZONE : CallScope.ANY_MEMBER;
+        startCall(call, bucket.fingerprint(), scope, preferred, options.timeoutNanos(), callback);
     }
 
     /** Sends a call to this member only. */
     <R> void call(ClientCall<R> call, NodeId member, long timeoutNanos, Callback<R> callback) {
-        startCall(call, NO_BUCKET, true, List.of(member), timeoutNanos, callback);
+        startCall(call, NO_BUCKET, CallScope.ONE_MEMBER, List.of(member), timeoutNanos, callback);
     }
 
     private <R> void startCall(
             ClientCall<R> call,
             long fingerprint,
-            boolean pinned,
+            CallScope scope,
             List<NodeId> preferred,
             long timeoutNanos,
             Callback<R> callback) {
         long number = nextRequestNumber();
         OutgoingCall<R> outgoing = new OutgoingCall<>(
                 this, number, call, fingerprint, preferred, timer.nanoTime() + timeoutNanos, callback);
-        if (pinned) {
+        if (scope == CallScope.ONE_MEMBER) {
             outgoing.pinToPreferred();
+        } else if (scope == CallScope.OWN_ZONE) {
+            outgoing.restrictToZone();
         }
         inFlight.put(number, outgoing);
         outgoing.start();
@@ -286,7 +308,8 @@ public final class MemberConnections implements Transport.Sink {
     }
 
     /**
-     * Returns the connected members in the order in which to try them: preferred members first, unresponsive ones last.
+     * Returns the connected members in the order in which to try them: preferred members first, then those in the
+     * client's zone, and unresponsive ones last.
      */
     List<NodeId> candidates(List<NodeId> preferred) {
         List<NodeId> ordered = new ArrayList<>();
@@ -299,6 +322,7 @@ public final class MemberConnections implements Transport.Sink {
         others.removeAll(ordered);
         // Rotate to spread the load over the members.
         Collections.rotate(others, (int) (requestIds.get() % Math.max(1, others.size())));
+        zone.sortNearFirst(others);
         ordered.addAll(others);
         return unresponsive.unresponsiveLast(ordered);
     }
@@ -369,6 +393,10 @@ public final class MemberConnections implements Transport.Sink {
     /** Returns true if the member can be asked for its own replica now. */
     boolean servesReplicaReads(NodeId member) {
         return replicaReaders.contains(member) && isConnected(member) && !isUnresponsive(member);
+    }
+
+    boolean supportsLocalRequests(NodeId member) {
+        return replicaReaders.contains(member);
     }
 
     void addReplicaRead(long number, ReplicaRead read) {

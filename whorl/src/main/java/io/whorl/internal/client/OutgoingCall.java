@@ -50,6 +50,7 @@ final class OutgoingCall<R> {
     private byte[] body;
     private boolean mayBeApplied;
     private boolean pinned;
+    private boolean isLocal;
     private boolean wasSent;
     /** Whether the last attempt to send found the pinned member connecting. */
     private boolean wasConnecting;
@@ -80,6 +81,20 @@ final class OutgoingCall<R> {
         pinned = true;
     }
 
+    /** Restricts the call to the members that execute the client's local requests. It fails at once without one. */
+    void restrictToZone() {
+        isLocal = true;
+    }
+
+    private List<NodeId> candidates() {
+        List<NodeId> candidates = connections.candidates(preferred);
+        return isLocal
+                ? candidates.stream()
+                        .filter(connections.zone()::executesLocalRequests)
+                        .toList()
+                : candidates;
+    }
+
     void start() {
         synchronized (this) {
             timeoutTimer = connections.timer().schedule(remainingNanos(), this::onTimeout);
@@ -96,7 +111,7 @@ final class OutgoingCall<R> {
             if (sendToFirstChoice()) {
                 return;
             }
-            for (NodeId member : connections.candidates(preferred)) {
+            for (NodeId member : candidates()) {
                 boolean eligible = !tried.contains(member) && (!pinned || preferred.contains(member));
                 if (eligible && sendTo(member)) {
                     return;
@@ -108,7 +123,10 @@ final class OutgoingCall<R> {
         if (failIfReplaced(pinned ? 0 : ClusterBinding.REPLACEMENT_GRACE_NANOS)) {
             return;
         }
-        if (pinned && !awaitsConnection() && !connections.isConnected(preferred.get(0))) {
+        Optional<Failure> noLocalMember = isLocal ? connections.zone().checkLocalMembers() : Optional.empty();
+        if (noLocalMember.isPresent()) {
+            fail(noLocalMember.get());
+        } else if (pinned && !awaitsConnection() && !connections.isConnected(preferred.get(0))) {
             failNotConnected();
         } else {
             connections.timer().schedule(RETRY_NANOS, this::sendUnlessSent);
@@ -146,6 +164,9 @@ final class OutgoingCall<R> {
             return false;
         }
         NodeId first = preferred.get(0);
+        if (isLocal && !connections.zone().executesLocalRequests(first)) {
+            return false;
+        }
         return !tried.contains(first) && !connections.isUnresponsive(first) && sendTo(first);
     }
 
@@ -216,7 +237,7 @@ final class OutgoingCall<R> {
             return;
         }
         NodeId unresponsive = target;
-        for (NodeId member : connections.candidates(preferred)) {
+        for (NodeId member : candidates()) {
             if (!tried.contains(member) && !connections.isUnresponsive(member) && sendTo(member)) {
                 return;
             }
@@ -324,7 +345,7 @@ final class OutgoingCall<R> {
             failOver |= closed && failure.outcome() == Outcome.UNKNOWN && prepareRetry();
             tried = new ArrayList<>(tried);
             tried.add(from);
-            if (!failOver || tried.containsAll(connections.candidates(preferred))) {
+            if (!failOver || tried.containsAll(candidates())) {
                 return false;
             }
         }

@@ -33,7 +33,7 @@ import java.util.function.Predicate;
 
 /**
  * The gateway of a client. It forwards each request that passes {@linkplain CallAdmission admission} to a member,
- * preferring a connected replica node of the key.
+ * preferring a connected replica node of the key in the client's {@linkplain ClientZone zone}.
  */
 final class RemoteGateway implements Gateway {
     private static final Failure NOT_CONNECTED =
@@ -57,6 +57,11 @@ final class RemoteGateway implements Gateway {
     @Override
     public NodeId id() {
         return connections.id();
+    }
+
+    @Override
+    public String zone() {
+        return connections.zone().name();
     }
 
     @Override
@@ -100,7 +105,9 @@ final class RemoteGateway implements Gateway {
         }
         Ring ring = state.get().ring();
         int partition = request.partition(bucket, ring);
-        List<NodeId> replicaNodes = ring.primaries(partition, bucket.options().replicas());
+        List<NodeId> replicaNodes = connections
+                .zone()
+                .preferred(ring.primaries(partition, bucket.options().replicas()), options.isLocal());
         AdmissionController admission = connections.admissionOf(replicaNodes);
         if (admission == null || admission.tryAdmit(request.bytes())) {
             send(bucket, partition, options, replicaNodes, new SentRequest<>(request, admission, callback), true);
@@ -141,7 +148,7 @@ final class RemoteGateway implements Gateway {
             sendUntilComplete(
                     call, bucket, isPartial.get(), connected, timer.nanoTime() + options.timeoutNanos(), callback);
         } else {
-            connections.call(call, bucket, replicaNodes, options.timeoutNanos(), callback);
+            connections.call(call, bucket, replicaNodes, options, callback);
         }
     }
 
@@ -164,7 +171,8 @@ final class RemoteGateway implements Gateway {
             List<NodeId> replicaNodes,
             long deadline,
             Callback<R> callback) {
-        connections.call(call, bucket, replicaNodes, Math.max(1, deadline - timer.nanoTime()), new Callback<>() {
+        CoordinatorOptions remaining = CoordinatorOptions.of(0, Math.max(1, deadline - timer.nanoTime()));
+        connections.call(call, bucket, replicaNodes, remaining, new Callback<>() {
             @Override
             public void onSuccess(R result) {
                 if (isPartial.test(result) && replicaNodes.size() > 1) {
@@ -197,6 +205,7 @@ final class RemoteGateway implements Gateway {
         List<NodeId> preferred = new ArrayList<>();
         state().ifPresent(known -> preferred.addAll(
                 known.ring().primaries(partition, bucket.options().replicas())));
+        connections.zone().sortNearFirst(preferred);
         // A member serves from its own replica if it can, so this keeps the source.
         if (query.source() != null && preferred.remove(query.source().node())) {
             preferred.add(0, query.source().node());
@@ -205,7 +214,7 @@ final class RemoteGateway implements Gateway {
                 new DataCall.FollowCall(bucket.number(), partition, query, options),
                 bucket,
                 preferred,
-                options.timeoutNanos(),
+                options,
                 new Callback<>() {
                     @Override
                     public void onSuccess(FollowResult result) {
@@ -230,13 +239,15 @@ final class RemoteGateway implements Gateway {
     public void createIndex(
             BucketDefinition bucket, IndexField<?> field, long timeoutNanos, Callback<ClusterState> callback) {
         DataCall<ClusterState> call = new DataCall.CreateIndexCall(bucket.number(), field);
-        connections.call(call, bucket, List.of(), timeoutNanos, connections.adopting(callback));
+        connections.call(
+                call, bucket, List.of(), CoordinatorOptions.of(0, timeoutNanos), connections.adopting(callback));
     }
 
     @Override
     public void dropIndex(BucketDefinition bucket, long index, long timeoutNanos, Callback<ClusterState> callback) {
         DataCall<ClusterState> call = new DataCall.DropIndexCall(bucket.number(), index);
-        connections.call(call, bucket, List.of(), timeoutNanos, connections.adopting(callback));
+        connections.call(
+                call, bucket, List.of(), CoordinatorOptions.of(0, timeoutNanos), connections.adopting(callback));
     }
 
     /**

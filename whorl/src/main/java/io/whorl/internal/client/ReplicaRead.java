@@ -184,7 +184,8 @@ final class ReplicaRead {
 
     private void askCoordinator() {
         long remainingNanos = Math.max(1, deadline - connections.timer().nanoTime());
-        connections.call(quorumRead, bucket, coordinators(), remainingNanos, callback);
+        connections.call(
+                quorumRead, bucket, coordinators(), quorumRead.options().withTimeout(remainingNanos), callback);
     }
 
     /** Prefers a node that has responded, because the others may be the reason for the fallback. */

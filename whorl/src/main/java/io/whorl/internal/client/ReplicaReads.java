@@ -56,7 +56,7 @@ final class ReplicaReads {
         ClusterState state = connections.state().orElseThrow();
         ReplicaChoice current = choice;
         if (current == null || current.state() != state) {
-            current = new ReplicaChoice(state);
+            current = new ReplicaChoice(state, connections.zone().name());
             choice = current;
         }
         return current;

@@ -201,6 +201,11 @@ public final class BucketHandle<K, V> implements Bucket<K, V> {
     }
 
     @Override
+    public Bucket<K, V> local() {
+        return new BucketHandle<>(view.local());
+    }
+
+    @Override
     public Bucket<K, V> timeout(Duration timeout) {
         return new BucketHandle<>(view.timeout(timeout));
     }

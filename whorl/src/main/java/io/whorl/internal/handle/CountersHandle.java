@@ -102,6 +102,11 @@ public final class CountersHandle<K> implements Counters<K> {
     }
 
     @Override
+    public Counters<K> local() {
+        return new CountersHandle<>(view.local());
+    }
+
+    @Override
     public Counters<K> timeout(Duration timeout) {
         return new CountersHandle<>(view.timeout(timeout));
     }

@@ -74,6 +74,11 @@ public final class SetsHandle<K, E> implements Sets<K, E> {
     }
 
     @Override
+    public Sets<K, E> local() {
+        return new SetsHandle<>(bucket.local());
+    }
+
+    @Override
     public Sets<K, E> timeout(Duration timeout) {
         return new SetsHandle<>(bucket.timeout(timeout));
     }

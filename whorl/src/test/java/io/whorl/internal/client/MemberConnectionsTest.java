@@ -32,8 +32,8 @@ class MemberConnectionsTest {
 
     private final ManualLane lane = new ManualLane();
     private final RecordingTransport transport = new RecordingTransport();
-    private final MemberConnections connections =
-            new MemberConnections("test", List.of(), transport, lane, SystemRandom.withSystemSeed(), PlantedBugs.NONE);
+    private final MemberConnections connections = new MemberConnections(
+            "test", "", List.of(), transport, lane, SystemRandom.withSystemSeed(), PlantedBugs.NONE);
     private final List<Failure> failures = new ArrayList<>();
 
     private void call(Duration timeout) {

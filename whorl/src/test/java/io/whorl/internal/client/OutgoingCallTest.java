@@ -38,8 +38,8 @@ class OutgoingCallTest {
 
     private final ManualLane lane = new ManualLane();
     private final RecordingTransport transport = new RecordingTransport();
-    private final MemberConnections connections =
-            new MemberConnections("test", List.of(), transport, lane, SystemRandom.withSystemSeed(), PlantedBugs.NONE);
+    private final MemberConnections connections = new MemberConnections(
+            "test", "", List.of(), transport, lane, SystemRandom.withSystemSeed(), PlantedBugs.NONE);
     private final List<Object> results = new ArrayList<>();
     private final List<Failure> failures = new ArrayList<>();
 

@@ -35,14 +35,14 @@ final class CandidateQuorum {
     /** A node whose replica is catching up after a power loss; null if there is none. */
     private NodeId catchingUp;
 
-    /** Orders the replica nodes as {@link QuorumScan} does: this node first, and silent nodes last. */
+    /** Orders the replica nodes as {@link QuorumScan} does: this node first, then its zone, and silent nodes last. */
     CandidateQuorum(ShardContext shard, RequestParameters params) {
         this.shard = shard;
         this.params = params;
         this.slotsEpoch = params.slotsEpoch(shard.state());
         this.required = params.scanQuorum(shard);
         int responsive = 0;
-        for (NodeId node : params.slots(shard).readers()) {
+        for (NodeId node : params.keySlots(shard).nearestReaders()) {
             if (node.equals(shard.self())) {
                 unasked.add(0, node);
                 responsive++;

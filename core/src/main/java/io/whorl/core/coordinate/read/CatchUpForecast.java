@@ -26,7 +26,7 @@ final class CatchUpForecast {
         if (bugs.has(PlantedBug.CATCH_UP_NOT_AWAITED)) {
             return false;
         }
-        ReplicaSlots slots = params.slots(shard);
+        ReplicaSlots slots = shard.slots(params.replicaId(), params.bucket()).slots();
         long expectedPeers = slots.readers().stream()
                 .filter(node -> !node.equals(behind) && shard.peers().isExpected(node))
                 .count();

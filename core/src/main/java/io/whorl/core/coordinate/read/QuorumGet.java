@@ -3,6 +3,7 @@ package io.whorl.core.coordinate.read;
 import io.whorl.api.Outcome;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.coordinate.FallbackOrder;
 import io.whorl.core.coordinate.InFlightRequest;
 import io.whorl.core.coordinate.KeySlots;
 import io.whorl.core.coordinate.OverloadBackoff;
@@ -32,6 +33,7 @@ import io.whorl.core.version.Dot;
 import io.whorl.core.version.Record;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +42,8 @@ import java.util.Set;
 /**
  * Coordinates a get. Of the first N reachable nodes in the preference list, the coordinator asks the R nearest and
  * merges their responses. One of them is asked for values; the others send only dots and context, like a digest read. A
- * strict get asks only replica nodes, and of a moving slot only the outgoing owner.
+ * strict get asks only replica nodes, and of a moving slot only the outgoing owner. A local get is a strict get of the
+ * slots in this node's zone.
  *
  * <pre>
  * ASKING           responses are counted
@@ -206,7 +209,7 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
 
     private void plan() {
         ClusterState state = shard.state();
-        KeySlots keySlots = shard.slots(params.replicaId(), params.bucket());
+        KeySlots keySlots = params.keySlots(shard);
         slots = keySlots.slots();
         slotsEpoch = params.slotsEpoch(state);
         responses.clear();
@@ -221,11 +224,22 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
         if (bugs.has(PlantedBug.FILLING_REPLICA_READ)) {
             replicaNodes = slots.writers();
         }
+        if (bugs.has(PlantedBug.LOCAL_READ_IGNORES_MOVE)) {
+            replicaNodes = params.isLocal() ? ownersAfterMove() : replicaNodes;
+        }
         candidates = new ArrayList<>(replicaNodes.size() + keySlots.fallbacks().size());
         addCandidates(replicaNodes);
         if (!params.strict()) {
-            addCandidates(keySlots.fallbacks());
+            addCandidates(FallbackOrder.of(shard, keySlots));
         }
+    }
+
+    private List<NodeId> ownersAfterMove() {
+        return slots.slots().stream()
+                .filter(slot -> !slot.writers().isEmpty())
+                .map(slot -> slot.writers().get(slot.writers().size() - 1))
+                .sorted(Comparator.comparing(slots::isReader))
+                .toList();
     }
 
     private void addCandidates(List<NodeId> nodes) {
@@ -294,7 +308,7 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
      * the preference list, which spreads the reads.
      */
     private void sortByProximity(int count) {
-        String localZone = shard.state().zoneOf(shard.self());
+        String localZone = shard.zone();
         int selfIndex = candidates.indexOf(shard.self());
         boolean includesSelf = selfIndex >= 0 && selfIndex < count;
         // An insertion sort, which is stable and sorts a part of a list in place.
@@ -504,7 +518,7 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
         Record merged = responses.merged();
         if (merged.isComplete() || isPresenceOnly()) {
             finish(merged);
-        } else if (!isAwaited(valueSource)) {
+        } else if (!isAwaited(valueSource) || shard.isInOtherZone(valueSource)) {
             fetchValues(merged);
         }
     }

@@ -18,7 +18,6 @@ import io.whorl.core.message.RejectionReason;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.ring.NodeId;
-import io.whorl.core.ring.ReplicaSlots;
 import io.whorl.core.ring.RetirementState;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.StorageFailure;
@@ -251,7 +250,6 @@ public final class QuorumScan implements InFlightRequest {
     }
 
     private void plan() {
-        ReplicaSlots slots = params.slots(shard);
         slotsEpoch = params.slotsEpoch(shard.state());
         required = params.scanQuorum(shard);
         responses.clear();
@@ -264,7 +262,7 @@ public final class QuorumScan implements InFlightRequest {
         catchingUp = null;
         backingOff = false;
         List<NodeId> silent = new ArrayList<>();
-        for (NodeId replicaNode : slots.readers()) {
+        for (NodeId replicaNode : params.keySlots(shard).nearestReaders()) {
             if (replicaNode.equals(shard.self())) {
                 candidates.addFirst(replicaNode);
             } else if (shard.isReachable(replicaNode)) {

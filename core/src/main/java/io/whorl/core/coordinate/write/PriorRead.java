@@ -69,6 +69,9 @@ public final class PriorRead implements Callback<Record> {
     private void run() {
         ReplicaSlots slots = params.slots(shard);
         int quorum = write.adds() ? quorumOfAdd(slots) : params.replicaQuorum(shard);
+        if (params.isLocal()) {
+            quorum = params.readQuorum(shard);
+        }
         if (quorum == 1) {
             onSuccess(Record.empty());
         } else if (write.adds() && countResponsive(slots) < quorum) {
@@ -77,7 +80,14 @@ public final class PriorRead implements Callback<Record> {
             long now = shard.now();
             long timeoutNanos = (params.deadlineNanos() - now) / (write.adds() ? ADD_TIME_DIVISOR : TOUCH_TIME_DIVISOR);
             RequestParameters read = new RequestParameters(
-                    params.replicaId(), params.bucket(), params.key(), quorum, true, false, 1, now + timeoutNanos);
+                    params.replicaId(),
+                    params.bucket(),
+                    params.key(),
+                    params.isLocal() ? params.quorum() : quorum,
+                    true,
+                    false,
+                    1,
+                    now + timeoutNanos);
             QuorumGet.readRecord(shard, read, this);
         }
     }

@@ -200,10 +200,11 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
 
     /** Asks fallback nodes to store hints until every slot is covered, or no fallback node is left. */
     private void sendToFallbacks() {
-        while (phase != ReplicationPhase.AWAITING_EPOCH && plan.needsFallback(tally)) {
-            NodeId fallback = plan.nextFallback(tally).orElse(null);
+        while (phase != ReplicationPhase.AWAITING_EPOCH && plan.hasUnusedFallbacks() && plan.needsFallback(tally)) {
             NodeId target = plan.nextHintTarget(tally).orElse(null);
-            if (fallback == null || target == null) {
+            NodeId fallback =
+                    target == null ? null : plan.nextFallback(tally, target).orElse(null);
+            if (fallback == null) {
                 break;
             }
             plan.markUsed(fallback);
@@ -284,7 +285,7 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
             onRejected(from, rejection);
             return;
         }
-        if (quorumSequence != 0) {
+        if (quorumSequence != 0 && !shard.isInOtherZone(from)) {
             shard.lagThrottle().onLateAcknowledgement(from, quorumSequence);
         }
         if (response instanceof ReplicaMessage.Acknowledge || response instanceof ReplicaMessage.AcknowledgeAll) {

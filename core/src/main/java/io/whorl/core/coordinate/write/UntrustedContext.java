@@ -70,11 +70,12 @@ public final class UntrustedContext implements Callback<ReadResult> {
         long now = shard.now();
         long deadline = now + (params.deadlineNanos() - now) / READ_TIME_DIVISOR;
         int quorum = write.isDelete() ? params.replicaQuorum(shard) : 0;
-        QuorumGet.begin(
-                shard,
-                new RequestParameters(
-                        params.replicaId(), params.bucket(), params.key(), quorum, write.isDelete(), true, 1, deadline),
-                this);
+        RequestParameters read = params.isLocal()
+                ? new RequestParameters(
+                        params.replicaId(), params.bucket(), params.key(), params.quorum(), true, false, 1, deadline)
+                : new RequestParameters(
+                        params.replicaId(), params.bucket(), params.key(), quorum, write.isDelete(), true, 1, deadline);
+        QuorumGet.begin(shard, read, this);
     }
 
     private boolean hasSeen(DotSet context) {

@@ -2,6 +2,7 @@ package io.whorl.core.coordinate.write;
 
 import io.whorl.api.Outcome;
 import io.whorl.core.coordinate.InFlightRequest;
+import io.whorl.core.coordinate.KeySlots;
 import io.whorl.core.coordinate.ReachabilityChecks;
 import io.whorl.core.coordinate.RequestCompletion;
 import io.whorl.core.coordinate.RequestFailures;
@@ -31,9 +32,10 @@ import java.util.Set;
 /**
  * Forwards a write to the replica node that is to coordinate it. This happens to a write that this node cannot
  * coordinate as a replica node itself, and to every update. All updates of a key are coordinated by the first reachable
- * and responsive replica node in the preference list, even if this node is another replica node. That way each update
+ * and responsive one of the {@link KeySlots#updateCoordinators}, even if this node is another replica node. That way each update
  * sees what the previous one has written. The same holds for {@linkplain OrderedAdd ordered adds}. If their coordinator
- * is overloaded, they wait for it, because a burst is exactly when a rate limit must not get a second coordinator.
+ * is overloaded, they wait for it, because a burst is exactly when a rate limit must not get a second coordinator. Any other
+ * write goes to a replica node in this node's zone if there is one.
  *
  * <p>The forwarder tries another replica node only if the previous one is known to have done nothing: it rejected the
  * write, or the message was not sent. Two nodes that executed the same write would give it two dots, and so create
@@ -141,10 +143,12 @@ public final class WriteForwarder
     }
 
     private void run() {
-        ReplicaSlots slots = params.slots(shard);
+        KeySlots keySlots = params.keySlots(shard);
+        ReplicaSlots slots = keySlots.slots();
+        List<NodeId> readers = write.needsFirstReplica() ? keySlots.updateCoordinators() : keySlots.nearestReaders();
         int responsive = 0;
-        for (int i = 0; i < slots.readers().size(); i++) {
-            NodeId replicaNode = slots.readers().get(i);
+        for (int i = 0; i < readers.size(); i++) {
+            NodeId replicaNode = readers.get(i);
             if (replicaNode.equals(shard.self())) {
                 if (localCoordinator != null) {
                     candidates.add(responsive++, replicaNode);

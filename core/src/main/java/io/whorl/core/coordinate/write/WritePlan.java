@@ -3,6 +3,7 @@ package io.whorl.core.coordinate.write;
 import io.whorl.api.Outcome;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.coordinate.FallbackOrder;
 import io.whorl.core.coordinate.KeySlots;
 import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.coordinate.RequestParameters;
@@ -63,7 +64,7 @@ final class WritePlan {
         this.shard = shard;
         this.params = params;
         this.mode = mode;
-        this.keySlots = shard.slots(params.replicaId(), params.bucket());
+        this.keySlots = params.keySlots(shard);
         this.slotsEpoch = params.slotsEpoch(shard.state());
         this.zones = ZoneRequirement.of(shard.state(), keySlots.slots(), params.zones());
         this.replicaQuorum = requiredReplicas();
@@ -109,6 +110,10 @@ final class WritePlan {
         }
         if (bugs.has(PlantedBug.NODE_COUNTED_TWICE)) {
             return SlotTally.of(required, keySlots.slots().slots(), true);
+        }
+        if (bugs.has(PlantedBug.REMOTE_COUNTS_AS_LOCAL)) {
+            return SlotTally.of(
+                    required, shard.slots(params.replicaId(), params.bucket()).cover());
         }
         return SlotTally.of(required, keySlots.cover());
     }
@@ -180,18 +185,19 @@ final class WritePlan {
     }
 
     /**
-     * Returns the fallback node to ask next: the most preferred one, or the most preferred one of another zone if a
-     * zone is missing.
+     * Returns the fallback node to ask next: the most preferred one in the zone of the hint's target if there is one, but
+     * one that adds a zone if the write lacks a zone.
      */
-    Optional<NodeId> nextFallback(SlotTally tally) {
+    Optional<NodeId> nextFallback(SlotTally tally, NodeId target) {
         List<NodeId> available = availableFallbacks();
         List<NodeId> expected = expectedNodes(tally);
-        Optional<NodeId> inOtherZone = zones.isMetBy(expected)
-                ? Optional.empty()
+        List<NodeId> inOtherZones = zones.isMetBy(expected)
+                ? List.of()
                 : available.stream()
                         .filter(node -> zones.addsZone(node, expected))
-                        .findFirst();
-        return inOtherZone.or(() -> available.stream().findFirst());
+                        .toList();
+        List<NodeId> eligible = inOtherZones.isEmpty() ? available : inOtherZones;
+        return eligible.isEmpty() ? Optional.empty() : Optional.of(FallbackOrder.replacing(shard, target, eligible));
     }
 
     /** Returns the replica node for which the next fallback node is to store a hint. */
@@ -236,7 +242,7 @@ final class WritePlan {
         if (params.bucket().options().counters() || 2 * params.writeQuorum(shard) <= slots().readSlotCount()) {
             return Optional.empty();
         }
-        for (NodeId node : slots().readers()) {
+        for (NodeId node : keySlots.updateCoordinators()) {
             if (node.equals(shard.self())
                     || (shard.isReachable(node) && !shard.peers().isUnresponsive(node))) {
                 return Optional.of(node);

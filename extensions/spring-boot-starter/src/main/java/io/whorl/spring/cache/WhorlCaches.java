@@ -141,10 +141,11 @@ public final class WhorlCaches implements CacheManager, DisposableBean {
         Bucket<Object, byte[]> expiring = buckets.cacheExpiry(bucketName)
                 .map(expiry -> bucket.with(WriteOptions.defaults().expireAfter(expiry)))
                 .orElse(bucket);
+        Bucket<Object, byte[]> handle = buckets.hasLocalCaches() ? expiring.local() : expiring;
         if (!evictOnly) {
-            near.attempt(expiring);
+            near.attempt(handle);
         }
-        return expiring;
+        return handle;
     }
 
     /**

@@ -9,6 +9,7 @@ import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.RequestTimedOutException;
 import io.whorl.spring.WhorlProperties;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -65,7 +66,16 @@ final class SessionRepositoryFactory {
         define(bucket + AccessTimeStore.BUCKET_SUFFIX, replicatedLike(options), Durability.ASYNC);
         define(bucket + PrincipalIndex.BUCKET_SUFFIX, replicatedLike(options).partitionKeys(), options.durability());
         return new WhorlSessionRepository(
-                node, bucket, timeout(timeoutProperty), attributeCodec, ids::generate, events);
+                node,
+                bucket,
+                timeout(timeoutProperty),
+                attributeCodec,
+                ids::generate,
+                events,
+                new SessionClock(InstantSource.system(), node::clusterTime),
+                Binder.get(environment)
+                        .bind("whorl.session.local", Boolean.class)
+                        .orElse(false));
     }
 
     /**

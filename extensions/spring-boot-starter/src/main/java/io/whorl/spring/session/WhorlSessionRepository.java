@@ -95,12 +95,25 @@ public final class WhorlSessionRepository implements FindByIndexNameSessionRepos
             Supplier<String> ids,
             @Nullable ApplicationEventPublisher publisher,
             SessionClock clock) {
+        this(node, bucket, timeout, attributeCodec, ids, publisher, clock, false);
+    }
+
+    /** @param isLocal whether requests wait only for the node's zone */
+    WhorlSessionRepository(
+            Whorl node,
+            String bucket,
+            Duration timeout,
+            Codec<Object> attributeCodec,
+            Supplier<String> ids,
+            @Nullable ApplicationEventPublisher publisher,
+            SessionClock clock,
+            boolean isLocal) {
         this.clock = clock;
-        this.sessions = new SessionBucket(node, bucket);
+        this.sessions = new SessionBucket(node, bucket, isLocal);
         this.updates = new UpdateCombiner(sessions);
         this.lineage = new SessionLineage(sessions);
-        this.accessTimes = new AccessTimeStore(node, bucket);
-        this.principalIndex = new PrincipalIndex(node, bucket);
+        this.accessTimes = new AccessTimeStore(node, bucket, isLocal);
+        this.principalIndex = new PrincipalIndex(node, bucket, isLocal);
         this.defaultTimeout = SessionTimeouts.clamp(timeout);
         this.maxTimeout = new AtomicReference<>(this.defaultTimeout);
         this.attributeCodec = attributeCodec;

@@ -49,8 +49,8 @@ class DroppedBucketsTest {
     @Test
     void a_write_succeeds_with_the_context_of_a_read_before_the_drop() {
         String id = TestSessions.login(TestSessions.on(node), "ann", TestSessions.TIMEOUT);
-        SessionBucket sessions = new SessionBucket(node, "sessions");
-        AccessTimeStore times = new AccessTimeStore(node, "sessions");
+        SessionBucket sessions = new SessionBucket(node, "sessions", false);
+        AccessTimeStore times = new AccessTimeStore(node, "sessions", false);
         SessionBucket.SessionReadResult read = sessions.read(id);
         StoredSession stored = read.live().orElseThrow();
         AccessTimeStore.LastAccess access = times.read(id, stored);

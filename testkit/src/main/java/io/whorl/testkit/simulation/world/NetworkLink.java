@@ -9,6 +9,16 @@ final class NetworkLink {
     private long bytesInFlight;
     private long halfOpenUntil;
     private long dropCount;
+    private long distance;
+
+    /** Returns the time that every message needs in addition to the network's usual latency. Healing keeps it. */
+    long distance() {
+        return distance;
+    }
+
+    void setDistance(long nanos) {
+        distance = nanos;
+    }
 
     boolean isCut() {
         return cuts > 0;

@@ -182,7 +182,7 @@ public final class SimulatedNetwork {
             countFault(FaultClass.LOSS);
             return true;
         }
-        long latency = latency();
+        long latency = latency() + link.distance();
         if (random.chance(conditions.delay)) {
             countFault(FaultClass.DELAY);
             latency += Math.min(MAX_DELAY_NANOS, random.exponential(conditions.delayMean));
@@ -299,6 +299,18 @@ public final class SimulatedNetwork {
     }
 
     // ---- fault injection
+
+    /**
+     * Adds a latency to every link from the first group of hosts to the second, in place of an earlier one. It is no fault,
+     * so {@link #heal} keeps it.
+     */
+    public void slow(List<SimulatedHost> from, List<SimulatedHost> to, long latencyNanos) {
+        for (SimulatedHost a : from) {
+            for (SimulatedHost b : to) {
+                links[a.index()][b.index()].setDistance(latencyNanos);
+            }
+        }
+    }
 
     /** Cuts every link from the first group of hosts to the second. */
     public void cut(List<SimulatedHost> from, List<SimulatedHost> to) {

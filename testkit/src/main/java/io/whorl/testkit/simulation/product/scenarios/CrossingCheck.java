@@ -1,0 +1,137 @@
+package io.whorl.testkit.simulation.product.scenarios;
+
+import io.whorl.BucketOperations;
+import io.whorl.api.Bucket;
+import io.whorl.api.BucketOptions;
+import io.whorl.api.Codec;
+import io.whorl.api.CompositeKey;
+import io.whorl.api.Counters;
+import io.whorl.api.ReadOptions;
+import io.whorl.api.WriteOptions;
+import io.whorl.testkit.simulation.Checker;
+import io.whorl.testkit.simulation.product.World;
+import java.time.Duration;
+
+/**
+ * Makes each kind of call in a healthy cluster, and counts by the virtual time how often it has waited for another zone.
+ * Every call uses a key that no other zone writes.
+ */
+final class CrossingCheck {
+    private static final String VALUES = "timed-values";
+    private static final String COUNTERS = "timed-counters";
+    private static final Codec<CompositeKey<String, String>> KEYS = Codec.composite(Codec.utf8(), Codec.utf8());
+    private static final Duration EXPIRY = Duration.ofHours(10);
+
+    private final World world;
+    private final Regions regions;
+    private final int zone;
+    private final String caller;
+    private final Bucket<CompositeKey<String, String>, String> values;
+    private final Counters<String> counters;
+    private int keyCount;
+
+    CrossingCheck(World world, Regions regions, int zone, BucketOperations whorl, String caller) {
+        this.world = world;
+        this.regions = regions;
+        this.zone = zone;
+        this.caller = caller;
+        this.values = whorl.bucket(VALUES, KEYS, Codec.utf8());
+        this.counters = whorl.counters(COUNTERS, Codec.utf8());
+    }
+
+    static void createBuckets(BucketOperations whorl, int replicas) {
+        whorl.createBucket(
+                VALUES,
+                BucketOptions.builder().replicas(replicas).partitionKeys().build());
+        whorl.createBucket(
+                COUNTERS, BucketOptions.builder().replicas(replicas).counters().build());
+    }
+
+    /** Checks calls with a quorum of one, and with the bucket's quorums. */
+    void checkOrdinaryCalls() throws InterruptedException {
+        checkSingleSteps(values.with(ReadOptions.quorum(1)).with(WriteOptions.quorum(1)), 1, 1);
+        BucketOptions options = values.options();
+        checkSingleSteps(values, options.readQuorum(), options.writeQuorum());
+
+        CompositeKey<String, String> key = newKey();
+        boolean isNear = nearReplicas(key) >= options.writeQuorum();
+        values.put(key, "first");
+        awaitReplication();
+        // Each step crosses once: the read, the forward to the coordinator of updates, its own read, and the write.
+        expect("an update", isNear ? 0 : 3, () -> values.update(key, old -> "second"));
+        awaitReplication();
+        expect("a touch", isNear ? 0 : 4, () -> values.touch(key, EXPIRY));
+
+        String name = key.partition();
+        int near = regions.replicasIn(zone, COUNTERS, Codec.utf8().encode(name)).size();
+        expect("an add", near >= options.writeQuorum() ? 0 : 2, () -> counters.add(name, 1));
+    }
+
+    private void checkSingleSteps(Bucket<CompositeKey<String, String>, String> bucket, int reads, int writes)
+            throws InterruptedException {
+        CompositeKey<String, String> key = newKey();
+        int forRead = nearReplicas(key) >= reads ? 0 : 1;
+        int forWrite = nearReplicas(key) >= writes ? 0 : 1;
+        String quorums = " with R = " + reads + " and W = " + writes;
+        expect("a put" + quorums, forWrite, () -> bucket.put(key, "first"));
+        awaitReplication();
+        expect(
+                "a batch" + quorums,
+                forWrite,
+                () -> bucket.batch().put(key, "second").commit());
+        awaitReplication();
+        expect("a get" + quorums, forRead, () -> bucket.get(key));
+        expect(
+                "a scan" + quorums,
+                forRead,
+                () -> bucket.scan().prefix(CompositeKey.of(key.partition())).page());
+        expect("a delete" + quorums, forWrite, () -> bucket.delete(key));
+    }
+
+    /** Checks that no local call waits for another zone, whether the links are slow or cut. */
+    void checkLocalCalls() {
+        Bucket<CompositeKey<String, String>, String> bucket = values.local();
+        CompositeKey<String, String> key = newKey();
+        expect("a local put", 0, () -> bucket.put(key, "first"));
+        expect("a local batch", 0, () -> bucket.batch().put(key, "second").commit());
+        expect(
+                "a local put with a context",
+                0,
+                () -> bucket.put(key, "third", bucket.fetch(key).context()));
+        expect("a local update", 0, () -> bucket.update(key, old -> old.orElseThrow() + " again"));
+        expect("a local touch", 0, () -> bucket.touch(key, EXPIRY));
+        expect(
+                "a local scan",
+                0,
+                () -> bucket.scan().prefix(CompositeKey.of(key.partition())).page());
+        expect("a local delete", 0, () -> bucket.delete(key));
+        expect("a local add", 0, () -> counters.local().add(key.partition(), 1));
+        expect("a local addAndGet", 0, () -> counters.local().addAndGet(key.partition(), 1));
+    }
+
+    private CompositeKey<String, String> newKey() {
+        return CompositeKey.of(caller + " " + keyCount++, "value");
+    }
+
+    private int nearReplicas(CompositeKey<String, String> key) {
+        return regions.replicasIn(zone, VALUES, KEYS.encode(key)).size();
+    }
+
+    /** Replicas that differ can cost a read or a write a second step. */
+    private void awaitReplication() throws InterruptedException {
+        world.sleep(Duration.ofNanos(Regions.ROUND_TRIP_NANOS));
+    }
+
+    private void expect(String call, int maxCrossings, Runnable run) {
+        long start = world.now();
+        run.run();
+        world.count(true);
+        long crossings = (world.now() - start) / Regions.ROUND_TRIP_NANOS;
+        if (crossings > maxCrossings) {
+            world.fail(
+                    Checker.CROSSED_ZONES,
+                    call + " of " + caller + " took " + crossings + " round trips between zones, but needs at most "
+                            + maxCrossings);
+        }
+    }
+}

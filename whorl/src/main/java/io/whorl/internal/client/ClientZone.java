@@ -1,0 +1,127 @@
+package io.whorl.internal.client;
+
+import io.whorl.api.Outcome;
+import io.whorl.core.message.Failure;
+import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Failure.GeneralFailure;
+import io.whorl.core.ring.ClusterLevel;
+import io.whorl.core.ring.Member;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.state.ClusterState;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The zone of a client, and the choice of members that follows from it. A member executes a local request in its own
+ * zone, so such a request must go to a member of the client's zone. Thread-safe.
+ */
+final class ClientZone {
+    private final String name;
+    private final MemberConnections connections;
+
+    /** @param name {@code ""} for a client without a zone */
+    ClientZone(String name, MemberConnections connections) {
+        this.name = name;
+        this.connections = connections;
+    }
+
+    String name() {
+        return name;
+    }
+
+    private boolean contains(NodeId member) {
+        Optional<ClusterState> state = connections.state();
+        return state.isPresent() && state.get().zoneOf(member).equals(name);
+    }
+
+    /** Moves the members of this zone to the front of the list. */
+    void sortNearFirst(List<NodeId> members) {
+        if (!name.isEmpty()) {
+            connections
+                    .state()
+                    .ifPresent(state -> members.sort(
+                            Comparator.comparing(member -> !state.zoneOf(member).equals(name))));
+        }
+    }
+
+    /**
+     * Returns the members to try first for a request: the replica nodes in this zone, and then the others. If no replica
+     * node in this zone is connected, another member of the zone comes first. It reaches the other zones in one
+     * crossing, where a coordinator in one of them might need a second.
+     *
+     * @param isLocal true to leave out the members that cannot execute a local request
+     */
+    List<NodeId> preferred(List<NodeId> replicaNodes, boolean isLocal) {
+        if (name.isEmpty()) {
+            return replicaNodes;
+        }
+        List<NodeId> preferred = new ArrayList<>(replicaNodes);
+        sortNearFirst(preferred);
+        if (preferred.stream().noneMatch(this::isNearAndConnected)) {
+            connections.candidates(List.of()).stream()
+                    .filter(member -> contains(member) && !connections.isUnresponsive(member))
+                    .findFirst()
+                    .ifPresent(member -> preferred.add(0, member));
+        }
+        if (isLocal) {
+            preferred.removeIf(member -> !executesLocalRequests(member));
+        }
+        return preferred;
+    }
+
+    private boolean isNearAndConnected(NodeId member) {
+        return contains(member) && connections.isConnected(member);
+    }
+
+    /** A member of an older release would reject the quorum as invalid. */
+    boolean executesLocalRequests(NodeId member) {
+        return contains(member) && connections.supportsLocalRequests(member);
+    }
+
+    /**
+     * Returns why no member can execute a local request; empty if one can, or a connection to one is being established.
+     */
+    Optional<Failure> checkLocalMembers() {
+        List<Member> all = connections.state().map(ClusterState::members).orElse(List.of());
+        List<NodeId> members = all.stream()
+                .filter(member -> member.zone().equals(name))
+                .map(Member::id)
+                .toList();
+        if (members.isEmpty()) {
+            List<String> zones = all.stream()
+                    .map(Member::zone)
+                    .filter(zone -> !zone.isEmpty())
+                    .distinct()
+                    .sorted()
+                    .toList();
+            return unavailable("but no member is in zone '" + name + "'; the zones are " + zones);
+        }
+        for (NodeId member : members) {
+            if (connections.isConnected(member)
+                    ? connections.supportsLocalRequests(member)
+                    : connections.shouldAwaitConnection(member)) {
+                return Optional.empty();
+            }
+        }
+        if (members.stream().anyMatch(connections::isConnected)) {
+            return Optional.of(Failure.of(
+                    FailureType.CHANGE_REFUSED,
+                    Outcome.NOT_APPLIED,
+                    "local() needs " + ClusterLevel.describeVersion(ClusterLevel.LOCAL_WRITES)
+                            + ": upgrade the members in zone '" + name + "'"));
+        }
+        return unavailable(
+                "but this client is not connected with any member in zone '" + name + "'; are they running?");
+    }
+
+    private static Optional<Failure> unavailable(String reason) {
+        return Optional.of(new GeneralFailure(
+                FailureType.QUORUM_UNAVAILABLE,
+                Outcome.NOT_APPLIED,
+                0,
+                1,
+                "local() needs a replica in the caller's zone, " + reason));
+    }
+}
