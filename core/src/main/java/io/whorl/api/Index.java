@@ -8,7 +8,8 @@ import java.time.Duration;
  *
  * <pre>{@code
  * Index<Number, String, Order> byTotal = orders.index(IndexField.number("/total"));
- * Page<String, Order> largest = byTotal.from(100).scan().descending().pageSize(10).page();
+ * Scan<String, Order> largest = byTotal.from(100).scan().descending().pageSize(10);
+ * Page<String, Order> first = largest.page();
  * }</pre>
  *
  * <p>A query returns the entries of {@link Bucket#scan} whose field has a term within the bounds. It uses the options of
