@@ -3,7 +3,6 @@ package io.whorl.processes;
 import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.concurrent.CompletableFuture;
 import io.whorl.BucketOperations;
 import io.whorl.WhorlClient;
 import io.whorl.api.Bucket;
@@ -23,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
