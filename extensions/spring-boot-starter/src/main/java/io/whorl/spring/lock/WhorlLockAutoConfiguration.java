@@ -43,7 +43,8 @@ public class WhorlLockAutoConfiguration {
         @Lazy
         @ConditionalOnMissingBean(LockRegistry.class)
         WhorlLockRegistry whorlLockRegistry(Whorl node) {
-            return new WhorlLockRegistry(node.locks("spring-locks"), LEASE);
+            String bucket = node.locks("spring-locks").name();
+            return new WhorlLockRegistry(bucket, () -> node.locks(bucket), LEASE);
         }
     }
 }

@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Supplier;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /**
@@ -29,7 +30,8 @@ public final class WhorlLockRegistry implements LockRegistry<Lock> {
     private static final Duration MAX_LEASE = Duration.ofDays(1);
     private static final Duration FOREVER = Duration.ofDays(3_650);
 
-    private final Locks locks;
+    private final Supplier<Locks> locks;
+    private final String bucket;
     private final Duration lease;
     private final Map<ThreadAndKey, ThreadHold> holds = new ConcurrentHashMap<>();
 
@@ -44,7 +46,13 @@ public final class WhorlLockRegistry implements LockRegistry<Lock> {
      * @throws IllegalArgumentException if the lease is out of range
      */
     public WhorlLockRegistry(Locks locks, Duration lease) {
-        this.locks = Objects.requireNonNull(locks, "locks");
+        this(Objects.requireNonNull(locks, "locks").name(), () -> locks, lease);
+    }
+
+    /** @param locks opens the bucket for each acquisition, so that the registry continues after the bucket was dropped */
+    WhorlLockRegistry(String bucket, Supplier<Locks> locks, Duration lease) {
+        this.bucket = bucket;
+        this.locks = locks;
         this.lease = Objects.requireNonNull(lease, "lease");
         if (lease.compareTo(MIN_LEASE) < 0 || lease.compareTo(MAX_LEASE) > 0) {
             throw new IllegalArgumentException("the lease was " + DurationText.of(lease) + "; expected a lease from "
@@ -84,7 +92,7 @@ public final class WhorlLockRegistry implements LockRegistry<Lock> {
             return true;
         }
         try {
-            holds.put(caller, new ThreadHold(locks.acquire(key, lease, wait), 1));
+            holds.put(caller, new ThreadHold(locks.get().acquire(key, lease, wait), 1));
             return true;
         } catch (LockHeldException e) {
             return false;
@@ -135,7 +143,7 @@ public final class WhorlLockRegistry implements LockRegistry<Lock> {
     }
 
     private String describe(String key) {
-        return "lock '" + key + "' of bucket '" + locks.name() + "'";
+        return "lock '" + key + "' of bucket '" + bucket + "'";
     }
 
     private record RegistryLock(WhorlLockRegistry registry, String key) implements Lock {

@@ -60,6 +60,19 @@ class WhorlLockRegistryTest {
     }
 
     @Test
+    void a_registry_that_opens_its_bucket_continues_after_a_drop() {
+        Lock lock = new WhorlLockRegistry("dropped", () -> cluster.node(0).locks("dropped"), Duration.ofHours(1))
+                .obtain("job");
+        lock.lock();
+        lock.unlock();
+
+        cluster.node(0).dropBucket("dropped");
+
+        assertThat(lock.tryLock()).isTrue();
+        lock.unlock();
+    }
+
+    @Test
     void only_the_interruptible_methods_react_to_an_interrupt() {
         Lock lock = registry.obtain("interrupted");
         Thread.currentThread().interrupt();
