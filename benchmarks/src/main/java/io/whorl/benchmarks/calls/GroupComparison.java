@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
  * overwritten, and the round is the time in which they then work off that backlog. They only count the keys.
  */
 final class GroupComparison implements CallComparison {
-    private static final int KEYS = 50_000;
+    private static final int KEYS = 15_000;
     private static final int KEYS_PER_PUT_ALL = 5_000;
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 

@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 final class RateLimitComparison implements CallComparison {
     private static final int CALLERS = 16;
     private static final int KEYS = 1_000;
-    private static final int CALLS_PER_ROUND = 8_000;
+    private static final int CALLS_PER_ROUND = 5_000;
     private static final long TOKENS = 1_000_000;
 
     @Override

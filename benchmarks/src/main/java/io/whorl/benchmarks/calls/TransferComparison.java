@@ -6,13 +6,16 @@ import io.whorl.api.Registers;
 import io.whorl.benchmarks.many.ManyKeysBenchmark;
 import io.whorl.benchmarks.many.PairedComparison;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
  * Compares transfers between two registers in a transaction with a baseline. The calls use all nodes in turn. With one
- * caller, the ratio is the inverse of that of the mean latencies.
+ * caller, the comparison is that of the median latencies.
  *
  * @param callers the number of threads
  * @param contended true to let all callers use one pair of accounts, and to compare that with a single caller; false to give
@@ -35,6 +38,10 @@ record TransferComparison(String name, int callers, boolean contended, int calls
             own.update(2L * call, balance -> balance.orElse(0L) - 1);
             own.update(2L * call + 1, balance -> balance.orElse(0L) + 1);
         };
+        if (callers == 1) {
+            compareLatencies(comparison, calls, transact, twoUpdates);
+            return;
+        }
         comparison.compare(
                 callers + (contended ? " callers, one pair" : " callers") + ": transact",
                 callsPerRound,
@@ -43,6 +50,48 @@ record TransferComparison(String name, int callers, boolean contended, int calls
                 callsPerRound,
                 () -> ManyKeysBenchmark.runInThreads(
                         contended ? 1 : callers, calls, contended ? transact : twoUpdates));
+    }
+
+    /** Prints the median latencies of alternating rounds, which follow as many rounds for warming up. */
+    private static void compareLatencies(
+            PairedComparison comparison,
+            List<Integer> calls,
+            Consumer<Integer> transact,
+            Consumer<Integer> twoUpdates) {
+        List<Double> transactMillis = new ArrayList<>();
+        List<Double> updateMillis = new ArrayList<>();
+        List<Double> ratios = new ArrayList<>();
+        for (int pair = -comparison.pairs(); pair < comparison.pairs(); pair++) {
+            double first = medianMillis(calls, transact);
+            double second = medianMillis(calls, twoUpdates);
+            if (pair >= 0) {
+                transactMillis.add(first);
+                updateMillis.add(second);
+                ratios.add(first / second);
+            }
+        }
+        System.out.printf(
+                Locale.ROOT,
+                "one caller: transact %.2f ms, two updates %.2f ms, ratio %.2f (%.2f to %.2f)%n",
+                median(transactMillis),
+                median(updateMillis),
+                median(ratios),
+                Collections.min(ratios),
+                Collections.max(ratios));
+    }
+
+    private static double medianMillis(List<Integer> calls, Consumer<Integer> operation) {
+        List<Double> millis = new ArrayList<>();
+        for (int call : calls) {
+            long startNanos = System.nanoTime();
+            operation.accept(call);
+            millis.add((System.nanoTime() - startNanos) / 1e6);
+        }
+        return median(millis);
+    }
+
+    private static double median(List<Double> values) {
+        return values.stream().sorted().toList().get(values.size() / 2);
     }
 
     private static void transfer(Whorl node, Registers<Long, Long> accounts, long from) {
