@@ -29,6 +29,8 @@ public final class CallsBenchmark {
             new ImportComparison("importFewRows", 100_000, 7),
             new IndexComparison("index", 1_000_000),
             new IndexComparison("indexFewKeys", 200_000),
+            new IndexedJoinComparison("indexJoin", 1_000_000),
+            new IndexedJoinComparison("indexJoinFewKeys", 50_000),
             new RateLimitComparison(),
             new TransferComparison("transfer", 16, false, 1_000),
             new TransferComparison("transferOneCaller", 1, false, 300),

@@ -24,9 +24,9 @@ import java.util.stream.LongStream;
  * mostly of random words. Ten consecutive keys have the same customer, and each has its own number.
  */
 record IndexComparison(String name, int keys) implements CallComparison {
-    private static final IndexField<String> CUSTOMER = IndexField.text("/customer");
+    static final IndexField<String> CUSTOMER = IndexField.text("/customer");
     private static final IndexField<Number> NUMBER = IndexField.number("/number");
-    private static final Duration TIMEOUT = Duration.ofMinutes(10);
+    static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final int KEYS_PER_CUSTOMER = 10;
     private static final int KEYS_PER_CALL = 1_000;
     private static final int CALLS_IN_FLIGHT = 32;
@@ -41,10 +41,10 @@ record IndexComparison(String name, int keys) implements CallComparison {
 
     @Override
     public void run(List<Whorl> nodes, PairedComparison comparison) throws InterruptedException {
-        Bucket<Long, String> indexed = filled(nodes.get(0), "indexed");
+        Bucket<Long, String> indexed = filled(nodes.get(0), "indexed", keys);
         compareQueries(indexed, comparison);
 
-        Bucket<Long, String> plain = filled(nodes.get(0), "plain");
+        Bucket<Long, String> plain = filled(nodes.get(0), "plain", keys);
         indexed.dropIndex(NUMBER);
         int puts = keys / 20;
         comparison.compare(
@@ -57,7 +57,7 @@ record IndexComparison(String name, int keys) implements CallComparison {
         compareDuringBuild(plain, comparison);
     }
 
-    private Bucket<Long, String> filled(Whorl node, String bucketName) {
+    static Bucket<Long, String> filled(Whorl node, String bucketName, int keys) {
         Bucket<Long, String> bucket =
                 node.bucket(bucketName, Codec.int64(), Codec.utf8()).timeout(TIMEOUT);
         Map<Long, String> entries = new HashMap<>();
