@@ -8,8 +8,9 @@ import java.util.Objects;
  * A field of JSON values by which a bucket can be indexed. It consists of a JSON Pointer (RFC 6901), such as
  * {@code /address/city}, and the type of its <em>terms</em>. Immutable; equal fields identify the same index.
  *
- * <p>If the field is an array, each of its first 1,000 elements is a term. A value has no term if it is not JSON, is
- * nested more than 1,000 levels deep, lacks the field, or has another type there.
+ * <p>If the field is an array, each of its first 1,000 elements is a term. The step <code>*</code> selects those
+ * elements in the middle of a pointer, as in <code>/lines/&#42;/product</code>. Only the first 1,000 terms of a value count.
+ * A value has no term if it is not JSON, is nested more than 1,000 levels deep, lacks the field, or has another type there.
  *
  * @param <T> the type of the terms
  */
@@ -27,7 +28,10 @@ public final class IndexField<T> {
         NUMBER,
         /** Strings with an ISO 8601 date, time and offset, such as {@code 2026-03-01T12:00:00Z}. */
         INSTANT,
-        /** Like {@link #NUMBER}, and also strings that hold a JSON number, such as {@code "12.50"}. */
+        /**
+         * Like {@link #NUMBER}, and also strings that hold a decimal number, such as {@code "12.50"}, {@code "007"} or
+         * {@code " +.5"}. A string with a comma or a unit is no number.
+         */
         NUMERIC_TEXT
     }
 
@@ -114,7 +118,7 @@ public final class IndexField<T> {
     /** Returns the pointer and the type, such as {@code /total (number)}. */
     @Override
     public String toString() {
-        String typeName = type.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+        String typeName = type.name().toLowerCase(Locale.ROOT).replace('_', '-');
         return (pointer.isEmpty() ? "\"\"" : pointer) + " (" + typeName + ")";
     }
 }

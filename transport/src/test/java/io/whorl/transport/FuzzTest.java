@@ -168,10 +168,10 @@ class FuzzTest {
     @Test
     void json_values() {
         List<JsonFieldReader> readers = Stream.of(IndexField.TermType.values())
-                .map(type -> new JsonFieldReader(IndexField.of(type, "/a/1/b")))
+                .map(type -> new JsonFieldReader(IndexField.of(type, "/a/*/b")))
                 .toList();
         byte[] json = """
-                {"x":null,"a":[true,{"\\u0062":["é\\n\\ud83d\\ude00😀",-1.50e+3,0.01,false,{},
+                {"x":null,"a":[true,{"\\u0062":["é\\n\\ud83d\\ude00😀",-1.50e+3,0.01," +07.e1 ",false,{},
                 "2026-02-28T12:00:00.25+01:00[Europe/Paris]","-12026-02-28 12:00Z"]}]}""".getBytes(StandardCharsets.UTF_8);
         assertThat(readers).allSatisfy(reader -> assertThat(reader.terms(json)).hasSizeGreaterThan(1));
         fuzz(

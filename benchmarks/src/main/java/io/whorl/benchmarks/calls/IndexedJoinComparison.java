@@ -1,8 +1,8 @@
 package io.whorl.benchmarks.calls;
 
-import io.whorl.api.NodeStatus;
 import io.whorl.Whorl;
 import io.whorl.api.Bucket;
+import io.whorl.api.NodeStatus;
 import io.whorl.benchmarks.embedded.BenchmarkCluster;
 import io.whorl.benchmarks.many.ManyKeysBenchmark;
 import io.whorl.benchmarks.many.PairedComparison;
@@ -35,7 +35,8 @@ record IndexedJoinComparison(String name, int keys) implements CallComparison {
             comparison.compare(
                     "keys of a join with an index",
                     movedKeys,
-                    fourth.joinAfter(() -> bucket.index(IndexComparison.CUSTOMER).awaitBuilt(IndexComparison.TIMEOUT)),
+                    fourth.joinAfter(
+                            () -> bucket.index(IndexComparison.CUSTOMER).awaitBuilt(IndexComparison.TIMEOUT)),
                     "without",
                     movedKeys,
                     fourth.joinAfter(() -> bucket.dropIndex(IndexComparison.CUSTOMER)));

@@ -10,14 +10,21 @@ import java.time.Year;
  *
  * <pre>
  * instant = year "-" MM "-" DD ("T" | "t" | " ") hh ":" mm [":" ss ["." digits]] offset ["[" zone "]"]
- * year    = 4 digits, or a sign and 4 to 9 digits
+ * year    = 4 digits, or a sign and 4 to 10 digits
  * offset  = "Z" | "z" | sign hh [[":"] mm [":" ss]]
  * </pre>
  *
- * <p>Digits beyond nanoseconds are ignored, and so is the zone. A leap second counts as the second before it.
+ * <p>Digits beyond nanoseconds are ignored, and so is the zone. A leap second counts as the second before it. The
+ * result must lie between {@link Instant#MIN} and {@link Instant#MAX}.
  */
 public final class InstantParser {
     private static final int NANO_DIGITS = 9;
+    private static final int MAX_YEAR = 1_000_000_000;
+
+    /** The calendar repeats after 400 years. That covers the two years which {@link LocalDate} cannot represent. */
+    private static final int YEARS_PER_CYCLE = 400;
+
+    private static final long DAYS_PER_CYCLE = 146_097;
 
     private final byte[] text;
     private int position;
@@ -45,19 +52,24 @@ public final class InstantParser {
         long days = date();
         valid &= skip('T') || skip('t') || skip(' ');
         seconds = days * 86_400 + time() - offset();
+        valid &= seconds >= Instant.MIN.getEpochSecond() && seconds <= Instant.MAX.getEpochSecond();
         return valid && (position == text.length || (skip('[') && text[text.length - 1] == ']'));
     }
 
     private long date() {
         int sign = skip('-') ? -1 : 1;
         boolean signed = sign < 0 || skip('+');
-        int year = sign * number(4, signed ? 9 : 4, Year.MAX_VALUE);
+        int year = sign * number(4, signed ? 10 : 4, MAX_YEAR);
         valid &= skip('-');
         int month = number(2, 2, 12);
         valid &= skip('-');
         int day = number(2, 2, 31);
         valid = valid && month >= 1 && day >= 1 && day <= Month.of(month).length(Year.isLeap(year));
-        return valid ? LocalDate.of(year, month, day).toEpochDay() : 0;
+        long cycles = year / YEARS_PER_CYCLE;
+        return valid
+                ? cycles * DAYS_PER_CYCLE
+                        + LocalDate.of(year % YEARS_PER_CYCLE, month, day).toEpochDay()
+                : 0;
     }
 
     private int time() {
@@ -99,12 +111,12 @@ public final class InstantParser {
 
     private int number(int minDigits, int maxDigits, int max) {
         int start = position;
-        int value = 0;
+        long value = 0;
         while (position - start < maxDigits && isDigit()) {
             value = 10 * value + text[position++] - '0';
         }
         valid &= position - start >= minDigits && value <= max;
-        return value;
+        return (int) Math.min(value, max);
     }
 
     private boolean isDigit() {

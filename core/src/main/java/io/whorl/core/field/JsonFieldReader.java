@@ -15,12 +15,19 @@ import java.util.List;
  * <ul>
  *   <li>A value has terms only if all of it is strict JSON in UTF-8, after an optional byte order mark.
  *   <li>Of the members of an object that have the same name, the last one counts.
+ *   <li>The step {@code *} selects the first 1,000 elements of an array, as the end of the pointer does. In an object, it
+ *       is a name like any other.
+ *   <li>Only the first 1,000 terms of a value count.
  *   <li>An escaped surrogate without its partner is kept as it is.
  * </ul>
  */
 public final class JsonFieldReader {
     static final int MAX_DEPTH = 1_000;
     static final int MAX_ELEMENTS = 1_000;
+    static final int MAX_TERMS = 1_000;
+
+    private static final int NO_ELEMENT = -1;
+    private static final int EVERY_ELEMENT = -2;
 
     private static final byte[] TRUE = "true".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] FALSE = "false".getBytes(StandardCharsets.US_ASCII);
@@ -31,14 +38,15 @@ public final class JsonFieldReader {
     /** The steps of the pointer, as the names of members. */
     private final byte[][] names;
 
-    /** The same steps as positions in an array; -1 for a step that is not a number. */
+    /** The same steps as positions in an array. The end of the pointer is a further step. */
     private final int[] positions;
 
     public JsonFieldReader(IndexField<?> field) {
         String[] steps = field.pointer().split("/", -1);
         this.type = field.type();
         this.names = new byte[steps.length - 1][];
-        this.positions = new int[names.length];
+        this.positions = new int[steps.length];
+        positions[names.length] = EVERY_ELEMENT;
         for (int i = 0; i < names.length; i++) {
             String step = steps[i + 1].replace("~1", "/").replace("~0", "~");
             names[i] = TermCodec.text(step);
@@ -47,11 +55,14 @@ public final class JsonFieldReader {
     }
 
     private static int position(String step) {
+        if (step.equals("*")) {
+            return EVERY_ELEMENT;
+        }
         boolean isNumber = !step.isEmpty()
                 && step.length() <= 9
                 && step.chars().allMatch(digit -> digit >= '0' && digit <= '9')
                 && (step.length() == 1 || step.charAt(0) != '0');
-        return isNumber ? Integer.parseInt(step) : -1;
+        return isNumber ? Integer.parseInt(step) : NO_ELEMENT;
     }
 
     /** Returns the {@linkplain TermCodec exact terms} of a value, in the order of the text. They may repeat. */
@@ -69,8 +80,11 @@ public final class JsonFieldReader {
         /** For each open container, by depth, whether it is an object. */
         private final BitSet objects = new BitSet();
 
-        /** For each open array on the path to the field, by depth, how many elements have begun. */
-        private final int[] elements = new int[names.length + 1];
+        /**
+         * For each open container on the path to the field, by depth: how many elements of an array have begun, or how
+         * many terms were found before an object.
+         */
+        private final int[] counts = new int[names.length + 1];
 
         private int depth;
 
@@ -115,7 +129,7 @@ public final class JsonFieldReader {
         private boolean open(char bracket) {
             boolean isObject = bracket == '{';
             if (selected && (depth < names.length || (depth == names.length && !isObject))) {
-                elements[pathDepth++] = 0;
+                counts[pathDepth++] = isObject ? terms.size() : 0;
             }
             objects.set(depth++, isObject);
             return scanner.take(bracket) && depth <= MAX_DEPTH;
@@ -138,8 +152,8 @@ public final class JsonFieldReader {
             selected = pathDepth == depth;
             if (!objects.get(step)) {
                 if (selected) {
-                    int position = elements[step]++;
-                    selected = step == names.length ? position < MAX_ELEMENTS : position == positions[step];
+                    int position = counts[step]++;
+                    selected = positions[step] == EVERY_ELEMENT ? position < MAX_ELEMENTS : position == positions[step];
                 }
                 return true;
             }
@@ -149,8 +163,8 @@ public final class JsonFieldReader {
                 return false;
             }
             selected = selected && scanner.isString(start, names[step]);
-            if (selected) {
-                terms.clear(); // they belong to an earlier member of this name
+            while (selected && terms.size() > counts[step]) {
+                terms.remove(terms.size() - 1); // it belongs to an earlier member of this name
             }
             return scanner.take(':');
         }
@@ -165,7 +179,7 @@ public final class JsonFieldReader {
                 default -> scanner.skipNumber();
             };
             byte[] term = valid && selected && depth >= names.length ? term(first, start) : null;
-            if (term != null) {
+            if (term != null && terms.size() < MAX_TERMS) {
                 terms.add(term);
             }
             return valid;
@@ -178,7 +192,7 @@ public final class JsonFieldReader {
                     switch (type) {
                         case TEXT -> scanner.string(start);
                         case INSTANT -> InstantParser.term(scanner.string(start));
-                        case NUMERIC_TEXT -> TermCodec.parseNumber(scanner.string(start));
+                        case NUMERIC_TEXT -> DecimalParser.term(scanner.string(start));
                         case NUMBER -> null;
                     };
                 case 't', 'f' -> type == TermType.TEXT ? (first == 't' ? TRUE : FALSE).clone() : null;

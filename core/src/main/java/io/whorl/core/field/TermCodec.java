@@ -74,7 +74,7 @@ public final class TermCodec {
     }
 
     private static byte[] number(Number number) {
-        byte[] term = parseNumber(number.toString().getBytes(StandardCharsets.US_ASCII));
+        byte[] term = DecimalParser.term(number.toString().getBytes(StandardCharsets.US_ASCII));
         if (term == null) {
             throw new IllegalArgumentException("a term must be a finite decimal number with an exponent of at most "
                     + MAX_EXPONENT + ", but was " + number);
@@ -82,21 +82,14 @@ public final class TermCodec {
         return term;
     }
 
-    /** Returns the exact term of a text that is one JSON number and nothing else, or null. */
-    static byte[] parseNumber(byte[] bytes) {
-        JsonScanner scanner = new JsonScanner(bytes);
-        boolean isNumber = scanner.position() == 0 && scanner.skipNumber() && scanner.position() == bytes.length;
-        return isNumber ? number(bytes, 0, bytes.length) : null;
-    }
-
-    /** Returns the exact term of a valid JSON number, or null if its exponent is out of range. */
+    /** Returns the exact term of a number in the syntax of {@link DecimalParser}, without spaces, or null if its exponent is out of range. */
     static byte[] number(byte[] text, int start, int end) {
         boolean negative = text[start] == '-';
         byte[] term = new byte[MAGNITUDE_START + end - start + 1];
         int length = MAGNITUDE_START;
         long exponent = 0;
         boolean inFraction = false;
-        int index = negative ? start + 1 : start;
+        int index = negative || text[start] == '+' ? start + 1 : start;
         for (; index < end && text[index] != 'e' && text[index] != 'E'; index++) {
             if (text[index] == '.') {
                 inFraction = true;

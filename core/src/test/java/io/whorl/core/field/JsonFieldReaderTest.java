@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -55,6 +56,12 @@ class JsonFieldReaderTest {
             /a     | {"\\u0061":"\\"\\\\\\/\\u00e9"}           | ["\\/é]
             /é     | {"\\u00E9":"\\ud83d\\ude00"}              | [😀]
             /a     | {"a":[],"b":{}}                           | []
+            /a/*/b | {"a":[{"b":"x"},"no",{"c":"no"},{"b":["y","z"]}]} | [x, y, z]
+            /a/*/b | {"a":[{"b":"x"},{"b":"no","b":"y"}]}      | [x, y]
+            /a/*/b | {"a":[{"b":"no"}],"a":[{"b":"x"}]}        | [x]
+            /*/*/0 | [[["x","no"],["y"]],[["z"]],["no"]]       | [x, y, z]
+            /a/*   | {"a":["x",["y"]]}                         | [x, y]
+            /*     | {"a":"no","*":"x"}                        | [x]
             """)
     void finds_the_texts_at_a_pointer(String pointer, String json, String terms) {
         assertThat(texts(pointer, json)).hasToString(terms);
@@ -62,11 +69,52 @@ class JsonFieldReaderTest {
 
     @Test
     void numeric_text_takes_numbers_with_and_without_quotes() {
-        assertThat(hex(
-                        IndexField.numericText(""),
-                        "[\"12.50\",-3,\"1e3\",\"\",\" 1\",\"1 \",\"01\",\"1,5\",\"\\ufeff1\",true]"))
-                .hasSize(3)
-                .isEqualTo(hex(IndexField.number(""), "[12.5,-3,1000,\"7\"]"));
+        assertThat(hex(IndexField.numericText(""), "[\"12.50\",-3,true]"))
+                .hasSize(2)
+                .isEqualTo(hex(IndexField.number(""), "[12.5,-3,\"7\"]"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            007         | [81808137]
+            +5          | [81808135]
+            ' 5'        | [81808135]
+            '5 '        | [81808135]
+            \\t5\\r\\n  | [81808135]
+            5.          | [81808135]
+            .5          | [81808035]
+            -.50        | [7f7f7fcaff]
+            -00120.     | [7f7f7ccecdff]
+            +0.5E+01    | [81808135]
+            5.e-1       | [81808035]
+            -000        | [80]
+            .0          | [80]
+            ''          | []
+            ' '         | []
+            .           | []
+            +           | []
+            +-5         | []
+            - 5         | []
+            1 000       | []
+            1,5         | []
+            1_000       | []
+            1.2.3       | []
+            e5          | []
+            .e5         | []
+            5e          | []
+            5e1.5       | []
+            5%          | []
+            5d          | []
+            0x10        | []
+            NaN         | []
+            Infinity    | []
+            1e30000     | []
+            \\ufeff5    | []
+            \\u00a05    | []
+            \\u0665     | []
+            """)
+    void numeric_text_takes_the_numbers_of_a_table(String text, String terms) {
+        assertThat(hex(IndexField.numericText(""), "\"" + text + "\"")).hasToString(terms);
     }
 
     @ParameterizedTest
@@ -152,6 +200,12 @@ class JsonFieldReaderTest {
         "2024-02-29T23:59:60.1234567899Z, 2024-02-29T23:59:59.123456789Z",
         "-0001-01-01T00:00:00Z, -0001-01-01T00:00:00Z",
         "+12026-03-01T12:00:00Z, +12026-03-01T12:00:00Z",
+        "-1000000000-01-01T00:00:00Z, -1000000000-01-01T00:00:00Z",
+        "+1000000000-12-31T23:59:59.999999999Z, +1000000000-12-31T23:59:59.999999999Z",
+        "-1000000000-01-01T00:00:00+01,",
+        "+1000000000-12-31T23:59:59-01,",
+        "+1000000001-01-01T00:00:00Z,",
+        "+4294969322-01-01T00:00:00Z,",
         "2026-02-29T12:00:00Z,",
         "2026-00-01T12:00:00Z,",
         "2026-13-01T12:00:00Z,",
@@ -169,6 +223,24 @@ class JsonFieldReaderTest {
                         expected == null
                                 ? List.of()
                                 : List.of(HexFormat.of().formatHex(TermCodec.exact(field, expected))));
+    }
+
+    @Test
+    void reads_whatever_an_instant_prints() {
+        SplittableRandom random = new SplittableRandom(1);
+        for (int i = 0; i < 10_000; i++) {
+            long seconds = random.nextLong(Instant.MIN.getEpochSecond(), Instant.MAX.getEpochSecond());
+            Instant instant = Instant.ofEpochSecond(seconds >> random.nextInt(30), random.nextInt(1_000_000_000));
+            assertThat(InstantParser.parse(instant.toString())).isEqualTo(instant);
+        }
+    }
+
+    @Test
+    void only_the_first_thousand_terms_of_all_elements_count() {
+        String json = IntStream.range(0, 600)
+                .mapToObj(i -> "{\"a\":[\"x\",\"" + i + "\"]}")
+                .collect(Collectors.joining(",", "[", "]"));
+        assertThat(texts("/*/a", json)).hasSize(1_000).endsWith("499");
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.whorl.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.core.util.JsonParserDelegate;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -32,7 +33,8 @@ class FieldReaderAgreementTest {
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
 
-    private static final List<String> POINTERS = List.of("", "/a", "/a/b", "/0", "/a/1", "/1/a", "/é", "/a~1b");
+    private static final List<String> POINTERS =
+            List.of("", "/a", "/a/b", "/0", "/a/1", "/1/a", "/é", "/a~1b", "/*/a", "/a/*/b", "/*/*");
     private static final List<String> NAMES = List.of("a", "a", "b", "\\u0061", "0", "1", "é", "a/b", "a\\/b", "");
     private static final List<String> PIECES =
             List.of("x", "é", "€", "😀", "\\n", "\\\"", "\\\\", "\\u0000", "\\ud83d", "\\ude00", "\\uD83D\\uDE00", " ");
@@ -119,9 +121,8 @@ class FieldReaderAgreementTest {
     }
 
     private static List<byte[]> expected(IndexField<?> field, JsonNode tree) {
-        JsonNode found = tree.at(field.pointer());
         List<byte[]> terms = new ArrayList<>();
-        for (JsonNode node : found.isArray() ? found : List.of(found)) {
+        for (JsonNode node : select(tree, JsonPointer.compile(field.pointer()))) {
             if (field.type() == IndexField.TermType.TEXT && (node.isTextual() || node.isBoolean())) {
                 terms.add(TermCodec.exact(IndexField.text(""), node.asText()));
             } else if (field.type() == IndexField.TermType.NUMBER && node.isNumber() && isInRange(node)) {
@@ -129,6 +130,21 @@ class FieldReaderAgreementTest {
             }
         }
         return terms;
+    }
+
+    /** Jackson's pointers have no wildcard, so this takes one step at a time. */
+    private static List<JsonNode> select(JsonNode node, JsonPointer pointer) {
+        List<JsonNode> selected = new ArrayList<>();
+        if (pointer.matches()) {
+            (node.isArray() ? node : List.of(node)).forEach(selected::add);
+        } else if (node.isArray() && pointer.matchesProperty("*")) {
+            node.forEach(element -> selected.addAll(select(element, pointer.tail())));
+        } else {
+            JsonNode child =
+                    node.isArray() ? node.path(pointer.getMatchingIndex()) : node.path(pointer.getMatchingProperty());
+            selected.addAll(select(child, pointer.tail()));
+        }
+        return selected;
     }
 
     private static boolean isInRange(JsonNode number) {
