@@ -69,6 +69,7 @@ final class RegisterPartition {
     /** True from the end of a term that reached no majority until this node hears from a majority again. */
     private boolean cutOff;
 
+    private boolean warnedOfKeptSlot;
     private long highestRound;
     private int maintenanceRuns;
 
@@ -110,9 +111,28 @@ final class RegisterPartition {
 
     /** Keeps the replica from serving old values once the slots no longer show that a majority was lost. */
     private void rememberLostMajority() {
-        if (replica != null && slots.abandonsMajority()) {
+        // A bucket that was created after a recovery has no records, unless its majority was lost later.
+        if (replica != null && slots.abandonsMajority() && (!slots.isSinceRecovery() || replica.highestVersion() > 0)) {
             replica.markIncomplete();
         }
+    }
+
+    /**
+     * Returns true if this node must keep the slot that it is giving up, given that a majority is lost. Its replica may have
+     * the last copy of a register, and the remaining replicas could become a majority that serves old values. If the lost
+     * members still own half of the slots, accepting the loss cannot restore a majority, so the removal must not wait.
+     */
+    boolean mustKeepSlot() {
+        boolean mustKeep = slots.isShrinking() && slots.isMajority(replicaNode -> true);
+        if (mustKeep && !warnedOfKeptSlot) {
+            warnedOfKeptSlot = true;
+            LOG.warn(
+                    "Node {} cannot give up its replica of the registers of partition {}, because a majority of those"
+                            + " replicas was lost. Accept the loss on each node (acceptLoss), or drop the bucket",
+                    context.self(),
+                    id.partition());
+        }
+        return mustKeep;
     }
 
     private void open(long ownerSince) {
@@ -315,7 +335,7 @@ final class RegisterPartition {
         if (replica == null || !slots.completeNodes().contains(context.self())) {
             reject(operation, "node " + context.self() + " has no complete replica of partition " + id.partition());
         } else if (!isUsable()) {
-            respond(operation, RegisterWriterStatus.UNABLE, majorityLostMessage(id));
+            whenDurable(() -> respond(operation, RegisterWriterStatus.UNABLE, majorityLostMessage(id)));
         } else if (request.type() != RegisterOperationType.SETTLE && !reachesMajority()) {
             // Not for SETTLE, whose caller takes UNABLE from all replicas to mean that the registers are lost.
             respond(operation, RegisterWriterStatus.UNABLE, noMajorityMessage());
@@ -480,10 +500,12 @@ final class RegisterPartition {
                 highestRound, endedWriter.slots().slotsEpoch() == slots.slotsEpoch() ? endedWriter.highestRound() : 0);
         List<PendingOperation> unsettled = List.copyOf(settleRequests);
         settleRequests.clear();
-        RegisterWriterStatus reply =
-                endedWriter.isMajorityLost() ? RegisterWriterStatus.STANDS : RegisterWriterStatus.REFUSED;
-        unsettled.forEach(
-                operation -> respond(operation, reply, "another writer has taken over, or the slots have changed"));
+        if (endedWriter.isMajorityLost()) {
+            reportLostMajority(unsettled);
+        } else {
+            unsettled.forEach(
+                    operation -> reject(operation, "another writer has taken over, or the slots have changed"));
+        }
         if (endingTerm) {
             endingTerm = false;
             rejectAwaitingTerm("the term has ended");
@@ -491,6 +513,23 @@ final class RegisterPartition {
         if (endedWriter.wasSuperseded() && !backingOff) {
             backOff();
         }
+    }
+
+    /**
+     * Tells the driver of a move that no writer can settle the slots. If the move removes a lost slot, this replica first
+     * stops counting. Each such move thus costs the complete replicas one of their number, so they never become a majority
+     * as the slots get fewer, even if only the writer has taken part in the move.
+     */
+    private void reportLostMajority(List<PendingOperation> unsettled) {
+        if (unsettled.isEmpty()) {
+            return;
+        }
+        if (slots.abandonsSlot() && !StorageFailure.runUnlessFull(replica::markIncomplete)) {
+            unsettled.forEach(operation -> reject(operation, "the disk of node " + context.self() + " is full"));
+            return;
+        }
+        whenDurable(() -> unsettled.forEach(
+                operation -> respond(operation, RegisterWriterStatus.STANDS, majorityLostMessage(id))));
     }
 
     /** Backs off because another node is the writer. This node tries again shortly if operations are still waiting. */

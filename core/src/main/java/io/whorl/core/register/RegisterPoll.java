@@ -12,6 +12,7 @@ import io.whorl.core.message.consensus.RegisterRecord;
 import io.whorl.core.message.consensus.Term;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -31,9 +32,9 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
     private final Predicate<RegisterPoll> isEnough;
     private final Consumer<RegisterReplicaResponse> onRejection;
     private final Set<NodeId> replicaNodes;
-    private final Map<NodeId, RegisterReplicaResponse> responses = new LinkedHashMap<>();
-    private final Map<NodeId, RegisterReplicaResponse> lacking = new LinkedHashMap<>();
+    private final Map<NodeId, RegisterReplicaResponse> responses = new LinkedHashMap<>(4);
     private final long startedAt;
+    private Map<NodeId, RegisterReplicaResponse> lacking = Collections.emptyMap();
     private long sentAt;
     private int retries;
     private boolean ended;
@@ -68,7 +69,9 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
         request = new RegisterReplicaRequest(
                 context.requests().add(this), id, slots.slotsEpoch(), term, purgedVersion, task, key, record);
         sentAt = startedAt;
-        replicaNodes.forEach(replicaNode -> context.send(replicaNode, request));
+        for (NodeId replicaNode : replicaNodes) {
+            context.send(replicaNode, request);
+        }
     }
 
     /** Ends the poll. Further responses are ignored. */
@@ -88,6 +91,7 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
             return;
         }
         if (response.verdict() == RegisterReplicaStatus.LACKING) {
+            lacking = new LinkedHashMap<>(lacking);
             lacking.put(from, response);
             endIfEnough();
         } else if (response.verdict() == RegisterReplicaStatus.DONE) {
@@ -148,8 +152,10 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
 
     /** Returns true if a majority has the given record. For null, returns true if a majority has no record. */
     boolean isMajority(RegisterRecord record) {
-        return isMajorityOf(replicaNode -> responses.containsKey(replicaNode)
-                && RegisterRecord.same(responses.get(replicaNode).record(), record));
+        return isMajorityOf(replicaNode -> {
+            RegisterReplicaResponse response = responses.get(replicaNode);
+            return response != null && RegisterRecord.same(response.record(), record);
+        });
     }
 
     private boolean isMajorityOf(Predicate<NodeId> matches) {
@@ -170,7 +176,14 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
 
     /** Returns true if an {@linkplain #outstanding outstanding} replica is not known to be down or unresponsive. */
     boolean expectsMoreResponses() {
-        return outstanding().stream().anyMatch(context::isResponsive);
+        for (NodeId replicaNode : replicaNodes) {
+            if (!responses.containsKey(replicaNode)
+                    && !lacking.containsKey(replicaNode)
+                    && context.isResponsive(replicaNode)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     boolean allResponded() {
@@ -226,12 +239,19 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
 
     /** Returns the highest version that a majority has reached, so that every later change gets a higher one. */
     long reachedVersion() {
-        return responses.values().stream()
-                .mapToLong(RegisterReplicaResponse::highestVersion)
-                .filter(version -> isMajorityOf(replica ->
-                        responses.containsKey(replica) && responses.get(replica).highestVersion() >= version))
-                .max()
-                .orElse(0);
+        long reached = 0;
+        for (RegisterReplicaResponse response : responses.values()) {
+            long version = response.highestVersion();
+            if (version > reached && isMajorityOf(replica -> hasReached(replica, version))) {
+                reached = version;
+            }
+        }
+        return reached;
+    }
+
+    private boolean hasReached(NodeId replica, long version) {
+        RegisterReplicaResponse response = responses.get(replica);
+        return response != null && response.highestVersion() >= version;
     }
 
     /** Returns the highest version of a purged tombstone in any response. */

@@ -3,11 +3,11 @@ package io.whorl.core.register;
 import io.whorl.core.message.RegisterMessage;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Lane;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
 /**
@@ -19,7 +19,7 @@ public final class RegisterRequestTable {
 
     private final Lane lane;
     private final LongSupplier numbers;
-    private final Map<Long, ResponseListener> listeners = new TreeMap<>();
+    private final Map<Long, ResponseListener> listeners = new LinkedHashMap<>();
     private boolean ticking;
 
     /** A request that is waiting for responses. */

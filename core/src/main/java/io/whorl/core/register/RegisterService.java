@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 public final class RegisterService {
     private static final Logger LOG = LoggerFactory.getLogger(RegisterService.class);
     private static final long SETTLE_TIMEOUT_NANOS = 10_000_000_000L;
-    /** The delay before an erase that failed on a full disk is retried. */
+    /** The delay before a step is retried that waits for disk space or for an operator. */
     private static final long RETRY_DELAY_NANOS = 1_000_000_000L;
 
     private final RegisterContext context;
@@ -277,6 +277,8 @@ public final class RegisterService {
                         markSettled.run();
                     } else if (result.applied()) {
                         partition.markComplete(markSettled);
+                    } else if (partition.mustKeepSlot()) {
+                        context.schedule(RETRY_DELAY_NANOS, () -> settled.remove(id, 0L));
                     } else {
                         // A majority is lost, so no writer can settle the slots. Let them change with the data that is
                         // left.

@@ -1,14 +1,17 @@
 package io.whorl.core.register;
 
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.Move;
 import io.whorl.core.ring.Move.MovePhase;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.Slot;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.state.NewLineage;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -18,13 +21,46 @@ import java.util.function.Predicate;
  * <p>A moving slot counts when both of its owners have responded. A slot whose owner is excluded or lost does not count
  * until it is rebuilt, but it is still part of the total from which the majority is computed. A slot that is being
  * added is not part of that total yet. A slot that is being removed is part of it until the move ends.
- *
- * @param slotsEpoch the epoch in which the slots last changed
- * @param slots the slots in order of preference
  */
-public record RegisterSlots(long slotsEpoch, List<RegisterSlot> slots) {
-    public RegisterSlots {
-        slots = List.copyOf(slots);
+public final class RegisterSlots {
+    private final long slotsEpoch;
+    private final List<RegisterSlot> slots;
+    private final boolean shrinking;
+    private final boolean sinceRecovery;
+
+    // Every request needs these, so they are computed once.
+    private final Set<NodeId> replicaNodes;
+    private final List<NodeId> completeNodes;
+    private final Set<NodeId> incomingNodes;
+
+    /**
+     * @param slotsEpoch the epoch in which the slots last changed
+     * @param slots the slots in order of preference
+     */
+    public RegisterSlots(long slotsEpoch, List<RegisterSlot> slots) {
+        this(slotsEpoch, slots, false, false);
+    }
+
+    /**
+     * @param shrinking whether a member is giving up its slot without a successor
+     * @param sinceRecovery whether the bucket was created after the cluster's last recovery
+     */
+    private RegisterSlots(long slotsEpoch, List<RegisterSlot> slots, boolean shrinking, boolean sinceRecovery) {
+        this.slotsEpoch = slotsEpoch;
+        this.slots = List.copyOf(slots);
+        this.shrinking = shrinking;
+        this.sinceRecovery = sinceRecovery;
+        Set<NodeId> owners = new LinkedHashSet<>();
+        slots.forEach(slot -> owners.addAll(slot.owners));
+        this.replicaNodes = Collections.unmodifiableSet(owners);
+        this.completeNodes = slots.stream()
+                .filter(slot -> slot.status == SlotStatus.COMPLETE)
+                .map(slot -> slot.owners.get(0))
+                .distinct()
+                .toList();
+        Set<NodeId> incoming = new LinkedHashSet<>(owners);
+        completeNodes.forEach(incoming::remove);
+        this.incomingNodes = Collections.unmodifiableSet(incoming);
     }
 
     /** How a slot counts toward a majority. */
@@ -61,27 +97,59 @@ public record RegisterSlots(long slotsEpoch, List<RegisterSlot> slots) {
                     : slot.required() ? SlotStatus.ADDING : SlotStatus.REBUILDING;
             slots.add(new RegisterSlot(status, slot.writers()));
         }
-        // A bucket's number is the epoch of its creation. A bucket that is newer than the loss has lost nothing.
-        SlotStatus lost =
-                NewLineage.isSinceRecovery(bucket.number(), state) ? SlotStatus.REBUILDING : SlotStatus.ABANDONED;
-        state.layout()
+        Optional<MovePhase> phase = state.layout()
                 .move(partition)
-                .filter(move -> move.phase() == MovePhase.REMOVING_LOST)
                 .filter(move -> state.affectedBuckets(move).contains(bucket))
-                .ifPresent(move -> slots.add(new RegisterSlot(lost, List.of())));
-        return new RegisterSlots(state.layout().slotChangeEpoch(partition), slots);
+                .map(Move::phase);
+        if (phase.equals(Optional.of(MovePhase.REMOVING_LOST))) {
+            slots.add(new RegisterSlot(SlotStatus.ABANDONED, List.of()));
+        }
+        return new RegisterSlots(
+                state.layout().slotChangeEpoch(partition),
+                slots,
+                phase.equals(Optional.of(MovePhase.REMOVING)),
+                NewLineage.isSinceRecovery(bucket.number(), state)); // a bucket's number is the epoch of its creation
+    }
+
+    /** Returns the epoch in which the slots last changed. */
+    public long slotsEpoch() {
+        return slotsEpoch;
+    }
+
+    /** Returns the slots in order of preference. */
+    public List<RegisterSlot> slots() {
+        return slots;
     }
 
     /** Returns true if all owners of a majority of the slots match the predicate. */
     public boolean isMajority(Predicate<NodeId> matches) {
         int total = 0;
         int matching = 0;
-        for (RegisterSlot slot : slots) {
+        for (int i = 0; i < slots.size(); i++) {
+            RegisterSlot slot = slots.get(i);
             total += slot.status == SlotStatus.ADDING ? 0 : 1;
-            matching +=
-                    slot.status == SlotStatus.COMPLETE && slot.owners.stream().allMatch(matches) ? 1 : 0;
+            matching += slot.status == SlotStatus.COMPLETE && allMatch(slot.owners, matches) ? 1 : 0;
         }
         return 2 * matching > total;
+    }
+
+    private static boolean allMatch(List<NodeId> owners, Predicate<NodeId> matches) {
+        for (int i = 0; i < owners.size(); i++) {
+            if (!matches.test(owners.get(i))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns true if a member is giving up its slot without a successor, because it leaves or N is being lowered. */
+    boolean isShrinking() {
+        return shrinking;
+    }
+
+    /** Returns true if the slot of a lost member is being removed. */
+    boolean abandonsSlot() {
+        return slots.stream().anyMatch(slot -> slot.status == SlotStatus.ABANDONED);
     }
 
     /**
@@ -89,31 +157,27 @@ public record RegisterSlots(long slotsEpoch, List<RegisterSlot> slots) {
      * acknowledged changes on their own, and the remaining ones are about to become a majority without those changes.
      */
     boolean abandonsMajority() {
-        return slots.stream().anyMatch(slot -> slot.status == SlotStatus.ABANDONED)
-                && 2 * completeNodes().size() < slots.size();
+        return abandonsSlot() && 2 * completeNodes.size() < slots.size();
+    }
+
+    /** Returns true if the bucket was created after the cluster's last recovery, which has therefore cost it nothing. */
+    boolean isSinceRecovery() {
+        return sinceRecovery;
     }
 
     /** Returns all nodes that must store every record. */
     public Set<NodeId> replicaNodes() {
-        Set<NodeId> all = new LinkedHashSet<>();
-        slots.forEach(slot -> all.addAll(slot.owners));
-        return all;
+        return replicaNodes;
     }
 
     /** Returns the nodes with a complete replica, in order of preference. Only these can be the writer. */
     public List<NodeId> completeNodes() {
-        return slots.stream()
-                .filter(slot -> slot.status == SlotStatus.COMPLETE)
-                .map(slot -> slot.owners.get(0))
-                .distinct()
-                .toList();
+        return completeNodes;
     }
 
     /** Returns the nodes that have to receive every register before the slots can change again. */
     public Set<NodeId> incomingNodes() {
-        Set<NodeId> all = replicaNodes();
-        completeNodes().forEach(all::remove);
-        return all;
+        return incomingNodes;
     }
 
     /**
@@ -122,5 +186,10 @@ public record RegisterSlots(long slotsEpoch, List<RegisterSlot> slots) {
      */
     public boolean areAllComplete() {
         return slots.stream().allMatch(slot -> slot.status == SlotStatus.COMPLETE);
+    }
+
+    @Override
+    public String toString() {
+        return "RegisterSlots[" + slotsEpoch + ", " + slots + "]";
     }
 }

@@ -1,7 +1,6 @@
 package io.whorl.core.message.consensus;
 
 import io.whorl.core.ring.NodeId;
-import java.util.Comparator;
 
 /**
  * A period in which one node, the writer, changes a partition's registers. A replica accepts changes only from the
@@ -21,10 +20,6 @@ public record Term(long epoch, long round, long writer) implements Comparable<Te
     /** The highest valid round. Incrementing never reaches it in practice. */
     public static final long MAX_ROUND = 1L << 48;
 
-    private static final Comparator<Term> ORDER = Comparator.comparingLong(Term::epoch)
-            .thenComparingLong(Term::round)
-            .thenComparing((first, other) -> Long.compareUnsigned(first.writer, other.writer));
-
     /**
      * Validates the arguments.
      *
@@ -41,6 +36,9 @@ public record Term(long epoch, long round, long writer) implements Comparable<Te
     /** Compares by epoch, then by round, then by writer. */
     @Override
     public int compareTo(Term other) {
-        return ORDER.compare(this, other);
+        if (epoch != other.epoch) {
+            return Long.compare(epoch, other.epoch);
+        }
+        return round != other.round ? Long.compare(round, other.round) : Long.compareUnsigned(writer, other.writer);
     }
 }
