@@ -28,13 +28,12 @@ import java.util.stream.IntStream;
  *   <li>Remaining ties are broken by rendezvous hashing.
  * </ul>
  *
- * <p>{@link PrimaryRanks} makes this choice, and further attempts follow if one misses a bound. {@link FallbackRanks}
- * adds the remaining nodes.
+ * <p>{@link PrimaryRanks} makes this choice, and further attempts follow if one misses a bound. If even the best
+ * misses a share, {@link ShareCorrection} corrects it. {@link FallbackRanks} adds the remaining nodes.
  *
- * <p>The guarantee for shares has held in every plan that was tested, except with two partitions, where the
- * zones' quotas can cost a node one slot more or less. The movement bound is exceeded in some
- * small clusters with unequal weights or zones, where nodes reach their share limit for N = 4 and 5. There, satisfying
- * the constraints for all N together forces most of the additional moves.
+ * <p>The guarantee for shares has held in every plan that was tested, but is not proven. The movement bound is
+ * exceeded in some small clusters with unequal weights or zones, where nodes reach their share limit for N = 4 and 5.
+ * There, satisfying the constraints for all N together forces most of the additional moves.
  */
 public final class Placement {
     /** The largest N for which the bounds on load and movement apply in any cluster. */
@@ -87,16 +86,14 @@ public final class Placement {
                             + "; the number of partitions never changes");
         }
         int ranks = balancedRanks(nodes);
-        PrimaryRanks primaries =
-                primaries(new PlacementTarget(nodes, new PreviousRanks(nodes, partitions, ranks, previous), bugs));
+        PlacementTarget target =
+                new PlacementTarget(nodes, new PreviousRanks(nodes, partitions, ranks, previous), bugs);
+        int[][] primaries = primaries(target).lists();
+        ShareCorrection.apply(nodes, target, primaries);
         FallbackRanks fallbacks = new FallbackRanks(nodes);
         List<List<NodeId>> lists = new ArrayList<>(partitions);
         for (int partition = 0; partition < partitions; partition++) {
-            int[] first = new int[ranks];
-            for (int rank = 0; rank < ranks; rank++) {
-                first[rank] = primaries.owner(partition, rank);
-            }
-            lists.add(fallbacks.listAfter(first, partition));
+            lists.add(fallbacks.listAfter(primaries[partition], partition));
         }
         return Ring.of(lists);
     }

@@ -53,10 +53,18 @@ final class PlacementTarget {
         int[] loads = SlotAssignment.loads(set, nodes.count());
         int imbalance = 0;
         for (int node = 0; node < loads.length; node++) {
-            imbalance += Math.max(0, shares[n - 1].min(node) - loads[node]);
-            imbalance += Math.max(0, loads[node] - shares[n - 1].max(node));
+            imbalance += Math.abs(surplus(n, node, loads[node]));
         }
         return imbalance;
+    }
+
+    /** Returns the number of slots by which a load exceeds the node's fair share; negative if it falls short. */
+    int surplus(int n, int node, int load) {
+        return Math.max(0, load - shares[n - 1].max(node)) + Math.min(0, load - shares[n - 1].min(node));
+    }
+
+    ZoneQuotas quotas(int n) {
+        return quotas[n - 1];
     }
 
     /** Returns the number of replicas that an assignment moves beyond 1.2 times the minimum. */

@@ -67,8 +67,18 @@ final class PrimaryRanks {
         return Math.min(ANCHOR, sets.length);
     }
 
-    /** Returns the index of the node that has a rank, counted from 0, in a partition. */
-    int owner(int partition, int rank) {
+    /** Returns the indexes of the chosen nodes, by partition and rank. */
+    int[][] lists() {
+        int[][] lists = new int[target.partitions()][sets.length];
+        for (int partition = 0; partition < lists.length; partition++) {
+            for (int rank = 0; rank < sets.length; rank++) {
+                lists[partition][rank] = owner(partition, rank);
+            }
+        }
+        return lists;
+    }
+
+    private int owner(int partition, int rank) {
         for (int node : sets[rank][partition]) {
             if (rank == 0 || !AssignmentCosts.contains(sets[rank - 1][partition], node)) {
                 return node;

@@ -22,6 +22,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PlacementZonesTest {
@@ -32,17 +33,28 @@ class PlacementZonesTest {
     void every_membership_change_keeps_zones_and_shares(int partitions) {
         int histories = partitions > 64 ? 4 : 20;
         for (int seed = 0; seed < histories; seed++) {
-            SplittableRandom random = new SplittableRandom(1_000L * partitions + seed);
-            List<Member> nonMembers = RingFixtures.placedMembers(40, random);
-            List<Member> members = new ArrayList<>(nonMembers.subList(0, random.nextInt(1, 21)));
-            nonMembers = new ArrayList<>(nonMembers.subList(members.size(), 40));
-            Ring ring = Placement.plan(members, partitions, Optional.empty());
+            assertHistoryKeepsRules(partitions, seed);
+        }
+    }
+
+    /** In each of these histories, choosing the primaries for one N at a time leads to a node that misses its share. */
+    @ParameterizedTest
+    @CsvSource({"2, 19", "4, 213", "4, 246", "4, 292", "4, 315", "4, 464"})
+    void shares_hold_where_the_rounding_for_one_n_leaves_no_choice_for_another(int partitions, int seed) {
+        assertHistoryKeepsRules(partitions, seed);
+    }
+
+    private static void assertHistoryKeepsRules(int partitions, int seed) {
+        SplittableRandom random = new SplittableRandom(1_000L * partitions + seed);
+        List<Member> nonMembers = RingFixtures.placedMembers(40, random);
+        List<Member> members = new ArrayList<>(nonMembers.subList(0, random.nextInt(1, 21)));
+        nonMembers = new ArrayList<>(nonMembers.subList(members.size(), 40));
+        Ring ring = Placement.plan(members, partitions, Optional.empty());
+        assertKeepsRules(ring, members, seed);
+        for (int step = 0; step < 15; step++) {
+            change(members, nonMembers, random);
+            ring = Placement.plan(members, partitions, Optional.of(ring));
             assertKeepsRules(ring, members, seed);
-            for (int step = 0; step < 15; step++) {
-                change(members, nonMembers, random);
-                ring = Placement.plan(members, partitions, Optional.of(ring));
-                assertKeepsRules(ring, members, seed);
-            }
         }
     }
 
@@ -237,13 +249,11 @@ class PlacementZonesTest {
         for (int n = 1; n <= Placement.balancedRanks(nodes); n++) {
             String description = "seed " + seed + ", " + members.size() + " members, N=" + n;
             assertThat(Placement.violations(ring, members, n)).as(description).isEmpty();
-            // With two partitions, the solver may find no order that has both. An even spread then has priority.
-            int slack = ring.partitions() == 2 && nodes.zoneCount() > 1 ? 1 : 0;
             FairShares shares = FairShares.of(nodes, ZoneQuotas.of(nodes, n, PlantedBugs.NONE), ring.partitions());
             for (int node = 0; node < nodes.count(); node++) {
                 assertThat(ring.partitionsOf(nodes.id(node), n).size())
                         .as(description)
-                        .isBetween(shares.min(node) - slack, shares.max(node) + slack);
+                        .isBetween(shares.min(node), shares.max(node));
             }
         }
     }
