@@ -53,7 +53,6 @@ public final class FailureDetector {
     private final Map<NodeId, Long> connections = new TreeMap<>();
     private long nextRound = NEVER;
     private long lastInputAt;
-    private boolean hasOtherZones;
 
     /**
      * Creates a detector that knows no members yet.
@@ -109,7 +108,6 @@ public final class FailureDetector {
             String zone = zoneOf.apply(view.id);
             view.otherZone = zone.equals(ownZone) ? null : zone;
         }
-        hasOtherZones = table.views().stream().anyMatch(MemberView::isInOtherZone);
     }
 
     /** Handles a new connection to an incarnation of a node. */
@@ -286,12 +284,9 @@ public final class FailureDetector {
      * node has been suspected in the meantime.
      */
     private void detectPause(long now) {
-        long wakeAt = wakeAt();
-        if (hasOtherZones) {
-            // Behind a cut link, confirmations come late and move the end of a suspicion into the past. That is no
-            // pause.
-            wakeAt = Math.min(nextRound, Math.min(prober.wakeAt(), Math.max(table.wakeAt(), lastInputAt)));
-        }
+        // An input, such as a late confirmation, can move the end of a suspicion into the past. The process was running
+        // at that input, so only the time since then can be a pause. No other deadline moves backward.
+        long wakeAt = Math.min(nextRound, Math.min(prober.wakeAt(), Math.max(table.wakeAt(), lastInputAt)));
         lastInputAt = now;
         if (wakeAt == NEVER || now - wakeAt <= settings.timeout()) {
             return;

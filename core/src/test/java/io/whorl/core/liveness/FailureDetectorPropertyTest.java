@@ -221,6 +221,21 @@ class FailureDetectorPropertyTest {
     }
 
     @Test
+    void a_late_confirmation_of_a_suspicion_is_not_taken_for_a_pause() {
+        for (long seed = 0; seed < SEEDS; seed++) {
+            DetectorNetwork network = network(seed);
+            network.lossPercent = 40;
+            network.any().crashSilently();
+            network.run(60 * SECOND);
+            for (DetectorProcess process : network.processes) {
+                assertThat(process.count(Counter.OWN_PAUSES))
+                        .as("seed %d", seed)
+                        .isZero();
+            }
+        }
+    }
+
+    @Test
     void a_silent_link_to_another_zone_does_not_slow_down_detection_within_the_zone() {
         for (long seed = 0; seed < 20; seed++) {
             DetectorNetwork network = new DetectorNetwork(seed, 8);
