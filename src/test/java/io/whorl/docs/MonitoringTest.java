@@ -7,6 +7,7 @@ import io.whorl.api.MemberStatus;
 import io.whorl.api.NodeEvent;
 import io.whorl.api.NodeStatus;
 import io.whorl.api.RequestResult;
+import io.whorl.internal.status.ZoneMetric;
 import io.whorl.support.Waits;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
@@ -35,6 +36,8 @@ class MonitoringTest {
             node.metrics().counters().keySet().forEach(counters::add);
             node.metrics().gauges().keySet().forEach(name -> gauges.add(name.replaceFirst("lane_\\d+_", "lane_N_")));
         }
+        counters.add(ZoneMetric.BYTES_RECEIVED.nameFor("ZONE"));
+        gauges.add(ZoneMetric.EVENTS_BEHIND.nameFor("ZONE"));
         assertThat(undocumented(counters)).as("counters").isEmpty();
         assertThat(undocumented(gauges)).as("gauges").isEmpty();
         assertThat(undocumented(Arrays.stream(RequestResult.values())

@@ -3,12 +3,17 @@ package io.whorl.testkit;
 import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.api.MemberStatus;
+import io.whorl.api.NodeStatus;
+import io.whorl.internal.status.ZoneHealth;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -35,6 +40,21 @@ class ZoneLinksTest {
     }
 
     @Test
+    void the_statuses_tell_a_cut_link_from_a_zone_that_is_away() {
+        cluster.splitZones("a", "b");
+        List<NodeStatus> all = IntStream.range(0, 3)
+                .mapToObj(node -> cluster.node(node).status())
+                .toList();
+
+        assertThat(ZoneHealth.find(all))
+                .extracting(ZoneHealth::away, ZoneHealth::cutFrom)
+                .containsExactly(tuple(false, List.of("b")), tuple(false, List.of("a")), tuple(false, List.of()));
+        assertThat(ZoneHealth.find(all.subList(0, 1)))
+                .extracting(ZoneHealth::away)
+                .containsExactly(false, true, false);
+    }
+
+    @Test
     void a_cut_applies_to_a_node_that_joins_later() {
         cluster.splitZones("a", "b");
         assertThat(zonesReachedBy(cluster.join("b", 1))).containsExactlyInAnyOrder("b", "c");
@@ -56,12 +76,19 @@ class ZoneLinksTest {
         Bucket<String, String> carts = cluster.node(0).bucket("carts", Codec.utf8(), Codec.utf8());
         cluster.splitZones("a", "b");
         carts.put("alice", "x".repeat(10_000));
-        assertThat(cluster.node(2).metrics().counters().get("bytes_from_other_zones"))
-                .isGreaterThan(10_000);
-        await().until(() -> cluster.node(0).metrics().gauges().get("events_ahead_of_zones") == 1);
+        Map<String, Long> counters = cluster.node(2).metrics().counters();
+        assertThat(counters.get("zone_a_bytes_received")).isGreaterThan(10_000);
+        assertThat(counters)
+                .doesNotContainKey("zone_c_bytes_received")
+                .containsEntry(
+                        "bytes_from_other_zones",
+                        counters.get("zone_a_bytes_received") + counters.get("zone_b_bytes_received"));
+        await().untilAsserted(() -> assertThat(cluster.node(0).metrics().gauges())
+                .containsEntry("zone_b_events_behind", 1L)
+                .containsEntry("zone_c_events_behind", 0L));
 
         cluster.heal();
-        await().until(() -> cluster.node(0).metrics().gauges().get("events_ahead_of_zones") == 0);
+        await().until(() -> cluster.node(0).metrics().gauges().get("zone_b_events_behind") == 0);
     }
 
     @Test

@@ -19,8 +19,6 @@ public enum Gauge {
     REPLICAS_BEHIND,
     /** The dots that those replicas are missing, summed over all replicas and their peers. */
     EVENTS_BEHIND,
-    /** The dots that this node's replicas have seen, and that a replica in another zone may lack. */
-    EVENTS_AHEAD_OF_ZONES,
     /** Replicas that are being streamed from another replica node. */
     STREAMS,
     /** Dots that all replicas have, and that stay in the dot logs only for change streams. */

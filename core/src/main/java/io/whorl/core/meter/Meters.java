@@ -63,6 +63,11 @@ public final class Meters {
         return lanes.stream().mapToLong(lane -> lane.get(gauge)).sum();
     }
 
+    /** Returns the number of dots that this node has seen, and that no replica in another zone is known to have. */
+    public long zoneLag(String zone) {
+        return lanes.stream().mapToLong(lane -> lane.zoneLag(zone)).sum();
+    }
+
     /** Returns every counter, keyed by the lower-case name of its constant. */
     public SortedMap<String, Long> counters() {
         SortedMap<String, Long> values = new TreeMap<>();

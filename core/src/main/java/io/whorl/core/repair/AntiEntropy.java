@@ -332,22 +332,24 @@ public final class AntiEntropy {
         return new RepairLag(replicasBehind, dots, openStreams);
     }
 
-    /** Returns the number of dots that a replica node in another zone may lack, summed over the lane's replicas. */
-    public long dotsAheadOfOtherZones() {
-        long dots = 0;
-        for (Map<NodeId, RepairExchange> byPeer : exchanges.values()) {
-            long most = 0;
-            for (Map.Entry<NodeId, RepairExchange> peer : byPeer.entrySet()) {
-                if (peer.getValue().isPeerReplicaNode()
-                        && !shard.state()
-                                .zoneOf(peer.getKey())
-                                .equals(shard.state().zoneOf(shard.self()))) {
-                    most = Math.max(most, peer.getValue().dotsAhead());
+    /**
+     * Returns, for each other zone, the number of dots that the lane's replicas have seen and none of their replica nodes
+     * in that zone is known to have. One member that is down therefore does not make its zone seem behind.
+     */
+    public Map<String, Long> zoneLags() {
+        Map<String, Long> lags = new TreeMap<>();
+        exchanges.forEach((id, byPeer) -> {
+            Map<String, DotSet> missing = new TreeMap<>();
+            for (RepairExchange exchange : byPeer.values()) {
+                String zone = shard.state().zoneOf(exchange.peer());
+                if (exchange.isPeerReplicaNode() && !zone.equals(shard.state().zoneOf(shard.self()))) {
+                    DotSet dots = missing.getOrDefault(zone, exchange.replica().seen());
+                    missing.put(zone, dots.minus(exchange.marks().peerSeen()));
                 }
             }
-            dots += most;
-        }
-        return dots;
+            missing.forEach((zone, dots) -> lags.merge(zone, dots.size(), Long::sum));
+        });
+        return lags;
     }
 
     /** Returns the repair status of each replica with each of its peers, in order. */

@@ -149,7 +149,7 @@ final class RepairExchange {
     }
 
     /** Returns the number of dots that this replica has seen and the peer is not known to have. */
-    long dotsAhead() {
+    private long dotsAhead() {
         return replica.seen().minus(marks.peerSeen()).size();
     }
 

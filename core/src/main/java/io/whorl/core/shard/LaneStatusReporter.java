@@ -81,7 +81,7 @@ final class LaneStatusReporter {
 
         gauges.set(Gauge.REPLICAS_BEHIND, lag.replicas());
         gauges.set(Gauge.EVENTS_BEHIND, lag.dots());
-        gauges.set(Gauge.EVENTS_AHEAD_OF_ZONES, antiEntropy.dotsAheadOfOtherZones());
+        gauges.setZoneLags(antiEntropy.zoneLags());
         gauges.set(Gauge.STREAMS, lag.streams());
     }
 }

@@ -1,9 +1,10 @@
 package io.whorl.console;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static io.whorl.support.Waits.await;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.Bucket;
+import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
 import io.whorl.api.Versioned;
 import io.whorl.testkit.TestCluster;
@@ -43,8 +44,7 @@ class ConsolePageTest {
             .requestTimeout(Duration.ofMinutes(1))
             .extension();
 
-    private final ConditionFactory soon = await()
-            .pollInterval(Duration.ofMillis(200))
+    private final ConditionFactory soon = await().pollInterval(Duration.ofMillis(200))
             .ignoreExceptionsMatching(
                     e -> e instanceof StaleElementReferenceException || e instanceof NoSuchElementException);
 
@@ -122,6 +122,54 @@ class ConsolePageTest {
     }
 
     @Test
+    void shows_a_cut_link_and_a_zone_that_is_away() throws IOException {
+        try (TestCluster regions = TestCluster.builder(4)
+                        .zones("berlin", "paris")
+                        .partitions(64)
+                        .start();
+                Console bound = Console.builder(regions.client()).start()) {
+            regions.node(0)
+                    .createBucket(
+                            "carts",
+                            BucketOptions.builder()
+                                    .replicas(4)
+                                    .readQuorum(2)
+                                    .writeQuorum(2)
+                                    .build());
+            Bucket<String, String> carts = regions.node(0).bucket("carts", Codec.utf8(), Codec.utf8());
+            browser.get(bound.uri().toString());
+            soon.untilAsserted(() -> assertThat(texts(".zone-state"))
+                    .hasSize(2)
+                    .allMatch(text -> text.matches("up to date · .*B/s to other zones")));
+
+            regions.splitZones("berlin", "paris");
+            List.of("alice", "bob").forEach(key -> carts.put(key, "book"));
+            awaitTexts(".zone-state .pill", "cut off from paris", "cut off from berlin");
+            awaitTexts(".member .pill", "up", "up", "up", "up");
+            soon.untilAsserted(() -> assertThat(texts(".zone-state").get(1)).startsWith("2 writes behind"));
+            screenshotInEveryLayout("cut");
+
+            regions.stop(1);
+            regions.stop(3);
+            awaitTexts(".zone-state .pill", "away");
+            soon.untilAsserted(
+                    () -> assertThat(texts(".banner")).anyMatch(text -> text.startsWith("Zone paris is away")));
+            screenshotInEveryLayout("away");
+        }
+    }
+
+    private void screenshotInEveryLayout(String name) throws IOException {
+        for (int width : List.of(1280, 390)) {
+            setViewport(width, width == 390 ? 1500 : 900);
+            assertFitsTheWidth(name);
+            for (String theme : List.of("light", "dark")) {
+                setTheme(theme);
+                screenshot(name + "-" + width + "-" + theme);
+            }
+        }
+    }
+
+    @Test
     void shows_markup_as_text_and_follows_a_key() throws IOException {
         Bucket<String, String> carts = cluster.node(0).bucket("carts", Codec.utf8(), Codec.utf8());
         Versioned<String> absent = carts.fetch(MARKUP);
@@ -158,7 +206,8 @@ class ConsolePageTest {
         cluster.node(0).bucket("carts", Codec.utf8(), Codec.utf8());
         cluster.crash(1);
         cluster.crash(2);
-        soon.untilAsserted(() -> assertThat(texts(".banner.bad")).singleElement().asString().contains("No quorum"));
+        soon.untilAsserted(() ->
+                assertThat(texts(".banner.bad")).singleElement().asString().contains("No quorum"));
         soon.untilAsserted(() -> assertThat(texts("#health .bad")).hasSize(1));
         screenshot("quorum");
 
@@ -210,30 +259,42 @@ class ConsolePageTest {
     void every_view_fits_a_phone_and_follows_the_theme() throws IOException {
         String key = "session:0f8fad5b-d9cb-469f-a165-70867728950e";
         cluster.node(0).bucket("sessions", Codec.utf8(), Codec.utf8()).put(key, "x".repeat(500));
-        browser.executeCdpCommand(
-                "Emulation.setDeviceMetricsOverride",
-                Map.of("width", 390, "height", 844, "deviceScaleFactor", 1, "mobile", false));
+        setViewport(390, 844);
         Map<String, String> backgrounds = Map.of("light", "rgba(243, 245, 249, 1)", "dark", "rgba(12, 17, 27, 1)");
         String[][] views = {
             {"Cluster", ".member"}, {"Traffic", ".axis"}, {"Buckets", ".name"}, {"sessions", "#keys a"}, {key, "pre"}
         };
         for (String theme : backgrounds.keySet()) {
-            browser.executeCdpCommand(
-                    "Emulation.setEmulatedMedia",
-                    Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", theme))));
+            setTheme(theme);
             for (int i = 0; i < views.length; i++) {
                 String content = views[i][1];
                 click(views[i][0]);
                 soon.untilAsserted(() -> assertThat(texts(content)).isNotEmpty());
-                assertThat(browser.executeScript("return [document.documentElement, ...document.querySelectorAll("
-                                + "'.scroll')].some(element => element.scrollWidth > element.clientWidth)"))
-                        .as("%s scrolls sideways", views[i][0])
-                        .isEqualTo(false);
+                assertFitsTheWidth(views[i][0]);
                 screenshot("phone-" + theme + "-" + i);
             }
             assertThat(browser.findElement(By.tagName("body")).getCssValue("background-color"))
                     .isEqualTo(backgrounds.get(theme));
         }
+    }
+
+    private void setViewport(int width, int height) {
+        browser.executeCdpCommand(
+                "Emulation.setDeviceMetricsOverride",
+                Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
+    }
+
+    private void setTheme(String theme) {
+        browser.executeCdpCommand(
+                "Emulation.setEmulatedMedia",
+                Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", theme))));
+    }
+
+    private void assertFitsTheWidth(String view) {
+        assertThat(browser.executeScript("return [document.documentElement, ...document.querySelectorAll("
+                        + "'.scroll')].some(element => element.scrollWidth > element.clientWidth)"))
+                .as("%s scrolls sideways", view)
+                .isEqualTo(false);
     }
 
     private void click(String link) {

@@ -4,12 +4,15 @@ import io.whorl.NodeOperations;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Liveness;
 import io.whorl.api.MemberStatus;
+import io.whorl.api.Metrics;
 import io.whorl.api.MoveProgress;
 import io.whorl.api.MoveStatus;
 import io.whorl.api.NodeStatus;
 import io.whorl.api.RingStatus;
 import io.whorl.api.Standing;
 import io.whorl.internal.status.QuorumLoss;
+import io.whorl.internal.status.ZoneHealth;
+import io.whorl.internal.status.ZoneMetric;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -40,6 +43,7 @@ final class ClusterOverview {
 
     /**
      * @param observer the address of the node on which the console runs; empty on a client
+     * @param zones empty unless there are several
      * @param ring the first ranks of each partition's preference list, as indexes into {@code members}
      * @param progress the progress of the moves to the observable members
      * @param moveBandwidth the lowest limit among these members, in bytes per second
@@ -49,6 +53,7 @@ final class ClusterOverview {
             Optional<String> observer,
             long epoch,
             List<MemberReport> members,
+            List<ZoneReport> zones,
             List<List<Integer>> ring,
             Collection<MoveStatus> moves,
             int slotsLeft,
@@ -67,6 +72,18 @@ final class ClusterOverview {
             boolean voter,
             long hints) {}
 
+    /**
+     * @param cutFrom the zones with which it has no working link, although both respond to the console
+     * @param writesBehind the most writes that an observable member of another zone has, and this zone may lack
+     * @param bytesPerSecond what it sends to the observable members of other zones
+     */
+    record ZoneReport(
+            String name,
+            boolean away,
+            List<String> cutFrom,
+            OptionalLong writesBehind,
+            Optional<Double> bytesPerSecond) {}
+
     ClusterOverview(ClusterSource source, Executor executor, TrafficHistory traffic) {
         this.source = source;
         this.statuses = new MemberPoller<>(source, executor, REUSE, NodeOperations::status);
@@ -78,9 +95,11 @@ final class ClusterOverview {
         NodeStatus newest = all.stream()
                 .max(Comparator.comparingLong(NodeStatus::epoch))
                 .orElseThrow(() -> new RequestRejection(503, "No member responds."));
+        List<ZoneHealth> zones = ZoneHealth.find(all);
+        Map<String, Metrics> metrics = traffic.latest();
         List<MemberReport> members = newest.members().stream()
                 .sorted(Comparator.comparing(MemberStatus::zone).thenComparing(MemberStatus::address))
-                .map(member -> describe(member, newest, all))
+                .map(member -> describe(member, newest, all, zones))
                 .toList();
         ClusterLayout current = layout(newest);
         List<QuorumLoss> quorumLosses = QuorumLoss.find(all, current.ring(), current.buckets());
@@ -89,6 +108,7 @@ final class ClusterOverview {
                 source.isNode() ? Optional.of(newest.address()) : Optional.empty(),
                 newest.epoch(),
                 members,
+                zones.stream().map(zone -> describe(zone, metrics.values())).toList(),
                 ranks(current.ring(), members),
                 moves(newest, all),
                 newest.slotsLeft(),
@@ -96,20 +116,39 @@ final class ClusterOverview {
                 all.stream()
                         .flatMapToLong(status -> status.moveBandwidth().stream())
                         .min(),
-                ClusterWarning.of(quorumLosses, members, all, traffic.latest()));
+                ClusterWarning.of(quorumLosses, members, zones, all, metrics));
     }
 
-    /** A member's liveness is the worst that another member reports, so that a network partition is visible. */
-    private static MemberReport describe(MemberStatus member, NodeStatus newest, Collection<NodeStatus> all) {
+    private ZoneReport describe(ZoneHealth zone, Collection<Metrics> metrics) {
+        OptionalLong writesBehind = metrics.stream()
+                .map(member -> member.gauges().get(ZoneMetric.EVENTS_BEHIND.nameFor(zone.name())))
+                .filter(Objects::nonNull)
+                .mapToLong(Long::longValue)
+                .max();
+        return new ZoneReport(zone.name(), zone.away(), zone.cutFrom(), writesBehind, traffic.bytesFrom(zone.name()));
+    }
+
+    /**
+     * A member's liveness is the worst that another member reports, so that a network partition is visible. Reports from
+     * behind a cut link between zones do not count, because the zone shows that cut once for all its members.
+     */
+    private static MemberReport describe(
+            MemberStatus member, NodeStatus newest, Collection<NodeStatus> all, List<ZoneHealth> zones) {
+        boolean responds = all.stream().anyMatch(status -> status.nodeId().equals(member.nodeId()));
+        List<String> behindCut = zones.stream()
+                .filter(zone -> responds && zone.cutFrom().contains(member.zone()))
+                .flatMap(zone -> zone.members().stream())
+                .toList();
         List<MemberStatus> views = all.stream()
                 .flatMap(status -> status.member(member.nodeId()).stream())
                 .filter(view -> !view.local())
                 .toList();
-        Liveness worst = views.stream()
+        Liveness worst = all.stream()
+                .filter(status -> !behindCut.contains(status.nodeId()))
+                .flatMap(status -> status.member(member.nodeId()).stream())
                 .map(ClusterOverview::liveness)
                 .max(Comparator.naturalOrder())
                 .orElse(Liveness.ALIVE);
-        boolean responds = all.stream().anyMatch(status -> status.nodeId().equals(member.nodeId()));
         return new MemberReport(
                 member.nodeId(),
                 member.address(),

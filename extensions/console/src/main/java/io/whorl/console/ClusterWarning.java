@@ -7,14 +7,13 @@ import io.whorl.api.NodeStatus;
 import io.whorl.api.Standing;
 import io.whorl.internal.CountedNoun;
 import io.whorl.internal.status.QuorumLoss;
+import io.whorl.internal.status.ZoneHealth;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /**
  * A condition that needs an operator's attention.
@@ -33,27 +32,20 @@ record ClusterWarning(boolean critical, String problem, String remedy) {
     static List<ClusterWarning> of(
             List<QuorumLoss> quorumLosses,
             List<ClusterOverview.MemberReport> members,
+            List<ZoneHealth> zones,
             Collection<NodeStatus> statuses,
             Map<String, Metrics> metrics) {
         List<ClusterWarning> warnings = new ArrayList<>();
+        zones.forEach(zone -> addZoneProblems(zone, warnings));
         quorumLosses.forEach(loss -> warnings.add(new ClusterWarning(
                 loss.failsRequests(),
                 loss.description(),
                 "Start the missing members with their data, or repair the network.")));
-        Map<String, List<ClusterOverview.MemberReport>> zones = members.stream()
+        members.stream()
                 .filter(member -> member.standing() != Standing.REMOVED)
-                .collect(Collectors.groupingBy(ClusterOverview.MemberReport::zone, TreeMap::new, Collectors.toList()));
-        zones.forEach((zone, inZone) -> {
-            if (zones.size() > 1 && isAway(zone, inZone)) {
-                warnings.add(new ClusterWarning(
-                        false,
-                        "Zone " + zone + " is away: all " + inZone.size() + " of its members are down or cut off.",
-                        "Repair the link or restart them, and they catch up. If the zone is lost for good, run: whorl"
-                                + " remove-zone " + zone));
-            } else {
-                inZone.forEach(member -> addLiveness(member, warnings));
-            }
-        });
+                .filter(member -> zones.stream()
+                        .noneMatch(zone -> isReportedAsAway(zone) && zone.name().equals(member.zone())))
+                .forEach(member -> addLiveness(member, warnings));
         for (NodeStatus status : statuses) {
             addDataProblems(status, warnings);
             addNodeProblems(status, warnings);
@@ -73,10 +65,25 @@ record ClusterWarning(boolean critical, String problem, String remedy) {
     }
 
     /** A zone with a single member is reported as that member. */
-    private static boolean isAway(String zone, List<ClusterOverview.MemberReport> members) {
-        return !zone.isEmpty()
-                && members.size() > 1
-                && members.stream().allMatch(member -> member.liveness() == Liveness.DEAD);
+    private static boolean isReportedAsAway(ZoneHealth zone) {
+        return zone.away() && !zone.name().isEmpty() && zone.members().size() > 1;
+    }
+
+    private static void addZoneProblems(ZoneHealth zone, List<ClusterWarning> warnings) {
+        if (isReportedAsAway(zone)) {
+            warnings.add(new ClusterWarning(
+                    false,
+                    "Zone " + zone.name() + " is away: its " + zone.members().size() + " members are down or cut off.",
+                    "Repair the link or restart them, and they catch up. If the zone is lost for good, run: whorl"
+                            + " remove-zone " + zone.name()));
+        }
+        zone.cutFrom().stream()
+                .filter(other -> zone.name().compareTo(other) < 0)
+                .forEach(other -> warnings.add(new ClusterWarning(
+                        false,
+                        "The link between " + ZoneHealth.describe(zone.name()) + " and " + ZoneHealth.describe(other)
+                                + " is cut.",
+                        "Both are running. Repair the link, and they exchange what they have missed.")));
     }
 
     private static void addLiveness(ClusterOverview.MemberReport member, List<ClusterWarning> warnings) {

@@ -6,6 +6,7 @@ import io.whorl.api.Metrics;
 import io.whorl.api.RequestKind;
 import io.whorl.api.RequestMetrics;
 import io.whorl.api.RequestResult;
+import io.whorl.internal.status.ZoneMetric;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -33,6 +34,9 @@ final class TrafficHistory {
     private final MemberPoller<TimedMetrics> poller;
     private final Deque<TrafficSample> samples = new ArrayDeque<>();
     private volatile Map<String, TimedMetrics> previous = Map.of();
+
+    /** The bytes per second that the observable members have lately received from each other zone. */
+    private volatile Map<String, Double> bytesFromZones = Map.of();
 
     /** Why the last sample failed, if another cluster has taken the place of the console's; null otherwise. */
     private volatile BucketMismatchException otherCluster;
@@ -74,6 +78,7 @@ final class TrafficHistory {
                 .flatMap(before -> between(before, now))
                 .ifPresent(intervals::add));
         previous = current;
+        bytesFromZones = bytesFromZones(intervals);
         if (!intervals.isEmpty()) {
             List<KindTraffic> kinds = Stream.of(RequestKind.values())
                     .map(kind -> summarize(kind, intervals))
@@ -119,6 +124,22 @@ final class TrafficHistory {
                         Latencies.of(toArray(histogram.keySet()), toArray(histogram.values()), histogram.lastKey()));
         return new KindTraffic(
                 kind.label(), total, failed, latencies.map(Latencies::p50), latencies.map(Latencies::p99));
+    }
+
+    /** A member that has restarted without serving a request is recognized only by its lower count. */
+    private static Map<String, Double> bytesFromZones(List<MemberInterval> intervals) {
+        Map<String, Double> rates = new HashMap<>();
+        for (MemberInterval interval : intervals) {
+            ZoneMetric.BYTES_RECEIVED
+                    .byZone(interval.metrics().counters())
+                    .forEach((zone, bytes) -> rates.merge(zone, Math.max(0, bytes) / interval.seconds(), Double::sum));
+        }
+        return rates;
+    }
+
+    /** Returns the bytes per second that a zone has lately sent to the observable members of other zones, if known. */
+    Optional<Double> bytesFrom(String zone) {
+        return Optional.ofNullable(bytesFromZones.get(zone));
     }
 
     private static long[] toArray(Collection<Long> numbers) {

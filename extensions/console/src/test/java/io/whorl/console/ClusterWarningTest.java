@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.api.Liveness;
 import io.whorl.api.Standing;
 import io.whorl.console.ClusterOverview.MemberReport;
+import io.whorl.internal.status.ZoneHealth;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -22,8 +23,12 @@ class ClusterWarningTest {
                 member("c", "paris", Liveness.DEAD),
                 member("d", "paris", Liveness.DEAD));
 
-        assertThat(ClusterWarning.of(List.of(), members, List.of(), Map.of()))
+        List<ZoneHealth> zones = List.of(
+                new ZoneHealth("berlin", List.of("a", "b"), 1, false, List.of()),
+                new ZoneHealth("paris", List.of("c", "d"), 0, true, List.of()));
+
+        assertThat(ClusterWarning.of(List.of(), members, zones, List.of(), Map.of()))
                 .extracting(ClusterWarning::problem)
-                .containsExactly("b:7701 is down.", "Zone paris is away: all 2 of its members are down or cut off.");
+                .containsExactly("Zone paris is away: its 2 members are down or cut off.", "b:7701 is down.");
     }
 }

@@ -18,8 +18,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.regex.Matcher;
@@ -34,11 +38,15 @@ import java.util.regex.Pattern;
  * }</pre>
  *
  * <p>The meters stay registered until {@link #close} is called, and report a stopped node as not running. The node is
- * queried only when a meter is read, and at most once a second. Thread-safe.
+ * queried only when a meter is read, and at most once a second. The meters of a zone that joins later are registered
+ * during such a read. Thread-safe.
  */
 public final class WhorlMetrics implements MeterBinder, AutoCloseable {
     /** Matches the name of a per-lane gauge. The lane number becomes a tag. */
     private static final Pattern LANE_GAUGE = Pattern.compile("lane_(\\d+)_(\\w+)");
+
+    /** Matches the name of a metric about another zone. The zone becomes a tag. */
+    private static final Pattern ZONE_METRIC = Pattern.compile("zone_(.*)_(events_behind|bytes_received)");
 
     private static final Map<String, Function<Latencies, Duration>> PERCENTILES = Map.of(
             "p50", Latencies::p50,
@@ -51,6 +59,8 @@ public final class WhorlMetrics implements MeterBinder, AutoCloseable {
     private final Tags tags;
     private final MetricsSnapshotCache snapshots;
     private final List<Runnable> removals = new CopyOnWriteArrayList<>();
+    /** Counts the calls of {@link #close}, which ends the bindings that exist at that time. */
+    private final AtomicInteger generation = new AtomicInteger();
 
     /**
      * Creates a binder whose meters have the tag {@code member}, set to the address at which other nodes reach this
@@ -78,7 +88,6 @@ public final class WhorlMetrics implements MeterBinder, AutoCloseable {
     /** Registers the meters. Existing meters with the same name and tags are not replaced. */
     @Override
     public void bindTo(MeterRegistry registry) {
-        Metrics current = snapshots.latest();
         RegistryBinding binding = new RegistryBinding(registry);
         binding.gauge("whorl.running", tags, metrics -> isRunning() ? 1 : 0);
         for (RequestKind kind : RequestKind.values()) {
@@ -92,16 +101,21 @@ public final class WhorlMetrics implements MeterBinder, AutoCloseable {
             PERCENTILES.forEach(
                     (name, percentile) -> binding.latency(kindTags.and("percentile", name), kind, percentile));
         }
-        for (String name : current.counters().keySet()) {
-            binding.counter("whorl.counter." + name, tags, metrics -> value(metrics.counters(), name));
-        }
-        for (String name : current.gauges().keySet()) {
-            Matcher lane = LANE_GAUGE.matcher(name);
-            boolean isLaneGauge = lane.matches();
-            binding.gauge(
-                    isLaneGauge ? "whorl.gauge.lane." + lane.group(2) : "whorl.gauge." + name,
-                    isLaneGauge ? tags.and("lane", lane.group(1)) : tags,
-                    metrics -> value(metrics.gauges(), name));
+        binding.refresh();
+    }
+
+    /** The name of a counter or a gauge without its lane or zone, which is in the tags. */
+    private record MeterName(String name, Tags tags) {
+        static MeterName of(String metric) {
+            Matcher lane = LANE_GAUGE.matcher(metric);
+            if (lane.matches()) {
+                return new MeterName("lane." + lane.group(2), Tags.of("lane", lane.group(1)));
+            }
+            Matcher zone = ZONE_METRIC.matcher(metric);
+            // Many applications give all their meters the tag "zone", with their own zone.
+            return zone.matches()
+                    ? new MeterName("zone." + zone.group(2), Tags.of("peer_zone", zone.group(1)))
+                    : new MeterName(metric, Tags.empty());
         }
     }
 
@@ -117,6 +131,7 @@ public final class WhorlMetrics implements MeterBinder, AutoCloseable {
     /** Removes the meters from all registries that they were bound to. */
     @Override
     public void close() {
+        generation.incrementAndGet();
         removals.forEach(Runnable::run);
         removals.clear();
     }
@@ -128,20 +143,50 @@ public final class WhorlMetrics implements MeterBinder, AutoCloseable {
      */
     private final class RegistryBinding {
         private final MeterRegistry registry;
+        private final int ownGeneration = generation.get();
+        private final Set<String> boundNames = ConcurrentHashMap.newKeySet();
+        private final AtomicReference<Metrics> boundSnapshot = new AtomicReference<>();
 
         RegistryBinding(MeterRegistry registry) {
             this.registry = registry;
         }
 
+        /** Returns the node's metrics, after registering the counters and gauges that are new in them. */
+        Metrics refresh() {
+            Metrics latest = snapshots.latest();
+            if (boundSnapshot.getAndSet(latest) != latest && generation.get() == ownGeneration) {
+                latest.counters().keySet().forEach(this::bindCounter);
+                latest.gauges().keySet().forEach(this::bindGauge);
+            }
+            return latest;
+        }
+
+        private void bindCounter(String name) {
+            if (boundNames.add("counter." + name)) {
+                MeterName meter = MeterName.of(name);
+                counter(
+                        "whorl.counter." + meter.name(),
+                        tags.and(meter.tags()),
+                        metrics -> value(metrics.counters(), name));
+            }
+        }
+
+        private void bindGauge(String name) {
+            if (boundNames.add("gauge." + name)) {
+                MeterName meter = MeterName.of(name);
+                gauge("whorl.gauge." + meter.name(), tags.and(meter.tags()), metrics -> value(metrics.gauges(), name));
+            }
+        }
+
         void counter(String name, Tags meterTags, ToDoubleFunction<Metrics> value) {
-            add(FunctionCounter.builder(name, node, unused -> value.applyAsDouble(snapshots.latest()))
+            add(FunctionCounter.builder(name, node, unused -> value.applyAsDouble(refresh()))
                     .description(HelpTexts.of(name))
                     .tags(meterTags)
                     .register(registry));
         }
 
         void gauge(String name, Tags meterTags, ToDoubleFunction<Metrics> value) {
-            add(Gauge.builder(name, () -> value.applyAsDouble(snapshots.latest()))
+            add(Gauge.builder(name, () -> value.applyAsDouble(refresh()))
                     .description(HelpTexts.of(name))
                     .tags(meterTags)
                     .register(registry));
@@ -157,6 +202,10 @@ public final class WhorlMetrics implements MeterBinder, AutoCloseable {
 
         private void add(Meter meter) {
             removals.add(() -> registry.remove(meter));
+            if (generation.get() != ownGeneration) {
+                // The binder was closed during a read that found a new metric.
+                registry.remove(meter);
+            }
         }
     }
 

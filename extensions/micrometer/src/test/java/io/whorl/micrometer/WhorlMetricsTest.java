@@ -28,7 +28,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 class WhorlMetricsTest {
     @RegisterExtension
-    static final TestCluster cluster = TestCluster.of(2);
+    static final TestCluster cluster =
+            TestCluster.builder(2).zones("eu-west_1", "us").extension();
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private Whorl node;
@@ -50,11 +51,12 @@ class WhorlMetricsTest {
 
         assertThat(node.metrics().counters().keySet())
                 .hasSizeGreaterThan(50)
-                .allSatisfy(name -> assertThat(scraped).contains("whorl_counter_" + name + "_total"));
+                .allSatisfy(name ->
+                        assertThat(scraped).contains("whorl_counter_" + name.replace("zone_us_", "zone_") + "_total"));
         assertThat(node.metrics().gauges().keySet())
                 .hasSizeGreaterThan(20)
-                .allSatisfy(name ->
-                        assertThat(scraped).contains("whorl_gauge_" + name.replaceFirst("^lane_\\d+_", "lane_")));
+                .allSatisfy(name -> assertThat(scraped)
+                        .contains("whorl_gauge_" + name.replaceFirst("^(lane|zone)_(\\d+|us)_", "$1_")));
         assertThat(registry.scrape())
                 .contains("whorl_requests_total{kind=\"put\",member=\"" + node.address() + "\",result=\"ok\"} 1.0")
                 .contains("whorl_gauge_members{member=\"" + node.address() + "\"} 2.0")
@@ -68,6 +70,25 @@ class WhorlMetricsTest {
                 .as("the latency in seconds")
                 .isPositive()
                 .isLessThan((System.nanoTime() - startNanos) / 1e9);
+    }
+
+    @Test
+    void a_zone_that_joins_after_the_binding_gets_its_meters() {
+        MockClock clock = new MockClock();
+        try (TestCluster growing = TestCluster.builder(1).zones("us").start()) {
+            WhorlMetrics metrics = new WhorlMetrics(growing.node(0), Tags.empty(), clock);
+            metrics.bindTo(registry);
+            growing.join("eu-west_1", 1);
+            clock.add(Duration.ofSeconds(1));
+            registry.scrape();
+
+            assertThat(registry.scrape())
+                    .containsPattern("whorl_gauge_zone_events_behind\\{peer_zone=\"eu-west_1\"} \\d")
+                    .containsPattern("whorl_counter_zone_bytes_received_total\\{peer_zone=\"eu-west_1\"} [1-9]")
+                    .contains("# HELP whorl_gauge_zone_events_behind Writes that");
+            metrics.close();
+            assertThat(registry.getMeters()).isEmpty();
+        }
     }
 
     @Test

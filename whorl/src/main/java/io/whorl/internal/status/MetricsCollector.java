@@ -8,6 +8,7 @@ import io.whorl.core.message.LivenessMessage.PeerStatus;
 import io.whorl.core.meter.Gauge;
 import io.whorl.core.meter.Meters;
 import io.whorl.core.node.NodeMonitor;
+import io.whorl.core.ring.Member;
 import io.whorl.core.runtime.MemberSnapshot;
 import io.whorl.core.spi.StorageCache;
 import io.whorl.core.spi.StorageMemory;
@@ -17,11 +18,22 @@ import io.whorl.core.spi.TransportMemory;
 import io.whorl.internal.call.AccessFile;
 import io.whorl.internal.host.NodeResources;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 
 /** Collects a node's metrics from its components. It never blocks, so it also works on a node that hangs. */
-public record MetricsCollector(NodeMonitor node, NodeResources resources, Optional<AccessFile> access) {
+public final class MetricsCollector {
+    private final NodeMonitor node;
+    private final NodeResources resources;
+    private final Optional<AccessFile> access;
+    private final ZoneTrafficMeter zoneTraffic = new ZoneTrafficMeter();
+
+    public MetricsCollector(NodeMonitor node, NodeResources resources, Optional<AccessFile> access) {
+        this.node = node;
+        this.resources = resources;
+        this.access = access;
+    }
 
     public Metrics collect() {
         Meters meters = node.meters();
@@ -30,7 +42,7 @@ public record MetricsCollector(NodeMonitor node, NodeResources resources, Option
                 resources.transport().map(Transport::counters).orElse(TransportCounters.NONE);
         counters.put("transport_violations", transport.violations());
         counters.put("transport_unknown_messages", transport.unknownMessages());
-        counters.put("bytes_from_other_zones", bytesFromOtherZones());
+        addZoneTraffic(counters);
         counters.put("transport_refusals", transport.rejections());
         resources
                 .transport()
@@ -40,15 +52,24 @@ public record MetricsCollector(NodeMonitor node, NodeResources resources, Option
         return new Metrics(meters.requests().snapshot(), counters, gauges(meters));
     }
 
-    private long bytesFromOtherZones() {
+    private void addZoneTraffic(SortedMap<String, Long> counters) {
+        Map<String, Long> bytes = resources
+                .transport()
+                .<Map<String, Long>>map(
+                        transport -> zoneTraffic.update(membersOfOtherZones(), transport::receivedBytes))
+                .orElse(Map.of());
+        bytes.forEach((zone, total) -> counters.put(ZoneMetric.BYTES_RECEIVED.nameFor(zone), total));
+        counters.put(
+                "bytes_from_other_zones",
+                bytes.values().stream().mapToLong(Long::longValue).sum());
+    }
+
+    private List<Member> membersOfOtherZones() {
         return node.state()
-                .flatMap(state -> resources
-                        .transport()
-                        .map(transport -> state.members().stream()
-                                .filter(member -> !member.zone().equals(state.zoneOf(node.id())))
-                                .mapToLong(member -> transport.receivedBytes(member.id()))
-                                .sum()))
-                .orElse(0L);
+                .map(state -> state.members().stream()
+                        .filter(member -> !member.zone().equals(state.zoneOf(node.id())))
+                        .toList())
+                .orElse(List.of());
     }
 
     private SortedMap<String, Long> gauges(Meters meters) {
@@ -76,6 +97,9 @@ public record MetricsCollector(NodeMonitor node, NodeResources resources, Option
                 others.stream()
                         .filter(member -> member.status() == PeerStatus.DEAD)
                         .count());
+        for (Member member : membersOfOtherZones()) {
+            gauges.put(ZoneMetric.EVENTS_BEHIND.nameFor(member.zone()), meters.zoneLag(member.zone()));
+        }
         gauges.put("followers", meters.followers().count());
         gauges.put("follower_lag_millis", meters.followers().maxLagMillis());
         gauges.put("storage_full", node.isStorageFull() ? 1L : 0L);

@@ -1,12 +1,11 @@
 package io.whorl.cli.cluster;
 
-import io.whorl.api.MemberStatus;
 import io.whorl.api.MoveProgress;
 import io.whorl.api.NodeStatus;
-import io.whorl.api.Standing;
 import io.whorl.cli.command.Quantities;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.internal.CountedNoun;
+import io.whorl.internal.status.ZoneHealth;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -14,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -44,7 +42,7 @@ record ClusterSummary(List<NodeStatus> members) {
         }
         List<String> lines = new ArrayList<>(settingLines());
         NodeStatus newest = Collections.max(members, Comparator.comparingLong(NodeStatus::epoch));
-        lines.addAll(zoneLines(newest));
+        ZoneHealth.find(members).forEach(zone -> lines.add(zoneLine(zone)));
         if (!newest.isAtRest()) {
             lines.add(CountedNoun.of(newest.moves().size(), "move") + " in progress, "
                     + CountedNoun.of(newest.slotsLeft(), "slot") + " to move, "
@@ -54,24 +52,8 @@ record ClusterSummary(List<NodeStatus> members) {
         return lines;
     }
 
-    /** Returns a line for each zone, if there are several. */
-    private List<String> zoneLines(NodeStatus newest) {
-        Map<String, List<String>> zones = newest.members().stream()
-                .filter(member -> member.standing() != Standing.REMOVED)
-                .collect(Collectors.groupingBy(
-                        MemberStatus::zone,
-                        TreeMap::new,
-                        Collectors.mapping(MemberStatus::nodeId, Collectors.toList())));
-        return zones.size() < 2
-                ? List.of()
-                : zones.entrySet().stream()
-                        .map(zone -> zoneLine(zone.getKey(), zone.getValue()))
-                        .toList();
-    }
-
-    private String zoneLine(String zone, List<String> ids) {
-        long responding =
-                members.stream().filter(member -> ids.contains(member.nodeId())).count();
+    private String zoneLine(ZoneHealth zone) {
+        List<String> ids = zone.members();
         long missingWrites = members.stream()
                 .filter(member -> !ids.contains(member.nodeId()))
                 .flatMap(member -> member.members().stream())
@@ -79,8 +61,11 @@ record ClusterSummary(List<NodeStatus> members) {
                 .mapToLong(view -> view.ahead().events())
                 .max()
                 .orElse(0);
-        return (zone.isEmpty() ? "the unnamed zone" : "zone " + zone)
-                + (responding == 0 ? " is away" : ": " + responding + " of " + ids.size() + " members respond")
+        return ZoneHealth.describe(zone.name())
+                + (zone.away() ? " is away" : ": " + zone.responding() + " of " + ids.size() + " members respond")
+                + zone.cutFrom().stream()
+                        .map(other -> "; cut off from " + ZoneHealth.describe(other))
+                        .collect(Collectors.joining())
                 + (missingWrites == 0
                         ? ""
                         : "; a member may lack " + CountedNoun.of(missingWrites, "write")

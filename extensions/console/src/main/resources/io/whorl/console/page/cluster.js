@@ -39,7 +39,7 @@ export function clusterView() {
       members: cluster.members.map(({ id, address, liveness }) => ({ id, address, liveness })),
       moves: cluster.moves.map(({ partition, to }) => ({ partition, to })),
     }, drawRing);
-    show(members, [cluster.members, cluster.epoch], () => membersCard(cluster));
+    show(members, [cluster.members, cluster.zones, cluster.epoch], () => membersCard(cluster));
     show(moves, [cluster.moves, cluster.slotsLeft, cluster.progress, cluster.moveBandwidth],
       () => movesCard(cluster, mostSlotsLeft));
   }
@@ -78,8 +78,22 @@ function membersCard(cluster) {
   const zones = [...new Set(cluster.members.map(member => member.zone))];
   return card('Members', `epoch ${cluster.epoch}`, zones.map(zone => h('div.zone', {},
     (zones.length > 1 || zone !== '') && h('h3', {}, zone || 'no zone'),
-    h('div', {}, cluster.members.map((member, index) => member.zone === zone
-      && memberRow(member, replicas[index] / total, replicas[index] / largest))))));
+    h('div', {},
+      cluster.zones.filter(report => report.name === zone).map(report => zoneState(report, cluster.observer)),
+      cluster.members.map((member, index) => member.zone === zone
+        && memberRow(member, replicas[index] / total, replicas[index] / largest))))));
+}
+
+/** A console on a node knows nothing about the lag and the traffic of that node's own zone. */
+function zoneState({ away, cutFrom, writesBehind, bytesPerSecond }, observer) {
+  const figures = [
+    writesBehind !== null && (writesBehind === 0 ? 'up to date' : `${plural(writesBehind, 'write')} behind`),
+    bytesPerSecond !== null && `${bytes(bytesPerSecond)}/s to ${observer === null ? 'other zones' : 'this node'}`,
+  ];
+  return h('div.zone-state', {},
+    h('span.note', {}, figures.filter(Boolean).join(' · ') || (observer === null ? '' : 'the zone of this node')),
+    away && pill('away', 'bad'),
+    cutFrom.map(other => pill(`cut off from ${other || 'no zone'}`, 'warn')));
 }
 
 function memberRow(member, share, barLength) {
