@@ -12,12 +12,14 @@ import picocli.CommandLine.Parameters;
 /** Shows what a cluster change would do, without making it. */
 @Command(
         name = "plan",
-        description = "Shows which data a cluster change would move, without making the change.",
+        description = "Shows which data a cluster change would move, without making the change. For join,"
+                + " --zone is the new node's zone. For remove, it is the lost zone.",
         footer = {
             "",
             "Examples:",
             "  whorl plan join",
             "  whorl plan leave shop-2:7701",
+            "  whorl plan remove --zone paris",
             "  whorl plan reweigh shop-2:7701 --weight 2"
         })
 public final class PlanCommand extends ClusterCommand {
@@ -46,12 +48,6 @@ public final class PlanCommand extends ClusterCommand {
             description = "For join and reweigh: the node's share of the data relative to the other nodes. Default: 1.")
     private int weight;
 
-    @Option(
-            names = "--zone",
-            defaultValue = "",
-            description = "For join: the new node's zone. For remove: the lost zone.")
-    private String zone;
-
     @Override
     protected boolean isMutating() {
         return false;
@@ -68,7 +64,12 @@ public final class PlanCommand extends ClusterCommand {
     }
 
     private boolean removesZone() {
-        return change == PlannedChange.REMOVE && node == null && !zone.isEmpty();
+        return change == PlannedChange.REMOVE && node == null && !zone().isEmpty();
+    }
+
+    /** Only the flag names the subject of a plan. A zone from the environment or the file is merely the client's. */
+    private String zone() {
+        return givenZone().orElse("");
     }
 
     private ClusterPlan plan(WhorlClient client) {
@@ -76,10 +77,10 @@ public final class PlanCommand extends ClusterCommand {
             return reachableNode(client, null).planRebalance();
         }
         if (removesZone()) {
-            return reachableNode(client, null).planRemoveZone(zone);
+            return reachableNode(client, null).planRemoveZone(zone());
         }
         if (change == PlannedChange.JOIN) {
-            return reachableNode(client, null).planJoin(zone, weight);
+            return reachableNode(client, null).planJoin(zone(), weight);
         }
         ClusterMember member = findMember(client, node);
         if (change == PlannedChange.REMOVE) {

@@ -44,6 +44,21 @@ public abstract class ClusterCommand extends PrintingCommand {
         return connection.timeout(max);
     }
 
+    /** Returns the value of the flag {@code --zone}, without a default from elsewhere. */
+    protected Optional<String> givenZone() {
+        return connection.givenZone();
+    }
+
+    /** Returns true if the connected client has a zone. */
+    public boolean hasZone() {
+        return connection.clientZone().isPresent();
+    }
+
+    /** Returns true if the environment or the configuration file of the connected client asks for local quorums. */
+    public boolean isLocalByDefault() {
+        return connection.isLocalByDefault();
+    }
+
     /** Returns the options of a bucket. Commands call this first, so that a typo does not create a bucket. */
     public static BucketOptions requireBucket(WhorlClient client, String name) {
         BucketOptions options = client.buckets().get(name);

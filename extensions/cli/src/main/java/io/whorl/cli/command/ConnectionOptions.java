@@ -41,6 +41,12 @@ final class ConnectionOptions {
     private String cluster;
 
     @Option(
+            names = "--zone",
+            paramLabel = "NAME",
+            description = "The client's zone, whose members it prefers. Default: none.")
+    private String zone;
+
+    @Option(
             names = "--tls",
             paramLabel = "FILE",
             description = "A PEM file with the private key, the certificate and the CA certificate. Default: no TLS.")
@@ -69,6 +75,9 @@ final class ConnectionOptions {
     /** Whether these are the {@link SpareOptions}, which have other names and no defaults from elsewhere. */
     private boolean isSpare;
 
+    /** The sources of the options that have no flag; set by {@link #connect}. */
+    private ConnectionDefaults defaults;
+
     static ConnectionOptions ofSpare(String at, String cluster, String tls, String members, Path config) {
         ConnectionOptions options = new ConnectionOptions();
         options.isSpare = true;
@@ -95,7 +104,7 @@ final class ConnectionOptions {
         Optional<Path> file =
                 Optional.ofNullable(config).or(() -> isSpare ? Optional.empty() : environment.findInHome(CONFIG_FILE));
         // A file that the user has named says which cluster is meant, so the environment must not override it.
-        ConnectionDefaults defaults = new ConnectionDefaults(
+        defaults = new ConnectionDefaults(
                 config == null && !isSpare ? environment.variables() : Map.of(),
                 file.<Map<String, String>>map(
                                 path -> OptionFile.read(path, warning -> command.remark("warning: " + warning)))
@@ -105,6 +114,7 @@ final class ConnectionOptions {
                 .maxValueSize(MAX_VALUE_BYTES)
                 .requestTimeout(responseTimeout)
                 .startTimeout(responseTimeout);
+        clientZone().ifPresent(name -> setZone(builder, name));
         try {
             builder.contactPoints(contacts.strip().split("\\s*,\\s*"));
         } catch (IllegalArgumentException e) {
@@ -123,6 +133,34 @@ final class ConnectionOptions {
         } catch (StartFailedException e) {
             throw classify(e);
         }
+    }
+
+    /** Returns the value of the flag {@code --zone}, without a default from elsewhere. */
+    Optional<String> givenZone() {
+        return Optional.ofNullable(zone);
+    }
+
+    /** Returns the zone of the connected client. An empty flag overrides a default. */
+    Optional<String> clientZone() {
+        return defaults.text("zone", zone).filter(name -> !name.isEmpty());
+    }
+
+    private void setZone(WhorlBuilder builder, String name) {
+        try {
+            builder.zone(name);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(e.getMessage().replaceFirst("^zone", isSpare ? "zone" : "--zone"), e);
+        }
+    }
+
+    /** Returns the default of {@code --local} for the connected client. */
+    boolean isLocalByDefault() {
+        String text = defaults.text("local", null).orElse("false");
+        if (!text.matches("(?i)true|false")) {
+            throw new IllegalArgumentException(
+                    "local in the configuration file, or WHORL_LOCAL, must be true or false, but was '" + text + "'");
+        }
+        return Boolean.parseBoolean(text);
     }
 
     private IllegalArgumentException noAddress(Optional<Path> file, UserEnvironment environment) {

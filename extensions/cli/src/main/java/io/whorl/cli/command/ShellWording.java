@@ -39,6 +39,7 @@ public final class ShellWording {
             Map.entry("acceptLoss", "'whorl accept-loss'"),
             Map.entry("call leave()", "run 'whorl leave'"),
             Map.entry("leave()", "'whorl leave'"),
+            Map.entry("local()", "--local"),
             Map.entry("that members() reports", "that it advertises"),
             Map.entry("in bucket.holders(key)", "that 'whorl where' lists"),
             Map.entry("; retry it safely through with(operation())", ""),

@@ -23,6 +23,16 @@ sealed interface BucketAdapter permits ValuesAdapter, CountersAdapter, Registers
                 .open(ValuesAdapter::new, CountersAdapter::new, registers -> new RegistersAdapter(client, registers));
     }
 
+    /** Like {@link #open(WhorlClient, String, BucketOptions)}, with local quorums if {@code isLocal}. */
+    static BucketAdapter open(WhorlClient client, String name, BucketOptions options, boolean isLocal) {
+        return isLocal
+                ? RawBucket.withKeyParts(client, name, options)
+                        .open(
+                                values -> new ValuesAdapter(values.local()),
+                                counters -> new CountersAdapter(counters.local()))
+                : open(client, name, options);
+    }
+
     /**
      * Returns an adapter whose writes have this time to live.
      *

@@ -20,6 +20,9 @@ public final class DeleteCommand extends DestructiveCommand {
     @Mixin
     private KeyArguments arguments;
 
+    @Mixin
+    private LocalFlag local;
+
     @Parameters(
             index = "2",
             arity = "0..1",
@@ -40,7 +43,8 @@ public final class DeleteCommand extends DestructiveCommand {
     @Override
     protected int run(WhorlClient client) {
         BucketOptions options = requireBucket(client, arguments.bucket());
-        BucketAdapter bucket = BucketAdapter.open(client, arguments.bucket(), options);
+        BucketAdapter bucket = BucketAdapter.open(
+                client, arguments.bucket(), options, local.appliesTo(arguments.bucket(), options, this));
         if (ifVersion != null) {
             if (!(bucket instanceof RegistersAdapter registers)) {
                 throw new IllegalArgumentException(

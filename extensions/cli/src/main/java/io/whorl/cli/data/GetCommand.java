@@ -37,6 +37,9 @@ public final class GetCommand extends ClusterCommand {
     @Mixin
     private KeyArguments arguments;
 
+    @Mixin
+    private LocalFlag local;
+
     @Parameters(
             index = "2",
             arity = "0..1",
@@ -65,7 +68,8 @@ public final class GetCommand extends ClusterCommand {
         }
         BucketOptions options = requireBucket(client, arguments.bucket());
         RawKey key = file == null ? arguments.parse(options, sort) : arguments.parseWhole(options, sort);
-        BucketAdapter bucket = BucketAdapter.open(client, arguments.bucket(), options);
+        BucketAdapter bucket = BucketAdapter.open(
+                client, arguments.bucket(), options, local.appliesTo(arguments.bucket(), options, this));
         EntryPrinter printer = new EntryPrinter(this, arguments.bucket(), arguments.format(), ValueFormat.of(base64));
         if (options.partitionKeys() && sort == null) {
             if (printer.printEntries(bucket.entries(Optional.of(key)), false) == 0) {

@@ -54,8 +54,9 @@ final class IndexQueryFlags {
     }
 
     /** @param limit how many entries the caller will probably take */
-    Stream<Map.Entry<RawKey, RawValue>> entries(RawBucket<RawKey> bucket, long limit) {
-        Scan<RawKey, byte[]> scan = scan(type.requireIndex(bucket, pointer));
+    Stream<Map.Entry<RawKey, RawValue>> entries(RawBucket<RawKey> bucket, boolean isLocal, long limit) {
+        Index<?, RawKey, byte[]> index = type.requireIndex(bucket, pointer);
+        Scan<RawKey, byte[]> scan = isLocal ? scan(bucket.values().local().index(index.field())) : scan(index);
         return (descending ? scan.descending() : scan)
                 .pageSize((int) Math.max(1, Math.min(limit, MAX_PAGE_SIZE))).stream()
                         .map(entry -> Map.entry(entry.getKey(), new SiblingValues(List.of(entry.getValue()))));

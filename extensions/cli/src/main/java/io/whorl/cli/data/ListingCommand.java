@@ -36,10 +36,14 @@ abstract class ListingCommand extends ClusterCommand {
     private long limit = Long.MAX_VALUE;
 
     private boolean composite;
+    private boolean isLocal;
     private RawBucket<RawKey> raw;
 
     /** Returns the format of the keys, in the arguments and in the output. */
     abstract ValueFormat keyFormat();
+
+    /** Returns true if the listing should use local quorums. */
+    abstract boolean isLocal(String name, BucketOptions options);
 
     abstract void list(WhorlClient client, String name, BucketAdapter bucket);
 
@@ -60,7 +64,8 @@ abstract class ListingCommand extends ClusterCommand {
                     "the keys of bucket '" + bucketName + "' have one part; select them with --prefix TEXT");
         }
         raw = RawBucket.withKeyParts(client, bucketName, options);
-        list(client, bucketName, BucketAdapter.open(client, bucketName, options));
+        isLocal = isLocal(bucketName, options);
+        list(client, bucketName, BucketAdapter.open(client, bucketName, options, isLocal));
         return 0;
     }
 
@@ -81,7 +86,7 @@ abstract class ListingCommand extends ClusterCommand {
         if (firstPart != null || !prefix.isEmpty()) {
             throw new IllegalArgumentException("--index selects by --equals, --from and --to, not by KEY or --prefix");
         }
-        return query.entries(raw, limit).limit(limit);
+        return query.entries(raw, isLocal, limit).limit(limit);
     }
 
     /** Returns the part of the selection that the nodes apply. */

@@ -44,6 +44,9 @@ public final class PutCommand extends ClusterCommand {
     @Mixin
     private KeyArguments arguments;
 
+    @Mixin
+    private LocalFlag local;
+
     // Only the bucket's options tell whether the third argument is a part of the key or the value.
     @Parameters(
             index = "2",
@@ -93,7 +96,8 @@ public final class PutCommand extends ClusterCommand {
         RawKey key = arguments.parseWhole(options, options.partitionKeys() ? third : fourth);
         String value = options.partitionKeys() ? fourth : third;
         validate(options, value);
-        BucketAdapter bucket = BucketAdapter.open(client, arguments.bucket(), options);
+        BucketAdapter bucket = BucketAdapter.open(
+                client, arguments.bucket(), options, local.appliesTo(arguments.bucket(), options, this));
         if (expireAfter != null) {
             bucket = bucket.expireAfter(expireAfter);
         }

@@ -1,6 +1,7 @@
 package io.whorl.cli.data;
 
 import io.whorl.WhorlClient;
+import io.whorl.api.BucketOptions;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,6 +28,14 @@ public final class ScanCommand extends ListingCommand {
 
     @Mixin
     private IndexQueryFlags query;
+
+    @Mixin
+    private LocalFlag local;
+
+    @Override
+    boolean isLocal(String name, BucketOptions options) {
+        return local.appliesTo(name, options, this);
+    }
 
     @Override
     ValueFormat keyFormat() {

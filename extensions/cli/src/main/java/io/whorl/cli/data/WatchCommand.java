@@ -2,6 +2,7 @@ package io.whorl.cli.data;
 
 import io.whorl.WhorlClient;
 import io.whorl.api.BucketMismatchException;
+import io.whorl.api.BucketOptions;
 import io.whorl.api.Changes;
 import io.whorl.api.KeyEvent;
 import io.whorl.api.Subscription;
@@ -41,6 +42,11 @@ public final class WatchCommand extends ListingCommand {
     private final CompletableFuture<Optional<RuntimeException>> ended = new CompletableFuture<>();
 
     private long printed;
+
+    @Override
+    boolean isLocal(String name, BucketOptions options) {
+        return false;
+    }
 
     @Override
     ValueFormat keyFormat() {

@@ -59,6 +59,16 @@ class ConnectionOptionsTest {
     }
 
     @Test
+    void reads_the_zone_from_the_flag_the_environment_or_the_file() throws IOException {
+        Files.writeString(home.resolve(FILE), "at=invalid\nzone=file!");
+        assertThat(errorOf("status")).contains("--zone was", "file!");
+
+        variables.put("WHORL_ZONE", "variable!");
+        assertThat(errorOf("status")).contains("variable!");
+        assertThat(errorOf("status", "--zone", "flag!")).contains("flag!");
+    }
+
+    @Test
     void warns_of_an_option_that_the_file_sets_twice() throws IOException {
         Files.writeString(home.resolve(FILE), "at=first\nat=second");
 
