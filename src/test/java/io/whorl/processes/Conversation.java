@@ -39,6 +39,8 @@ import java.util.stream.Collectors;
  *       the source nodes of slot moves. Both lists are comma-separated.
  * </ul>
  *
+ * <p>With the system property {@code whorl.test.local}, fetches, puts and deletes use local quorums.
+ *
  * <p>Each {@link ReleasedVersion} runs its own copy of this class, so the protocol must stay compatible.
  */
 final class Conversation {
@@ -54,7 +56,8 @@ final class Conversation {
         this.nodes = List.copyOf(nodes);
         this.commands = Map.copyOf(commands);
         this.buckets = nodes.stream()
-                .map(node -> node.bucket(BUCKET, Codec.utf8(), Codec.utf8()).async())
+                .map(node -> node.bucket(BUCKET, Codec.utf8(), Codec.utf8()))
+                .map(bucket -> (Boolean.getBoolean("whorl.test.local") ? bucket.local() : bucket).async())
                 .toList();
     }
 

@@ -102,9 +102,9 @@ final class ProcessCluster implements RequestTargets, AutoCloseable {
         options.set(node, List.of("-Dwhorl.test.tls=" + pem, "-Dwhorl.test.plain=" + acceptingPlain));
     }
 
-    /** Sets the zone with which a node joins. */
-    void setZone(int node, String zone) {
-        options.set(node, List.of("-Dwhorl.test.zone=" + zone));
+    /** Sets the zone with which a node joins, and makes its requests use local quorums. */
+    void setLocalZone(int node, String zone) {
+        options.set(node, List.of("-Dwhorl.test.zone=" + zone, "-Dwhorl.test.local=true"));
     }
 
     /** Limits the bytes per second that a node receives for moves and repair, from its next start. */

@@ -3,21 +3,26 @@ package io.whorl.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.history.HistoryCheck;
+import io.whorl.history.HistoryEntry;
+import io.whorl.support.Waits;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs two regions of two processes each. */
+/** Runs two regions of two processes each, whose requests use local quorums. */
 @Tag("slow")
 class RegionsTest {
     private static final int NODES = 4;
     private static final int REPLICAS = 3;
+    private static final int PROGRESS_OPERATIONS = 60;
     private static final Duration CUT = Duration.ofSeconds(Long.getLong("whorl.test.cutSeconds", 2));
 
     @TempDir
@@ -26,13 +31,15 @@ class RegionsTest {
     private ProcessCluster twoRegions() throws Exception {
         ProcessCluster cluster = new ProcessCluster(NODES, NODES, directory);
         for (int node = 0; node < NODES; node++) {
-            cluster.setZone(node, node < NODES / 2 ? "berlin" : "paris");
+            cluster.setLocalZone(node, node < NODES / 2 ? "berlin" : "paris");
         }
+        // A request that waited for the other region would stall the test, instead of failing unnoticed.
+        cluster.setRequestTimeout(Waits.LIMIT);
         return cluster;
     }
 
-    /** Sends all requests to the nodes of the current region. */
-    private record CurrentRegion(ProcessCluster cluster, AtomicInteger region) implements RequestTargets {
+    /** The nodes of one region. */
+    private record RegionTargets(ProcessCluster cluster, int region) implements RequestTargets {
         @Override
         public int size() {
             return NODES / 2;
@@ -40,7 +47,7 @@ class RegionsTest {
 
         @Override
         public Optional<ChildProcess> serving(int node) {
-            return cluster.serving(region.get() * size() + node);
+            return cluster.serving(region * size() + node);
         }
     }
 
@@ -49,29 +56,54 @@ class RegionsTest {
         try (ProcessCluster cluster = twoRegions()) {
             cluster.startUntilServing(0, 1, 2, 3);
             cluster.awaitNextMayStop(0);
-            for (int berlin : List.of(0, 1)) {
-                for (int paris : List.of(2, 3)) {
-                    cluster.proxy().link(berlin, paris).cut();
-                    cluster.proxy().link(paris, berlin).cut();
-                }
+            List<LoadDriver> loads = new ArrayList<>();
+            for (int region = 0; region < 2; region++) {
+                loads.add(new LoadDriver(new RegionTargets(cluster, region)));
+                loads.get(region).start("region" + region + "c", NODES / 2, new SplittableRandom(region));
             }
+            loads.forEach(load -> load.awaitProgress(PROGRESS_OPERATIONS));
 
-            AtomicInteger region = new AtomicInteger();
-            LoadDriver load = new LoadDriver(new CurrentRegion(cluster, region));
-            load.start("c", NODES, new SplittableRandom(1));
-            long end = System.nanoTime() + CUT.toNanos();
+            cut(cluster);
+            long start = System.nanoTime();
             do {
-                for (int next = 0; next < 2; next++) {
-                    region.set(next);
-                    load.awaitProgress(60);
-                }
-            } while (System.nanoTime() - end < 0);
-            load.stop();
-
+                loads.forEach(load -> load.awaitProgress(PROGRESS_OPERATIONS));
+            } while (System.nanoTime() - start < CUT.toNanos());
+            long end = System.nanoTime();
             cluster.proxy().heal();
+
+            List<HistoryEntry> history = new ArrayList<>();
+            Set<String> keys = new TreeSet<>();
+            for (LoadDriver load : loads) {
+                load.stop();
+                assertAllSucceeded(load.history().stream()
+                        .filter(entry -> entry.startNanos() >= start && entry.startNanos() < end)
+                        .toList());
+                history.addAll(load.history());
+                keys.addAll(load.keys());
+            }
             cluster.awaitEqualReplicas(REPLICAS);
-            assertThat(HistoryCheck.violations(load.history(), LoadDriver.read(load.keys(), cluster)))
+            assertThat(HistoryCheck.violations(history, LoadDriver.read(keys, cluster)))
                     .isEmpty();
         }
+    }
+
+    private static void cut(ProcessCluster cluster) {
+        for (int berlin : List.of(0, 1)) {
+            for (int paris : List.of(2, 3)) {
+                cluster.proxy().link(berlin, paris).cut();
+                cluster.proxy().link(paris, berlin).cut();
+            }
+        }
+    }
+
+    private static void assertAllSucceeded(List<HistoryEntry> duringCut) {
+        long writes = duringCut.stream()
+                .filter(entry -> entry.action() instanceof HistoryEntry.Write)
+                .count();
+        System.out.printf("regions: %d requests, %d of them writes, in a cut of %s%n", duringCut.size(), writes, CUT);
+        assertThat(writes).isPositive();
+        assertThat(duringCut)
+                .filteredOn(entry -> entry.outcome() != HistoryEntry.Outcome.ACKNOWLEDGED)
+                .isEmpty();
     }
 }
