@@ -5,6 +5,7 @@ import io.whorl.api.BucketOptions;
 import io.whorl.api.ChangeRefusedException;
 import io.whorl.api.Conflicts;
 import io.whorl.api.DurationText;
+import io.whorl.api.MemberStatus;
 import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.RequestTimedOutException;
 import java.nio.charset.StandardCharsets;
@@ -261,6 +262,23 @@ public final class ConfiguredBuckets {
     /** Returns the prefix of the names of cache buckets. */
     public String cachePrefix() {
         return cache.bucketPrefix();
+    }
+
+    /**
+     * Fails unless the node has a zone. Without this check at startup, every request would fail later.
+     *
+     * @param property the property that asks for local quorums
+     */
+    public static void requireZone(Whorl node, String property) {
+        if (node.status()
+                .member(node.nodeId())
+                .map(MemberStatus::zone)
+                .orElse("")
+                .isEmpty()) {
+            throw new IllegalStateException(
+                    property + " is true, but this node has no zone; set whorl.zone. A node"
+                            + " keeps the zone with which it joined, so a node with a data directory must leave and join again");
+        }
     }
 
     /** Returns true if the requests of caches wait only for the node's zone. */

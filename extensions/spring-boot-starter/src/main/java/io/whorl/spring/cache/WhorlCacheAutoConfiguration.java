@@ -45,6 +45,9 @@ public class WhorlCacheAutoConfiguration {
             ConfiguredBuckets buckets,
             @Qualifier("whorlVerifiedObjectCodec") Codec<Object> objects,
             Environment environment) {
+        if (buckets.hasLocalCaches()) {
+            ConfiguredBuckets.requireZone(node, "whorl.cache.local");
+        }
         Binder binder = Binder.get(environment);
         return new WhorlCaches(
                 node,

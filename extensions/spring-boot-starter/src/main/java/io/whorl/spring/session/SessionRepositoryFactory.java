@@ -7,6 +7,7 @@ import io.whorl.api.Codec;
 import io.whorl.api.Durability;
 import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.RequestTimedOutException;
+import io.whorl.spring.ConfiguredBuckets;
 import io.whorl.spring.WhorlProperties;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -31,6 +32,7 @@ import org.springframework.session.UuidSessionIdGenerator;
  */
 final class SessionRepositoryFactory {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(30);
+    private static final String LOCAL_PROPERTY = "whorl.session.local";
     private static final Logger LOG = LoggerFactory.getLogger(SessionRepositoryFactory.class);
 
     private final Whorl node;
@@ -60,6 +62,11 @@ final class SessionRepositoryFactory {
      *     {@code spring.session.timeout} is set
      */
     WhorlSessionRepository create(String timeoutProperty) {
+        boolean isLocal =
+                Binder.get(environment).bind(LOCAL_PROPERTY, Boolean.class).orElse(false);
+        if (isLocal) {
+            ConfiguredBuckets.requireZone(node, LOCAL_PROPERTY);
+        }
         String bucket = properties.session().bucket();
         BucketOptions options = node.bucket(bucket, Codec.utf8(), Codec.bytes()).options();
         // Losing an access time does little harm, so that write never waits for a disk sync.
@@ -73,9 +80,7 @@ final class SessionRepositoryFactory {
                 ids::generate,
                 events,
                 new SessionClock(InstantSource.system(), node::clusterTime),
-                Binder.get(environment)
-                        .bind("whorl.session.local", Boolean.class)
-                        .orElse(false));
+                isLocal);
     }
 
     /**

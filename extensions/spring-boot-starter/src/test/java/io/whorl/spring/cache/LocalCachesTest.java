@@ -1,7 +1,6 @@
 package io.whorl.spring.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whorl.spring.WhorlAutoConfiguration;
 import org.junit.jupiter.api.Test;
@@ -34,9 +33,9 @@ class LocalCachesTest {
     }
 
     @Test
-    void a_local_cache_needs_a_zone() {
-        application.run(context -> assertThatThrownBy(() ->
-                        context.getBean(CacheManager.class).getCache("users").getNativeCache())
-                .hasStackTraceContaining("local() needs the caller's zone"));
+    void an_application_with_local_caches_does_not_start_without_a_zone() {
+        application.run(context -> assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining("whorl.cache.local is true, but this node has no zone"));
     }
 }

@@ -58,8 +58,9 @@ class LocalSessionsTest {
                         SslAutoConfiguration.class, WhorlAutoConfiguration.class, WhorlSessionAutoConfiguration.class))
                 .withPropertyValues("whorl.session.enabled=true", "whorl.session.local=true");
 
-        application.run(
-                context -> assertThat(context).getFailure().hasStackTraceContaining("local() needs the caller's zone"));
+        application.run(context -> assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining("whorl.session.local is true, but this node has no zone"));
         application
                 .withPropertyValues("whorl.zone=a")
                 .run(context -> assertThat(context).hasNotFailed());
