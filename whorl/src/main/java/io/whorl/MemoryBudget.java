@@ -28,7 +28,8 @@ import io.whorl.internal.NodeMemory;
  * <p>The keys and values of the application's requests are not part of the budget, but are limited by it: each lane
  * accepts as many bytes of them as the node has for messages. The following are not covered at all: the results of
  * reads (R records each); the data of nodes without a data directory; a few KiB per replica, that is per bucket and
- * partition on the node; up to 1/64 of the budget for the keys of large values; about 10 KiB for each of RocksDB's open
+ * partition on the node; up to 1/64 of the budget for the keys of large values, and 1/32 for the filters of
+ * stored indexes; about 10 KiB for each of RocksDB's open
  * files, at most 256 per node; and about 100 MiB for the JVM and RocksDB's code.
  */
 public final class MemoryBudget {

@@ -110,6 +110,7 @@ public final class HostOptions {
                         new InboxLimits(InboxLimits.DEFAULT.messages(), memory.inboxBytes(config.get(LANES))))
                 .with(NodeOptions.ADMISSION, AdmissionLimits.DEFAULT.withBytes(memory.callerBytes()))
                 .with(NodeOptions.KEY_INDEXES, keyIndexLimits(config))
+                .with(NodeOptions.TERM_FILTER_BYTES, memory.termFilterBytes(config.get(LANES)))
                 .with(
                         NodeOptions.HINTS,
                         HintOptions.DEFAULT.withBounds(config.get(HINT_BYTES_PER_TARGET), config.get(HINT_BYTES)));

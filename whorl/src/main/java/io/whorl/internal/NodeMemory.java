@@ -132,4 +132,9 @@ public final class NodeMemory {
     public long keyIndexBytes(int lanes) {
         return cacheBytes() / nodes / 8 / lanes;
     }
+
+    /** Returns the bytes for the term filters of each of {@code lanes} lanes, which also come on top of the budget. */
+    public long termFilterBytes(int lanes) {
+        return Math.max(1, cacheBytes() / nodes / 4 / lanes);
+    }
 }

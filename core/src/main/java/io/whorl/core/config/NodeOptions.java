@@ -139,6 +139,9 @@ public final class NodeOptions {
     /** How many keys of large records one lane keeps in memory, for scans without values. */
     public static final ConfigOption<KeyIndexLimits> KEY_INDEXES = of("keyIndexes", KeyIndexLimits.NONE);
 
+    /** The heap of one lane for the filters with which stored indexes rule out terms. */
+    public static final ConfigOption<Long> TERM_FILTER_BYTES = positive("termFilterBytes", 1L << 20);
+
     /** How far a timestamp may be ahead of the local clock and still advance this node's timestamps. */
     public static final ConfigOption<Long> MAX_CLOCK_AHEAD_MILLIS = positive("maxClockAheadMillis", 60_000L);
 

@@ -62,6 +62,7 @@ public final class ShardContext implements ReplicaContext {
     private final ReplicationLagThrottle lagThrottle;
     private final BiConsumer<NodeId, ReplicaId> onMissedWrite;
     private final ReachabilityChecks checks = new ReachabilityChecks(this);
+    private final QueryQueue queries;
     private final List<NodeId> selfOnly;
     private final SiblingThrottle siblingThrottle = new SiblingThrottle();
     private final UpdateFences updateFences = new UpdateFences(this::now);
@@ -86,6 +87,7 @@ public final class ShardContext implements ReplicaContext {
         this.node = node;
         this.selfOnly = List.of(node.self);
         this.lane = lane;
+        this.queries = new QueryQueue(lane);
         this.storage = storage;
         this.requests = requests;
         this.peers = peers;
@@ -96,6 +98,11 @@ public final class ShardContext implements ReplicaContext {
     /** Returns the requests in flight. */
     public RequestTable requests() {
         return requests;
+    }
+
+    /** Returns the queue of the requests that read many replicas. */
+    public QueryQueue queries() {
+        return queries;
     }
 
     /** Returns what the shard knows about the responsiveness of other nodes. */

@@ -163,11 +163,35 @@ public final class TermCodec {
 
     /** Returns the key of an entry. */
     public static byte[] keyOf(byte[] entry) {
-        int end = 0;
-        while (end < entry.length && entry[end] != 0) {
-            end++;
+        return Arrays.copyOfRange(entry, Math.min(entry.length, termLength(entry) + 1), entry.length);
+    }
+
+    /** Returns the stored term of an entry, without the 0 at its end. */
+    public static byte[] storedTermOf(byte[] entry) {
+        return Arrays.copyOf(entry, termLength(entry));
+    }
+
+    private static int termLength(byte[] entry) {
+        int length = 0;
+        while (length < entry.length && entry[length] != 0) {
+            length++;
         }
-        return Arrays.copyOfRange(entry, Math.min(entry.length, end + 1), entry.length);
+        return length;
+    }
+
+    /** Returns the lowest possible entry whose stored term is higher than that of this entry. */
+    public static byte[] nextTerm(byte[] entry) {
+        int length = termLength(entry);
+        byte[] next = Arrays.copyOf(entry, length + 3);
+        next[length] = ESCAPE;
+        next[length + 1] = 1;
+        next[length + 2] = 0;
+        return next;
+    }
+
+    /** Returns true if all entries from {@code from} to {@code to} (exclusive, or null) have the stored term of the first. */
+    public static boolean haveOneTerm(byte[] from, byte[] to) {
+        return to != null && Arrays.compareUnsigned(to, nextTerm(from)) <= 0;
     }
 
     /** Returns an inclusive lower bound for the entries of the terms from this one on. */

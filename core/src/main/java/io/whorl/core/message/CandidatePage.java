@@ -1,5 +1,8 @@
 package io.whorl.core.message;
 
+import java.util.function.UnaryOperator;
+import io.whorl.core.version.DotSet;
+import io.whorl.core.message.ReplicaMessage.CountReport;
 import java.util.List;
 
 /**
@@ -8,13 +11,28 @@ import java.util.List;
  *
  * @param entries in the order of the scan
  * @param more true if the range has further entries behind the last of these
+ * @param count in a count, what takes the place of the entries; null if the replica cannot report it
  */
-public record CandidatePage(int partition, List<byte[]> entries, boolean more) {
+public record CandidatePage(int partition, List<byte[]> entries, boolean more, CountReport count) {
     /** @throws IllegalArgumentException if there are further entries, but no last one */
     public CandidatePage {
         if (more && entries.isEmpty()) {
             throw new IllegalArgumentException("a page of candidates that is continued must not be empty");
         }
+    }
+
+    /** Creates a page of entries. */
+    public CandidatePage(int partition, List<byte[]> entries, boolean more) {
+        this(partition, entries, more, null);
+    }
+
+    /** Returns a partition's part in a count. */
+    public static CandidatePage ofCount(int partition, CountReport count) {
+        return new CandidatePage(partition, List.of(), false, count);
+    }
+
+    CandidatePage mapDots(UnaryOperator<DotSet> mapper) {
+        return count == null ? this : ofCount(partition, new CountReport(mapper.apply(count.seen()), count.keys()));
     }
 
     /** Returns the page of a partition that has no entry in the range. */

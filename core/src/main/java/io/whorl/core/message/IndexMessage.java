@@ -31,6 +31,8 @@ public sealed interface IndexMessage extends ReplicaMessage {
      * @param index the number of the index, or {@link #KEYS}
      * @param partitions at least one, in ascending order
      * @param timeoutNanos the requester's remaining time
+     * @param count null unless the keys are counted instead of listed. The range's limit then applies to all partitions
+     *     of a lane together
      */
     record ScanIndex(
             long request,
@@ -39,7 +41,8 @@ public sealed interface IndexMessage extends ReplicaMessage {
             long index,
             List<Integer> partitions,
             CandidateRange range,
-            long timeoutNanos)
+            long timeoutNanos,
+            CountQuery count)
             implements IndexMessage, PeerRequest {
 
         @Override
@@ -54,7 +57,7 @@ public sealed interface IndexMessage extends ReplicaMessage {
                     .toList();
             return ofLane.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(new ScanIndex(request, bucket, fingerprint, index, ofLane, range, timeoutNanos));
+                    : Optional.of(new ScanIndex(request, bucket, fingerprint, index, ofLane, range, timeoutNanos, count));
         }
 
         @Override
@@ -78,6 +81,12 @@ public sealed interface IndexMessage extends ReplicaMessage {
         /** Returns true if any partition was rejected for this reason. */
         public boolean rejects(RejectionReason reason) {
             return rejections.stream().anyMatch(rejection -> rejection.reason == reason);
+        }
+
+        @Override
+        public ScanIndexResponse mapDots(UnaryOperator<DotSet> mapper) {
+            return new ScanIndexResponse(
+                    request, replica, DotMapping.mapAll(pages, page -> page.mapDots(mapper)), rejections);
         }
 
         @Override

@@ -125,7 +125,7 @@ final class RequestRouter {
             route(
                     state,
                     bucket,
-                    new CandidateRequest(request.index(), partitions, request.range()),
+                    new CandidateRequest(request.index(), partitions, request.range(), request.counts()),
                     options,
                     gathering);
         }

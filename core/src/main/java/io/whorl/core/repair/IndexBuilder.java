@@ -1,5 +1,8 @@
 package io.whorl.core.repair;
 
+import io.whorl.core.spi.Lane;
+import io.whorl.core.message.CandidateRange;
+import io.whorl.core.replica.ReplicaMaintenance;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.meter.Gauge;
 import io.whorl.core.meter.Gauges;
@@ -14,7 +17,8 @@ import java.util.TreeMap;
 
 /**
  * Keeps the indexes of one lane's replicas in line with the cluster state. It tells the replicas which indexes exist,
- * builds the new ones in throttled steps, and erases the dropped ones.
+ * builds the new ones in throttled steps, and erases the dropped ones. It also fills the filters of the indexes that are
+ * queried for single terms, as long as the lane has memory for them.
  *
  * <p>The replicas are built one after another, in the order of their partitions. All nodes therefore finish the same
  * partitions at about the same time, and the share of partitions that can be queried shows the progress.
@@ -22,20 +26,36 @@ import java.util.TreeMap;
 public final class IndexBuilder implements ReplicaRegistry.ReplicaObserver {
     private static final int MAX_RECORDS_PER_STEP = 1_024;
 
+    /**
+     * No data is at risk while an index is unbuilt, and all lanes of all nodes build at once. The part of a pause that
+     * shows a busy lane therefore lasts this many times as long as for repair.
+     */
+    private static final int BUSY_PAUSE_FACTOR = 4;
+
     private final ReplicaContext shard;
     private final ReplicaRegistry replicas;
     private final Gauges gauges;
     private final RepairThrottle throttle;
     private final Runnable onQuarantine;
     private final Runnable countValueWithoutTerm;
-    private final TreeMap<ReplicaId, Replica> unbuilt = new TreeMap<>();
+    private final long maxFilterBytes;
+
+    /** The replicas that have an index to build or a filter to fill. */
+    private final TreeMap<ReplicaId, Replica> pending = new TreeMap<>();
+
+    private long availableFilterBytes;
+    private long lastStepNanos;
     private boolean scheduled;
 
-    /** @param onQuarantine called when a replica cannot be read */
+    /**
+     * @param maxFilterBytes the heap for the filters of all the lane's indexes
+     * @param onQuarantine called when a replica cannot be read
+     */
     public IndexBuilder(
-            ReplicaContext shard, ReplicaRegistry replicas, int maxStepBytes, Gauges gauges, Runnable onQuarantine) {
+            ReplicaContext shard, ReplicaRegistry replicas, int maxStepBytes, long maxFilterBytes, Gauges gauges, Runnable onQuarantine) {
         this.shard = shard;
         this.replicas = replicas;
+        this.maxFilterBytes = maxFilterBytes;
         this.gauges = gauges;
         this.throttle =
                 new RepairThrottle(shard.lane(), () -> shard.commits().served(), shard::requestsInFlight, maxStepBytes);
@@ -51,7 +71,7 @@ public final class IndexBuilder implements ReplicaRegistry.ReplicaObserver {
 
     @Override
     public void onClosed(ReplicaId id) {
-        unbuilt.remove(id);
+        pending.remove(id);
     }
 
     /** A replica that turns out to be unreadable reports that through its health. */
@@ -77,14 +97,20 @@ public final class IndexBuilder implements ReplicaRegistry.ReplicaObserver {
         if (shard.state().level() < ClusterLevel.INDEXES) {
             return false;
         }
+        availableFilterBytes = maxFilterBytes;
+        for (Replica replica : replicas.openReplicas()) {
+            availableFilterBytes -= replica.maintenance().termFilterBytes();
+        }
         long builds = 0;
         for (Replica replica : replicas.openReplicas()) {
             if (replica.isReadable()) {
                 StorageFailure.run(replica.maintenance()::removeDroppedIndexes, failure -> {});
             }
             if (needsBuild(replica)) {
-                unbuilt.put(replica.id(), replica);
                 builds += replica.maintenance().unbuiltIndexes();
+            }
+            if (hasWork(replica)) {
+                pending.put(replica.id(), replica);
             }
         }
         gauges.set(Gauge.INDEX_BUILDS, builds);
@@ -96,32 +122,50 @@ public final class IndexBuilder implements ReplicaRegistry.ReplicaObserver {
         return replica.isReadable() && replica.maintenance().unbuiltIndexes() > 0;
     }
 
+    private boolean hasWork(Replica replica) {
+        return needsBuild(replica)
+                || (replica.isReadable() && replica.maintenance().needsTermFilter(availableFilterBytes));
+    }
+
+    /** The step queues behind the waiting requests, which a timer alone would overtake. */
     private void scheduleStep() {
-        if (!scheduled && !unbuilt.isEmpty()) {
+        if (!scheduled && !pending.isEmpty()) {
             scheduled = true;
-            throttle.afterPause(this::step);
+            long pause = throttle.pauseNanos();
+            long whileBusy = Math.max(0, pause - lastStepNanos);
+            Lane lane = shard.lane();
+            lane.schedule(pause + (BUSY_PAUSE_FACTOR - 1) * whileBusy, () -> lane.execute(this::step));
         }
     }
 
     /** If the disk is full, the next round tries again. */
     private void step() {
         scheduled = false;
-        Map.Entry<ReplicaId, Replica> first = unbuilt.firstEntry();
+        Map.Entry<ReplicaId, Replica> first = pending.firstEntry();
         if (first == null || !shard.hasSpace()) {
             return;
         }
         Replica replica = first.getValue();
         long startedAt = shard.now();
-        boolean stored = !needsBuild(replica)
-                || StorageFailure.run(
-                        () -> replica.maintenance().buildIndex(MAX_RECORDS_PER_STEP, throttle.stepBytes()),
-                        this::onFailure);
+        boolean stored = !hasWork(replica) || StorageFailure.run(() -> advance(replica), this::onFailure);
+        lastStepNanos = shard.now() - startedAt;
         throttle.recordStep(startedAt);
-        if (!needsBuild(replica)) {
-            unbuilt.remove(replica.id());
+        if (!hasWork(replica)) {
+            pending.remove(replica.id());
         }
         if (stored || !replica.isReadable()) {
             scheduleStep();
+        }
+    }
+
+    private void advance(Replica replica) {
+        ReplicaMaintenance maintenance = replica.maintenance();
+        if (needsBuild(replica)) {
+            maintenance.buildIndex(MAX_RECORDS_PER_STEP, throttle.stepBytes());
+        } else {
+            long before = maintenance.termFilterBytes();
+            maintenance.fillTermFilter(CandidateRange.MAX_ENTRIES, throttle.stepBytes(), availableFilterBytes);
+            availableFilterBytes -= maintenance.termFilterBytes() - before;
         }
     }
 

@@ -200,6 +200,21 @@ public final class ReplicaMaintenance {
         store.changed();
     }
 
+    /** Returns the heap size of the filters with which the indexes rule out terms. */
+    public long termFilterBytes() {
+        return store.fieldIndexes().filterBytes();
+    }
+
+    /** Returns true if {@link #fillTermFilter} has work to do. */
+    public boolean needsTermFilter(long availableBytes) {
+        return store.fieldIndexes().needsFilter(availableBytes);
+    }
+
+    /** Adds the next entries of an index to its filter. The filters may grow by {@code availableBytes}. */
+    public void fillTermFilter(int maxEntries, int maxBytes, long availableBytes) {
+        steps.run(() -> store.fieldIndexes().fillFilter(maxEntries, maxBytes, availableBytes));
+    }
+
     /** Erases the entries of the indexes that were dropped. */
     public void removeDroppedIndexes() {
         if (store.fieldIndexes().mayHaveDropped()) {

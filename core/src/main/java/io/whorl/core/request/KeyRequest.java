@@ -353,8 +353,9 @@ public sealed interface KeyRequest<R> {
      * See {@link CandidateScan#begin} for the index and the result.
      *
      * @param partitions at least one, in ascending order
+     * @param counts whether to count the keys instead of listing them; the index is then null
      */
-    record CandidateRequest(IndexDefinition index, List<Integer> partitions, CandidateRange range)
+    record CandidateRequest(IndexDefinition index, List<Integer> partitions, CandidateRange range, boolean counts)
             implements KeyRequest<List<CandidatePage>> {
         @Override
         public int partition(BucketDefinition bucket, Ring ring) {
@@ -384,7 +385,7 @@ public sealed interface KeyRequest<R> {
             shard.afterEarlierWrites(
                     pending,
                     parameters,
-                    () -> CandidateScan.begin(shard.context(), parameters, index, partitions, range, pending));
+                    () -> CandidateScan.begin(shard.context(), parameters, index, partitions, range, counts, pending));
         }
 
         @Override

@@ -45,6 +45,8 @@ import java.util.function.Consumer;
 
 /** Serves the requests that other nodes send to this lane's replicas, or rejects them with a reason. */
 public final class ReplicaService {
+    private static final int MAX_WAITING_QUERIES = 1_024;
+
     private final ShardContext shard;
     private final PlantedBugs bugs;
     private final ReplicaRegistry replicas;
@@ -56,6 +58,7 @@ public final class ReplicaService {
     private final ForwardWindow forwards = new ForwardWindow();
     private final ConflictReportCache conflictReports = new ConflictReportCache();
     private int coordinatedWrites;
+    private int waitingQueries;
 
     /** @param onQuarantine called when a replica cannot be read */
     ReplicaService(
@@ -238,7 +241,7 @@ public final class ReplicaService {
         if (request instanceof ReplicaMessage.Read read) {
             read(delivery, read);
         } else if (request instanceof IndexMessage.ScanIndex scan) {
-            scanIndex(delivery, scan);
+            queueQuery(delivery, scan);
         } else {
             scan(delivery, (ReplicaMessage.ScanKeys) request);
         }
@@ -258,6 +261,23 @@ public final class ReplicaService {
                     ReplicaHealth.HEALTHY,
                     replica -> shard.respond(delivery, QuorumScan.execute(replica, scan)));
         }
+    }
+
+    private void queueQuery(Delivery delivery, IndexMessage.ScanIndex scan) {
+        if (waitingQueries == MAX_WAITING_QUERIES) {
+            shard.meters().add(Counter.REFUSED_OVERLOADED);
+            shard.respond(delivery, scan.reject(RejectionReason.OVERLOADED, waitingQueries + " queries are waiting"));
+            return;
+        }
+        waitingQueries++;
+        shard.queries().run(() -> {
+            waitingQueries--;
+            if (scan.timeoutNanos() != 0 && delivery.isExpired(shard.now())) {
+                shard.meters().add(Counter.EXPIRED_IN_QUEUE);
+            } else {
+                scanIndex(delivery, scan);
+            }
+        });
     }
 
     private void scanIndex(Delivery delivery, IndexMessage.ScanIndex scan) {

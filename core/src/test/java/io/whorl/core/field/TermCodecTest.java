@@ -77,6 +77,19 @@ class TermCodecTest {
     }
 
     @Test
+    void the_bounds_of_one_term_are_told_from_those_of_the_closest_two() {
+        for (String text : List.of("", "a", "a\0", "\1", "x".repeat(255), "x".repeat(256), "x".repeat(300))) {
+            byte[] term = TermCodec.exact(TEXT, text);
+            byte[] to = TermCodec.upperBound(TermCodec.exact(TEXT, text + "\0"));
+            assertThat(TermCodec.haveOneTerm(TermCodec.lowerBound(term), to)).isTrue();
+            assertThat(TermCodec.haveOneTerm(TermCodec.entry(term, LOW_KEY), TermCodec.entry(term, HIGH_KEY))).isTrue();
+            assertThat(TermCodec.haveOneTerm(TermCodec.lowerBound(term), null)).isFalse();
+        }
+        byte[] next = TermCodec.entry(TermCodec.exact(TEXT, "a\0"), LOW_KEY);
+        assertThat(TermCodec.haveOneTerm(TermCodec.lowerBound(TermCodec.exact(TEXT, "a")), next)).isFalse();
+    }
+
+    @Test
     void rejects_a_number_that_json_cannot_have() {
         for (Number number : List.of(Double.NaN, Float.NEGATIVE_INFINITY, new BigDecimal("1e40000"))) {
             assertThatIllegalArgumentException()

@@ -38,6 +38,9 @@ final class IndexMessageCodec {
                 .setDescending(m.range().descending())
                 .setMaxEntries(m.range().maxEntries())
                 .setTimeoutNanos(m.timeoutNanos());
+        if (m.count() != null) {
+            scan.setCount(ReplicaMessageCodec.encode(m.count()));
+        }
         return m.range().to() == null
                 ? scan
                 : scan.setTo(FieldCodec.bytes(m.range().to()));
@@ -51,6 +54,9 @@ final class IndexMessageCodec {
                     .setPartition(page.partition())
                     .setMore(page.more());
             page.entries().forEach(entry -> out.addEntries(FieldCodec.bytes(entry)));
+            if (page.count() != null) {
+                out.setCount(ReplicaMessageCodec.encode(page.count()));
+            }
             answer.addPages(out);
         }
         for (RejectedPartition rejection : m.rejections()) {
@@ -86,7 +92,8 @@ final class IndexMessageCodec {
                         m.hasTo() ? m.getTo().toByteArray() : null,
                         m.getDescending(),
                         m.getMaxEntries()),
-                m.getTimeoutNanos());
+                m.getTimeoutNanos(),
+ m.hasCount() ? ReplicaMessageCodec.decode(m.getCount()) : null);
     }
 
     private static ScanIndexResponse decode(Wire.ScanIndexAnswer m) {
@@ -106,7 +113,8 @@ final class IndexMessageCodec {
         return new CandidatePage(
                 partition(m.getPartition()),
                 m.getEntriesList().stream().map(ByteString::toByteArray).toList(),
-                m.getMore());
+                m.getMore(),
+ m.hasCount() ? ReplicaMessageCodec.decode(m.getCount()) : null);
     }
 
     private static int partition(int partition) {

@@ -175,9 +175,7 @@ final class ReplicaMessageCodec {
         }
         m.keys().forEach(key -> scan.addKeys(FieldCodec.bytes(key)));
         if (m.count() != null) {
-            scan.setCount(Wire.CountQuery.newBuilder()
-                    .setCountsKeys(m.count().countsKeys())
-                    .setNowMillis(m.count().nowMillis()));
+            scan.setCount(encode(m.count()));
         }
         return scan;
     }
@@ -197,7 +195,11 @@ final class ReplicaMessageCodec {
         return response;
     }
 
-    private static Wire.CountReport.Builder encode(CountReport m) {
+    static Wire.CountQuery.Builder encode(CountQuery m) {
+        return Wire.CountQuery.newBuilder().setCountsKeys(m.countsKeys()).setNowMillis(m.nowMillis());
+    }
+
+    static Wire.CountReport.Builder encode(CountReport m) {
         Wire.CountReport.Builder report = Wire.CountReport.newBuilder().setSeen(FieldCodec.dots(m.seen()));
         return m.keys() == CountReport.NOT_COUNTED ? report : report.setKeys(m.keys());
     }
@@ -280,10 +282,7 @@ final class ReplicaMessageCodec {
                 BatchMessageCodec.keys(m.getKeysList()),
                 m.getPresenceOnly(),
                 m.getDescending(),
-                m.hasCount()
-                        ? new CountQuery(
-                                m.getCount().getCountsKeys(), m.getCount().getNowMillis())
-                        : null);
+                m.hasCount() ? decode(m.getCount()) : null);
     }
 
     private static ScanResponse decode(Wire.ScanAnswer m) {
@@ -296,7 +295,11 @@ final class ReplicaMessageCodec {
                 m.hasCount() ? decode(m.getCount()) : null);
     }
 
-    private static CountReport decode(Wire.CountReport m) {
+    static CountQuery decode(Wire.CountQuery m) {
+        return new CountQuery(m.getCountsKeys(), m.getNowMillis());
+    }
+
+    static CountReport decode(Wire.CountReport m) {
         int keys = m.hasKeys() ? FieldCodec.nonNegative(m.getKeys(), "a number of keys") : CountReport.NOT_COUNTED;
         return new CountReport(FieldCodec.dots(m.getSeen()), keys);
     }

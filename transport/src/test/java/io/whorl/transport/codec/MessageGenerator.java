@@ -163,11 +163,12 @@ public final class MessageGenerator {
                     positive(),
                     List.of(upTo(3), 4 + upTo(3)),
                     new CandidateRange(bytes(), flag() ? null : bytes(), flag(), upTo(100)),
-                    positive()),
+                    positive(),
+                    flag() ? null : new ReplicaMessage.CountQuery(flag(), number())),
             () -> new IndexMessage.ScanIndexResponse(
                     number(),
                     replica(),
-                    List.of(CandidatePage.empty(upTo(3)), new CandidatePage(4 + upTo(3), keys(2), flag())),
+                    List.of(CandidatePage.empty(upTo(3)), new CandidatePage(4 + upTo(3), keys(2), flag()), CandidatePage.ofCount(8, new ReplicaMessage.CountReport(dots(), upTo(3) - 1))),
                     List.of(new IndexMessage.RejectedPartition(upTo(7), oneOf(RejectionReason.values())))),
             () -> new FollowMessage.Follow(
                     number(),

@@ -127,7 +127,7 @@ public sealed interface DataCall<R> extends ClientCall<R> {
 
             @Override
             public DataCall<List<CandidatePage>> candidates(CandidateRequest scan) {
-                return new CandidateCall(bucket, scan.index(), scan.partitions(), scan.range(), options);
+                return new CandidateCall(bucket, scan.index(), scan.partitions(), scan.range(), options, scan.counts());
             }
 
             @Override
@@ -247,7 +247,8 @@ public sealed interface DataCall<R> extends ClientCall<R> {
             IndexDefinition index,
             List<Integer> partitions,
             CandidateRange range,
-            CoordinatorOptions options)
+            CoordinatorOptions options,
+            boolean counts)
             implements DataCall<List<CandidatePage>> {
         @Override
         public Set<Right> rights() {
@@ -267,7 +268,7 @@ public sealed interface DataCall<R> extends ClientCall<R> {
                     member.state().orElseThrow().ring().partitions());
             member.submit(
                     definition,
-                    new CandidateRequest(index, partitions, range),
+                    new CandidateRequest(index, partitions, range, counts),
                     CallValidator.validateOptions(options, timeoutNanos),
                     callback);
         }

@@ -14,7 +14,7 @@ import java.util.Optional;
  *
  * <p>A count needs no order, so it proceeds in several partitions at once. It asks many partitions in a round while they
  * have few keys, and only a few while they have more than one response covers, because such a response keeps a lane busy
- * for milliseconds. The rounds run one at a time, on whichever thread delivers a response.
+ * for milliseconds. After a short first round, a {@link CountSurvey} takes over if the partitions are small. The rounds run one at a time, on whichever thread delivers a response.
  */
 final class BucketCounter {
     private static final int MAX_KEYS_PER_REQUEST = 2_000;
@@ -27,9 +27,13 @@ final class BucketCounter {
     private final long deadline;
     private final long halfTime;
     private final List<ScanPosition> unfinished;
-    private final PartitionSurvey survey;
+    private final CountSurvey survey;
     private Optional<ScanPosition> rest;
     private long keys;
+
+    // What this step has counted, from which it estimates the size of a partition.
+    private int sampledPartitions;
+    private long sampledKeys;
 
     /** The timeout starts now. */
     BucketCounter(BucketScanSource<?, ?> source, ScanBounds bounds, PartialCount before) {
@@ -40,7 +44,7 @@ final class BucketCounter {
         this.deadline = now + source.timeoutNanos();
         this.halfTime = now + source.timeoutNanos() / 2;
         this.unfinished = new ArrayList<>(before.unfinished());
-        this.survey = new PartitionSurvey(source.view(), bounds);
+        this.survey = new CountSurvey(source.view(), bounds);
         this.rest = before.rest().filter(this::isWithinBounds);
         this.keys = before.keys();
     }
@@ -63,21 +67,30 @@ final class BucketCounter {
             for (int i = 0; i < starts.size(); i++) {
                 add(starts.get(i), responses.get(i));
             }
-            if (unfinished.isEmpty() && rest.isPresent() && halfTime - platform.nanoTime() >= 0) {
-                int next = rest.get().partition();
-                survey.afterRound(starts.size(), keys, next, deadline - platform.nanoTime(), gateway, () -> {
-                    rest = startFrom(next);
-                    count(gateway, callback);
-                });
-            } else {
-                callback.onSuccess(new PartialCount(keys, List.copyOf(unfinished), rest));
-            }
+            proceed(gateway, callback);
         });
+    }
+
+    private void proceed(Gateway gateway, Callback<PartialCount> callback) {
+        if (!unfinished.isEmpty() || rest.isEmpty() || halfTime - platform.nanoTime() < 0) {
+            callback.onSuccess(new PartialCount(keys, List.copyOf(unfinished), rest));
+            return;
+        }
+        int next = rest.get().partition();
+        double keysPerPartition = (double) sampledKeys / sampledPartitions;
+        if (survey.isUseful(next, keysPerPartition)) {
+            survey.run(next, keysPerPartition, deadline - platform.nanoTime(), gateway, () -> {
+                rest = startFrom(next);
+                proceed(gateway, callback);
+            });
+        } else {
+            count(gateway, callback);
+        }
     }
 
     /** Removes the positions of the next round from the remaining work, and returns them. */
     private List<ScanPosition> nextRound() {
-        int size = unfinished.isEmpty() ? MAX_SMALL_PARTITIONS : MAX_LARGE_PARTITIONS;
+        int size = unfinished.isEmpty() && sampledPartitions > 0 ? MAX_SMALL_PARTITIONS : MAX_LARGE_PARTITIONS;
         List<ScanPosition> starts = new ArrayList<>();
         while (starts.size() < size && !unfinished.isEmpty()) {
             starts.add(unfinished.remove(0));
@@ -90,13 +103,23 @@ final class BucketCounter {
         return starts;
     }
 
-    /** Returns the start of the first partition from this one on that may have keys. */
+    /** Adds the surveyed partitions from this one on to the count, and returns the start of the first other one. */
     private Optional<ScanPosition> startFrom(int partition) {
-        return Optional.of(source.start(bounds, survey.skipEmpty(partition))).filter(this::isWithinBounds);
+        int next = partition;
+        while (survey.keysOf(next) != null) {
+            addKeys(survey.keysOf(next++));
+        }
+        return Optional.of(source.start(bounds, next)).filter(this::isWithinBounds);
+    }
+
+    private void addKeys(long ofPartition) {
+        keys += ofPartition;
+        sampledKeys += ofPartition;
+        sampledPartitions++;
     }
 
     private void add(ScanPosition start, ScanResult response) {
-        keys += response.keysWithValue();
+        addKeys(response.keysWithValue());
         if (response.upTo() != null) {
             unfinished.add(source.behind(start.partition(), response.upTo(), bounds.descending()));
         }

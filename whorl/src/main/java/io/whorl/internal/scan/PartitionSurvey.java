@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Lets one page of a scan, or one step of a count, skip the partitions that have no key within its bounds. Each
+ * Lets one page of a scan skip the partitions that have no key within its bounds. Each
  * partition costs a scan one request. Once most of them have turned out to be empty, a survey asks about all the others
  * at once, with one message to each node.
  *
@@ -70,7 +70,7 @@ final class PartitionSurvey {
         CandidateRequest request = new CandidateRequest(
                 null,
                 IntStream.range(next, bounds.end()).boxed().toList(),
-                new CandidateRange(bounds.from(), bounds.to(), false, 1));
+                new CandidateRange(bounds.from(), bounds.to(), false, 1), false);
         view.submit(gateway, request, view.reading(Math.max(1, remainingNanos / TIMEOUT_DIVISOR)), new Callback<>() {
             @Override
             public void onSuccess(List<CandidatePage> pages) {

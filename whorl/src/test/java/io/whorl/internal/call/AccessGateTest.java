@@ -99,7 +99,7 @@ class AccessGateTest {
                 new RegisterScanCall(1, 0, new RegisterRange(KEY, KEY, 1, true), REQUEST_OPTIONS),
                 new DataCall.CommitCall(
                         1, List.of(new TransactionEntry(1, 0, KEY, null, true, KEY, 0)), false, REQUEST_OPTIONS),
-                new DataCall.CandidateCall(1, null, List.of(0), CandidateRange.probe(), REQUEST_OPTIONS),
+                new DataCall.CandidateCall(1, null, List.of(0), CandidateRange.probe(), REQUEST_OPTIONS, false),
                 new DataCall.CreateIndexCall(1, IndexField.text("/a")),
                 new DataCall.DropIndexCall(1, 2),
                 new CreateBucketCall("carts", OPTIONS),

@@ -1,5 +1,8 @@
 package io.whorl.core.coordinate.read;
 
+import java.util.Optional;
+import io.whorl.core.version.DotSet;
+import io.whorl.core.message.ReplicaMessage.CountReport;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.coordinate.RequestParameters;
@@ -21,6 +24,7 @@ final class CandidateQuorum {
     private final ShardContext shard;
     private final RequestParameters params;
     private final long slotsEpoch;
+    private final long retirement;
     private final List<NodeId> unasked = new ArrayList<>(3);
     private final List<NodeId> awaited = new ArrayList<>(2);
     private final List<CandidatePage> pages = new ArrayList<>(2);
@@ -40,6 +44,7 @@ final class CandidateQuorum {
         this.shard = shard;
         this.params = params;
         this.slotsEpoch = params.slotsEpoch(shard.state());
+        this.retirement = latestRetirement();
         this.required = params.scanQuorum(shard);
         int responsive = 0;
         for (NodeId node : params.keySlots(shard).nearestReaders()) {
@@ -54,6 +59,10 @@ final class CandidateQuorum {
         if (bugs.has(PlantedBug.CANDIDATES_OF_ONE)) {
             required = 1;
         }
+    }
+
+    private long latestRetirement() {
+        return shard.state().retirement().retired().latestNumber();
     }
 
     RequestParameters params() {
@@ -87,6 +96,11 @@ final class CandidateQuorum {
         NodeId next = unasked.remove(0);
         awaited.add(next);
         return next;
+    }
+
+    /** Returns true if the node that was asked last completes the quorum, or may stand in for one that does. */
+    boolean hasAskedEnough() {
+        return pages.size() + awaited.size() >= required;
     }
 
     /** Lets one more node be asked, because the others are late. */
@@ -146,12 +160,31 @@ final class CandidateQuorum {
                 : "a replica of partition " + params.replicaId().partition() + " responded with " + lastRejection;
     }
 
+    /** Returns the count that holds for the quorum, or empty if the keys of the replicas have to be compared. */
+    Optional<CandidatePage> count() {
+        if (retirement != latestRetirement()) {
+            return Optional.empty(); // Seen-sets from before and after an actor retirement cannot be compared.
+        }
+        return KeyCounts.representative(pages, CandidatePage::count, shard.bugs())
+                .map(page -> CandidatePage.ofCount(
+                        page.partition(), new CountReport(DotSet.empty(), page.count().keys())));
+    }
+
+    private boolean areAllPagesEmpty() {
+        for (int i = 0; i < pages.size(); i++) {
+            if (!pages.get(i).entries().isEmpty()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /**
      * Returns the union of the pages, up to the earliest end of one: its replica has not looked beyond that. An entry
      * that a replica lacks says nothing about the key, which may have another term there.
      */
     CandidatePage union(boolean descending) {
-        if (pages.stream().allMatch(page -> page.entries().isEmpty())) {
+        if (areAllPagesEmpty()) {
             return pages.get(0);
         }
         Comparator<byte[]> ascending = Arrays::compareUnsigned;

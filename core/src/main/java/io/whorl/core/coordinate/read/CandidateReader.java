@@ -1,5 +1,7 @@
 package io.whorl.core.coordinate.read;
 
+import io.whorl.core.version.DotSet;
+import io.whorl.core.message.ReplicaMessage.CountReport;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.message.CandidatePage;
 import io.whorl.core.message.CandidateRange;
@@ -29,15 +31,22 @@ public final class CandidateReader {
     /** The partitions of a response share this limit equally. Each returns at least one entry. */
     private static final int MAX_RESPONSE_BYTES = 1 << 20;
 
+    /** A partition with more bytes of records than this is left to a count of its own. */
+    private static final int MAX_COUNTED_BYTES = 1 << 20;
+
     private final ShardContext shard;
     private final ScanIndex scan;
     private final int maxBytes;
     private final List<CandidatePage> pages = new ArrayList<>();
     private final List<RejectedPartition> rejections = new ArrayList<>();
 
+    /** How many more records a count may examine. */
+    private int countBudget;
+
     private CandidateReader(ShardContext shard, ScanIndex scan) {
         this.shard = shard;
         this.scan = scan;
+        this.countBudget = scan.range().maxEntries();
         this.maxBytes = Math.max(1, MAX_RESPONSE_BYTES / scan.partitions().size());
     }
 
@@ -86,7 +95,7 @@ public final class CandidateReader {
             return RejectionReason.MOVING;
         }
         if (shard.isIdle(id)) {
-            pages.add(CandidatePage.empty(partition));
+            pages.add(scan.count() == null ? CandidatePage.empty(partition) : CandidatePage.ofCount(partition, new CountReport(DotSet.empty(), 0)));
             return null;
         }
         Optional<Replica> replica = shard.replica(id);
@@ -101,7 +110,7 @@ public final class CandidateReader {
 
     private RejectionReason read(Replica replica) {
         Optional<CandidatePage> page = scan.index() == IndexMessage.KEYS
-                ? Optional.of(keys(replica))
+                ? Optional.of(scan.count() == null ? keys(replica) : count(replica))
                 : replica.candidates(scan.index(), scan.range(), maxBytes);
         page.ifPresent(pages::add);
         return page.isPresent() ? null : RejectionReason.INDEX_NOT_BUILT;
@@ -109,12 +118,31 @@ public final class CandidateReader {
 
     /** Includes the keys that are deleted or expired, as long as they have a record. */
     private CandidatePage keys(Replica replica) {
-        CandidateRange range = scan.range();
-        RecordPage page = replica.range(new RecordRange(
-                range.from(), range.to(), range.descending(), range.maxEntries(), maxBytes, RecordDetail.PRESENCE));
+        RecordPage page = records(replica, scan.range().maxEntries(), maxBytes);
         return new CandidatePage(
                 replica.id().partition(),
                 page.entries().stream().map(StoredRecord::key).toList(),
                 page.upTo() != null);
+    }
+
+    /** Reports a number only if it covers the whole range. */
+    private CandidatePage count(Replica replica) {
+        CountReport report = KeyCounts.seenSet(replica);
+        if (report != null && scan.count().countsKeys() && countBudget > 0) {
+            RecordPage page = records(replica, countBudget, MAX_COUNTED_BYTES);
+            countBudget -= page.entries().size();
+            if (page.upTo() == null) {
+                report = new CountReport(report.seen(), KeyCounts.keysWithValue(replica, page, scan.count()));
+            } else {
+                countBudget = 0;
+            }
+        }
+        return CandidatePage.ofCount(replica.id().partition(), report);
+    }
+
+    private RecordPage records(Replica replica, int maxRecords, int maxRecordBytes) {
+        CandidateRange range = scan.range();
+        return replica.range(new RecordRange(
+                range.from(), range.to(), range.descending(), maxRecords, maxRecordBytes, RecordDetail.PRESENCE));
     }
 }

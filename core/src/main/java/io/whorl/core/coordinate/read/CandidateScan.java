@@ -43,6 +43,9 @@ import java.util.TreeMap;
  * still building the index. The scan fails as a whole, so it never returns a partial result.
  *
  * <p>A {@linkplain CandidateRange#isProbe probe} does not wait for builds. Its result lacks the unbuilt partitions.
+ *
+ * <p>In a <em>count</em>, the last node of each quorum counts the keys, and the others report their seen-sets
+ * ({@link KeyCounts}). Its result lacks the partitions that this does not settle, or that have too many keys.
  */
 public final class CandidateScan implements InFlightRequest {
     private static final String SUBJECT = "the query";
@@ -54,12 +57,17 @@ public final class CandidateScan implements InFlightRequest {
     private final RequestParameters params;
     private final IndexDefinition index;
     private final CandidateRange range;
+    private final boolean counts;
     private final RequestCompletion<List<CandidatePage>> completion;
     private final long hedgeDelayNanos;
     private final TreeMap<Integer, CandidateQuorum> undecided = new TreeMap<>();
     private final List<CandidatePage> pages = new ArrayList<>();
     private long number;
     private long indexNumber;
+
+    /** False while the scan waits in the lane's queue of queries. */
+    private boolean started;
+
     private boolean backingOff;
     private long backoffNanos;
     private Lane.Timer timer = () -> {};
@@ -69,11 +77,13 @@ public final class CandidateScan implements InFlightRequest {
             RequestParameters params,
             IndexDefinition index,
             CandidateRange range,
+            boolean counts,
             Callback<List<CandidatePage>> callback) {
         this.shard = shard;
         this.params = params;
         this.index = index;
         this.range = range;
+        this.counts = counts;
         this.completion = new RequestCompletion<>(shard, callback);
         this.hedgeDelayNanos = Math.max(1, params.remainingNanos(shard) / HEDGE_DELAY_DIVISOR);
     }
@@ -84,6 +94,7 @@ public final class CandidateScan implements InFlightRequest {
      * @param params the parameters of any of the partitions
      * @param index the index as the caller knows it; a later one on the same field takes its place. Null to list the keys
      *     of the records
+     * @param counts whether to count the keys of the records instead of listing them
      */
     public static void begin(
             ShardContext shard,
@@ -91,10 +102,18 @@ public final class CandidateScan implements InFlightRequest {
             IndexDefinition index,
             List<Integer> partitions,
             CandidateRange range,
+            boolean counts,
             Callback<List<CandidatePage>> callback) {
-        CandidateScan scan = new CandidateScan(shard, params, index, range, callback);
+        CandidateScan scan = new CandidateScan(shard, params, index, range, counts, callback);
         scan.number = scan.completion.register(scan, params.deadlineNanos(), scan::onDeadline);
-        scan.attempt(partitions);
+        shard.queries().run(() -> scan.start(partitions));
+    }
+
+    private void start(List<Integer> partitions) {
+        if (!completion.isDeregistered()) {
+            started = true;
+            attempt(partitions);
+        }
     }
 
     private void attempt(List<Integer> partitions) {
@@ -159,24 +178,38 @@ public final class CandidateScan implements InFlightRequest {
         decide();
     }
 
-    /** Sends each node one request for the partitions that need it. Returns false if no partition needs a node. */
+    /**
+     * Sends each node one request for the partitions that need it, and another for those that it has to count. Returns
+     * false if no partition needs a node.
+     */
     private boolean askLackingNodes() {
         Map<NodeId, List<Integer>> byNode = new TreeMap<>();
+        Map<NodeId, List<Integer>> byCountingNode = new TreeMap<>();
         undecided.forEach((partition, quorum) -> {
             for (NodeId node = quorum.nextNode(); node != null; node = quorum.nextNode()) {
-                byNode.computeIfAbsent(node, first -> new ArrayList<>()).add(partition);
+                (counts && quorum.hasAskedEnough() ? byCountingNode : byNode).computeIfAbsent(node, first -> new ArrayList<>()).add(partition);
             }
         });
-        List<Integer> local = byNode.remove(shard.self());
-        byNode.forEach(this::send);
-        // The local replicas come last, so that the other nodes work meanwhile.
-        if (local != null) {
-            add(shard.self(), CandidateReader.execute(shard, request(local), partition -> false));
-        }
-        return local != null || !byNode.isEmpty();
+        ask(byNode, false);
+        // The counting replicas read latest, so that they have most likely seen what the others have.
+        ask(byCountingNode, true);
+        return !byNode.isEmpty() || !byCountingNode.isEmpty();
     }
 
-    private ScanIndex request(List<Integer> partitions) {
+    private void ask(Map<NodeId, List<Integer>> byNode, boolean countsKeys) {
+        byNode.forEach((node, partitions) -> {
+            if (!node.equals(shard.self())) {
+                send(node, request(partitions, countsKeys));
+            }
+        });
+        // The local replicas come last, so that the other nodes work meanwhile.
+        List<Integer> local = byNode.get(shard.self());
+        if (local != null) {
+            add(shard.self(), CandidateReader.execute(shard, request(local, countsKeys), partition -> false));
+        }
+    }
+
+    private ScanIndex request(List<Integer> partitions, boolean countsKeys) {
         return new ScanIndex(
                 number,
                 params.bucket().number(),
@@ -184,11 +217,13 @@ public final class CandidateScan implements InFlightRequest {
                 indexNumber,
                 partitions,
                 range,
-                params.remainingNanos(shard));
+                params.remainingNanos(shard),
+                counts ? new ReplicaMessage.CountQuery(countsKeys, shard.clock().lower()) : null);
     }
 
-    private void send(NodeId node, List<Integer> partitions) {
-        SendResult result = shard.send(node, request(partitions));
+    private void send(NodeId node, ScanIndex request) {
+        List<Integer> partitions = request.partitions();
+        SendResult result = shard.send(node, request);
         if (result == SendResult.FULL) {
             partitions.forEach(partition -> undecided.get(partition).onRejected(node, RejectionReason.OVERLOADED));
         } else if (result != SendResult.SENT) {
@@ -226,7 +261,7 @@ public final class CandidateScan implements InFlightRequest {
 
     @Override
     public void onDisconnected(NodeId node) {
-        if (!completion.isDeregistered()) {
+        if (started && !completion.isDeregistered()) {
             undecided.values().forEach(quorum -> quorum.onDisconnected(node));
             proceed();
         }
@@ -245,10 +280,14 @@ public final class CandidateScan implements InFlightRequest {
         Optional<Failure> dropped = params.checkDropped(state);
         if (dropped.isPresent()) {
             fail(dropped.get());
-        } else if (!currentIndexNumber(state).equals(Optional.of(indexNumber))
-                || undecided.values().stream().anyMatch(quorum -> quorum.haveSlotsChanged(state))) {
+        } else if (started && isOutdated(state)) {
             restart();
         }
+    }
+
+    private boolean isOutdated(ClusterState state) {
+        return !currentIndexNumber(state).equals(Optional.of(indexNumber))
+                || undecided.values().stream().anyMatch(quorum -> quorum.haveSlotsChanged(state));
     }
 
     // ---- the outcome
@@ -257,7 +296,10 @@ public final class CandidateScan implements InFlightRequest {
         for (Iterator<CandidateQuorum> quorums = undecided.values().iterator(); quorums.hasNext(); ) {
             CandidateQuorum quorum = quorums.next();
             boolean isStuck = quorum.possible() < quorum.required();
-            if (quorum.isComplete()) {
+            if (quorum.isComplete() && counts) {
+                quorum.count().ifPresent(pages::add);
+                quorums.remove();
+            } else if (quorum.isComplete()) {
                 CandidatePage page = quorum.union(range.descending());
                 if (range.isProbe() || !page.entries().isEmpty()) {
                     pages.add(page);
@@ -273,7 +315,7 @@ public final class CandidateScan implements InFlightRequest {
                 backOff();
             }
         }
-        if (undecided.isEmpty()) {
+        if (started && undecided.isEmpty()) {
             deregister();
             completion.succeed(pages);
         }
@@ -299,8 +341,8 @@ public final class CandidateScan implements InFlightRequest {
     }
 
     private void onDeadline() {
-        CandidateQuorum first = undecided.firstEntry().getValue();
-        fail(RequestFailures.timedOut(first.responded(), first.required(), SUBJECT));
+        int responded = started ? undecided.firstEntry().getValue().responded() : 0;
+        fail(RequestFailures.timedOut(responded, params.scanQuorum(shard), SUBJECT));
     }
 
     @Override

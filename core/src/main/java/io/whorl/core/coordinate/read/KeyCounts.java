@@ -1,5 +1,6 @@
 package io.whorl.core.coordinate.read;
 
+import java.util.function.Function;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.coordinate.ReadResult;
@@ -39,21 +40,29 @@ final class KeyCounts {
      * @param page reads the requested records
      */
     static ScanResponse respond(Replica replica, ScanKeys scan, Supplier<RecordPage> page) {
-        DotSet seen = replica.seen();
-        if (!isDescribedBySeenSet(replica)) {
-            return response(replica, scan, null, null);
-        }
-        if (!scan.count().countsKeys()) {
-            return response(replica, scan, null, new CountReport(seen, CountReport.NOT_COUNTED));
+        CountReport uncounted = seenSet(replica);
+        if (uncounted == null || !scan.count().countsKeys()) {
+            return response(replica, scan, null, uncounted);
         }
         RecordPage records = page.get();
-        LongSupplier now = scan.count()::nowMillis;
+        int keys = keysWithValue(replica, records, scan.count());
+        return response(replica, scan, records.upTo(), new CountReport(uncounted.seen(), keys));
+    }
+
+    /** Returns the report of a replica that does not count, or null if the replica cannot report anything. */
+    static CountReport seenSet(Replica replica) {
+        DotSet seen = replica.seen();
+        return isDescribedBySeenSet(replica) ? new CountReport(seen, CountReport.NOT_COUNTED) : null;
+    }
+
+    static int keysWithValue(Replica replica, RecordPage records, CountQuery query) {
+        LongSupplier now = query::nowMillis;
         int keys = 0;
         for (StoredRecord entry : records.entries()) {
             ReadResult result = ReadResult.of(entry.record(), replica.bucket().options(), now);
             keys += result.siblings().isEmpty() ? 0 : 1;
         }
-        return response(replica, scan, records.upTo(), new CountReport(seen, keys));
+        return keys;
     }
 
     private static ScanResponse response(Replica replica, ScanKeys scan, byte[] upTo, CountReport report) {
@@ -75,21 +84,20 @@ final class KeyCounts {
      * Returns a response whose count holds for all the responding replicas, or empty if their keys must be compared. An
      * older node ignores the query and reports nothing, so its keys are always compared.
      */
-    static Optional<ScanResponse> representative(Collection<ScanResponse> responses, PlantedBugs bugs) {
-        if (responses.stream().anyMatch(response -> response.count() == null)) {
+    static <R> Optional<R> representative(Collection<R> responses, Function<R, CountReport> report, PlantedBugs bugs) {
+        List<CountReport> reports = responses.stream().map(report).toList();
+        if (reports.contains(null)) {
             return Optional.empty();
         }
-        Stream<ScanResponse> counted =
-                responses.stream().filter(response -> response.count().keys() != CountReport.NOT_COUNTED);
+        Stream<R> counted =
+                responses.stream().filter(response -> report.apply(response).keys() != CountReport.NOT_COUNTED);
         if (bugs.has(PlantedBug.COUNTED_BY_STALE_REPLICA)) {
             return counted.findFirst();
         }
-        return counted.filter(response -> hasSeenAll(response, responses)).findFirst();
+        return counted.filter(response -> hasSeenAll(report.apply(response), reports)).findFirst();
     }
 
-    private static boolean hasSeenAll(ScanResponse counting, Collection<ScanResponse> responses) {
-        DotSet seen = counting.count().seen();
-        return responses.stream()
-                .allMatch(other -> seen.containsAll(other.count().seen()));
+    private static boolean hasSeenAll(CountReport counting, List<CountReport> reports) {
+        return reports.stream().allMatch(other -> counting.seen().containsAll(other.seen()));
     }
 }

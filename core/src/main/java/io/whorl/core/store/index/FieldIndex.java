@@ -55,6 +55,11 @@ final class FieldIndex {
     /** An index on due times is a queue, whose head collects tombstones. Null until the first query. */
     private EmptyRanges emptyRanges;
 
+    private TermFilter filter = new TermFilter();
+
+    /** The entry at which the filter's pass continues. */
+    private byte[] filledUpTo;
+
     FieldIndex(ReplicaId replica, IndexDefinition definition, StorageEngine storage, PlantedBugs bugs) {
         this.replica = replica;
         this.number = definition.number();
@@ -71,6 +76,7 @@ final class FieldIndex {
     void load(StoredRecords records) {
         mark = null;
         emptyRanges = null;
+        filter = new TermFilter();
         byte[] stored = storage.get(Space.META, ReplicaKeys.buildMark(replica, number));
         markStored = stored != null;
         if (markStored) {
@@ -137,6 +143,7 @@ final class FieldIndex {
         if (emptyRanges != null) {
             emptyRanges.onPut(storageKey);
         }
+        filter.add(entry);
         batch.put(Space.META, storageKey, EMPTY);
     }
 
@@ -160,6 +167,13 @@ final class FieldIndex {
 
     /** Returns the first entries of a range, up to about {@code maxBytes} bytes. No change may be staged. */
     CandidatePage scan(CandidateRange range, int maxBytes) {
+        if (TermCodec.haveOneTerm(range.from(), range.to()) && !filter.mayHaveTermOf(range.from())) {
+            return CandidatePage.empty(replica.partition());
+        }
+        return read(range, maxBytes);
+    }
+
+    private CandidatePage read(CandidateRange range, int maxBytes) {
         byte[] from = ReplicaKeys.indexEntry(replica, number, range.from());
         byte[] to = range.to() == null
                 ? ReplicaKeys.end(ReplicaKeys.indexEntry(replica, number, EMPTY))
@@ -184,5 +198,35 @@ final class FieldIndex {
             }
         }
         return new CandidatePage(replica.partition(), entries, false);
+    }
+
+    // ---- the filter
+
+    long filterBytes() {
+        return filter.bytes();
+    }
+
+    /** Returns true if {@link #fillFilter} has work to do. */
+    boolean needsFilter(long availableBytes) {
+        return isBuilt() && filter.needsPass(availableBytes);
+    }
+
+    /**
+     * Adds the terms of the next entries to the filter. No change may be staged.
+     *
+     * @param availableBytes by how much the filter may grow
+     */
+    void fillFilter(int maxEntries, int maxBytes, long availableBytes) {
+        if (!filter.isInPass()) {
+            filter.beginPass();
+            filledUpTo = EMPTY;
+        }
+        CandidatePage page = read(new CandidateRange(filledUpTo, null, false, maxEntries), maxBytes);
+        page.entries().forEach(filter::add);
+        if (page.more()) {
+            filledUpTo = TermCodec.nextTerm(page.last());
+        } else if (filter.isInPass()) {
+            filter.finishPass(availableBytes);
+        }
     }
 }

@@ -179,6 +179,32 @@ public final class FieldIndexes {
                 .ifPresent(index -> index.build(records, maxRecords, maxBytes, onNoTerm));
     }
 
+    /** Returns the heap size of the {@linkplain TermFilter filters}. */
+    public long filterBytes() {
+        long bytes = 0;
+        for (int i = 0; i < indexes.size(); i++) {
+            bytes += indexes.get(i).filterBytes();
+        }
+        return bytes;
+    }
+
+    /** Returns true if {@link #fillFilter} has work to do. */
+    public boolean needsFilter(long availableBytes) {
+        return !indexes.isEmpty() && indexes.stream().anyMatch(index -> index.needsFilter(availableBytes));
+    }
+
+    /**
+     * Continues to fill the filter of an index that is queried for single terms. No change may be staged.
+     *
+     * @param availableBytes by how much the filters may grow
+     */
+    public void fillFilter(int maxEntries, int maxBytes, long availableBytes) {
+        indexes.stream()
+                .filter(index -> index.needsFilter(availableBytes))
+                .findFirst()
+                .ifPresent(index -> index.fillFilter(maxEntries, maxBytes, availableBytes));
+    }
+
     /**
      * Returns the first entries of a range, up to about {@code maxBytes} bytes, or empty if the index is unknown or not
      * built. No change may be staged.

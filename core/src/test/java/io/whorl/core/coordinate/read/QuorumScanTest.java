@@ -2,6 +2,11 @@ package io.whorl.core.coordinate.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.IntStream;
+import io.whorl.core.request.KeyRequest.CandidateRequest;
+import io.whorl.core.message.IndexMessage;
+import io.whorl.core.message.CandidateRange;
+import io.whorl.core.message.CandidatePage;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Quorums;
 import io.whorl.core.bugs.PlantedBug;
@@ -152,6 +157,55 @@ class QuorumScanTest {
         List<String> remaining = writeDivergentReplicas(bucket);
         for (WorldNode node : nodes) {
             assertThat(count(node, bucket)).as("at %s", node).isEqualTo(remaining.size());
+        }
+    }
+
+    /** Counts all partitions in one request. The result lacks those that it leaves open. */
+    private List<CandidatePage> survey(WorldNode node, BucketDefinition bucket, int maxKeys) {
+        int partitions = node.node.state().orElseThrow().ring().partitions();
+        CandidateRequest request = new CandidateRequest(
+                null,
+                IntStream.range(0, partitions).boxed().toList(),
+                new CandidateRange(new byte[0], null, false, maxKeys),
+                true);
+        RecordingCallback<List<CandidatePage>> answer = new RecordingCallback<>();
+        node.node.submit(bucket, request, CoordinatorOptions.of(0, TIMEOUT), answer);
+        world.until(answer::isDone);
+        assertThat(answer.failure).isNull();
+        return answer.result;
+    }
+
+    private void assertCounts(List<CandidatePage> pages, List<String> keys) {
+        int partitions = nodes.get(0).node.state().orElseThrow().ring().partitions();
+        for (CandidatePage page : pages) {
+            assertThat(keys)
+                    .filteredOn(key -> KeyHash.partition(KeyHash.of(WorldNode.bytes(key)), partitions) == page.partition())
+                    .hasSize(page.count().keys());
+        }
+    }
+
+    @Test
+    void a_count_of_many_partitions_asks_each_node_once_per_lane_and_leaves_open_what_exceeds_its_limit() {
+        BucketDefinition bucket = bucket();
+        List<String> keys = IntStream.range(0, 60).mapToObj(i -> "k" + i).toList();
+        keys.forEach(key -> nodes.get(0).put(bucket, key, "v"));
+        world.run(100);
+        List<CandidatePage> all = survey(nodes.get(0), bucket, 100);
+        assertThat(all).hasSize(nodes.get(0).node.state().orElseThrow().ring().partitions());
+        assertCounts(all, keys);
+        assertThat(world.count(IndexMessage.ScanIndex.class)).isBetween(1L, 2L * nodes.get(0).lanes);
+
+        List<CandidatePage> some = survey(nodes.get(0), bucket, 10);
+        assertThat(some).hasSizeBetween(1, all.size() - 1);
+        assertCounts(some, keys);
+    }
+
+    @Test
+    void a_count_of_many_partitions_leaves_open_those_whose_counting_replica_has_missed_a_write() {
+        BucketDefinition bucket = bucket();
+        List<String> remaining = writeDivergentReplicas(bucket);
+        for (WorldNode node : nodes) {
+            assertCounts(survey(node, bucket, 100), remaining);
         }
     }
 

@@ -268,6 +268,7 @@ public final class IndexScenario implements Scenario {
         private final SplitMixRandom choices;
         private final CallMixer calls;
         private final Bucket<String, IndexedDocument> bucket;
+        private int failedWrites;
 
         IndexCaller(Caller caller) {
             this.caller = caller;
@@ -283,6 +284,8 @@ public final class IndexScenario implements Scenario {
                 writeOwn();
             } else if (choice < 65) {
                 writeShared("shared/" + choices.below(SHARED_KEYS));
+            } else if (choice < 70) {
+                countOwn();
             } else if (choice < 99) {
                 query(TermQuery.draw(choices));
             } else {
@@ -298,8 +301,24 @@ public final class IndexScenario implements Scenario {
             Optional<IndexedDocument> value =
                     choices.chance(0.8) ? Optional.of(IndexedDocument.draw(choices)) : Optional.empty();
             settled.remove(key);
+            failedWrites++;
             value.ifPresentOrElse(present -> bucket.put(key, present), () -> bucket.delete(key));
+            failedWrites--;
             settled.put(key, new SettledKey(value));
+        }
+
+        /** A plain count uses the messages of a query. The key of a failed write may exist or not. */
+        private void countOwn() {
+            String prefix = caller.index() + "/";
+            long known = settled.entrySet().stream()
+                    .filter(key -> key.getKey().startsWith(prefix) && !key.getValue().values.isEmpty())
+                    .count();
+            long count = bucket.scan().prefix(prefix).count();
+            if (isStrict && (count < known || count > known + failedWrites)) {
+                world.fail(
+                        Checker.WRONG_QUERY,
+                        prefix + " counts " + count + " keys, but has " + known + " and " + failedWrites + " unknown");
+            }
         }
 
         private void writeShared(String key) {
