@@ -1,9 +1,9 @@
 package io.whorl.core.message;
 
-import java.util.function.UnaryOperator;
-import io.whorl.core.version.DotSet;
 import io.whorl.core.message.ReplicaMessage.CountReport;
+import io.whorl.core.version.DotSet;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /**
  * The first entries that one partition has in a {@link CandidateRange}. They are only candidates for the result of a

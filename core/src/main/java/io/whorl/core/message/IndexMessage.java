@@ -57,7 +57,8 @@ public sealed interface IndexMessage extends ReplicaMessage {
                     .toList();
             return ofLane.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(new ScanIndex(request, bucket, fingerprint, index, ofLane, range, timeoutNanos, count));
+                    : Optional.of(
+                            new ScanIndex(request, bucket, fingerprint, index, ofLane, range, timeoutNanos, count));
         }
 
         @Override

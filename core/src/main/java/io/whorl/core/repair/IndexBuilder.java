@@ -1,16 +1,16 @@
 package io.whorl.core.repair;
 
-import io.whorl.core.spi.Lane;
 import io.whorl.core.message.CandidateRange;
-import io.whorl.core.replica.ReplicaMaintenance;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.meter.Gauge;
 import io.whorl.core.meter.Gauges;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaContext;
+import io.whorl.core.replica.ReplicaMaintenance;
 import io.whorl.core.replica.ReplicaRegistry;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.StorageFailure;
 import java.util.Map;
 import java.util.TreeMap;
@@ -52,7 +52,12 @@ public final class IndexBuilder implements ReplicaRegistry.ReplicaObserver {
      * @param onQuarantine called when a replica cannot be read
      */
     public IndexBuilder(
-            ReplicaContext shard, ReplicaRegistry replicas, int maxStepBytes, long maxFilterBytes, Gauges gauges, Runnable onQuarantine) {
+            ReplicaContext shard,
+            ReplicaRegistry replicas,
+            int maxStepBytes,
+            long maxFilterBytes,
+            Gauges gauges,
+            Runnable onQuarantine) {
         this.shard = shard;
         this.replicas = replicas;
         this.maxFilterBytes = maxFilterBytes;

@@ -208,7 +208,13 @@ public final class Shard {
                         context, reserve, replicas, evictor, services.bucketUsages(), this::onQuarantine))
                 .orElse(null);
         replicas.observe(evictor);
-        indexBuilder = new IndexBuilder(context, replicas, repair.batchBytes(), options.get(NodeOptions.TERM_FILTER_BYTES), gauges, this::onQuarantine);
+        indexBuilder = new IndexBuilder(
+                context,
+                replicas,
+                repair.batchBytes(),
+                options.get(NodeOptions.TERM_FILTER_BYTES),
+                gauges,
+                this::onQuarantine);
         replicas.observe(indexBuilder);
         statusReporter = new LaneStatusReporter(index, replicas, antiEntropy, gauges);
         registers = new RegisterHost(

@@ -82,11 +82,13 @@ class TermCodecTest {
             byte[] term = TermCodec.exact(TEXT, text);
             byte[] to = TermCodec.upperBound(TermCodec.exact(TEXT, text + "\0"));
             assertThat(TermCodec.haveOneTerm(TermCodec.lowerBound(term), to)).isTrue();
-            assertThat(TermCodec.haveOneTerm(TermCodec.entry(term, LOW_KEY), TermCodec.entry(term, HIGH_KEY))).isTrue();
+            assertThat(TermCodec.haveOneTerm(TermCodec.entry(term, LOW_KEY), TermCodec.entry(term, HIGH_KEY)))
+                    .isTrue();
             assertThat(TermCodec.haveOneTerm(TermCodec.lowerBound(term), null)).isFalse();
         }
         byte[] next = TermCodec.entry(TermCodec.exact(TEXT, "a\0"), LOW_KEY);
-        assertThat(TermCodec.haveOneTerm(TermCodec.lowerBound(TermCodec.exact(TEXT, "a")), next)).isFalse();
+        assertThat(TermCodec.haveOneTerm(TermCodec.lowerBound(TermCodec.exact(TEXT, "a")), next))
+                .isFalse();
     }
 
     @Test

@@ -93,7 +93,7 @@ final class IndexMessageCodec {
                         m.getDescending(),
                         m.getMaxEntries()),
                 m.getTimeoutNanos(),
- m.hasCount() ? ReplicaMessageCodec.decode(m.getCount()) : null);
+                m.hasCount() ? ReplicaMessageCodec.decode(m.getCount()) : null);
     }
 
     private static ScanIndexResponse decode(Wire.ScanIndexAnswer m) {
@@ -114,7 +114,7 @@ final class IndexMessageCodec {
                 partition(m.getPartition()),
                 m.getEntriesList().stream().map(ByteString::toByteArray).toList(),
                 m.getMore(),
- m.hasCount() ? ReplicaMessageCodec.decode(m.getCount()) : null);
+                m.hasCount() ? ReplicaMessageCodec.decode(m.getCount()) : null);
     }
 
     private static int partition(int partition) {

@@ -168,7 +168,10 @@ public final class MessageGenerator {
             () -> new IndexMessage.ScanIndexResponse(
                     number(),
                     replica(),
-                    List.of(CandidatePage.empty(upTo(3)), new CandidatePage(4 + upTo(3), keys(2), flag()), CandidatePage.ofCount(8, new ReplicaMessage.CountReport(dots(), upTo(3) - 1))),
+                    List.of(
+                            CandidatePage.empty(upTo(3)),
+                            new CandidatePage(4 + upTo(3), keys(2), flag()),
+                            CandidatePage.ofCount(8, new ReplicaMessage.CountReport(dots(), upTo(3) - 1))),
                     List.of(new IndexMessage.RejectedPartition(upTo(7), oneOf(RejectionReason.values())))),
             () -> new FollowMessage.Follow(
                     number(),

@@ -81,8 +81,8 @@ record IndexQuery<K, V>(
     }
 
     RequestSender<List<CandidatePage>> request(List<Integer> asked, CandidateRange range, long timeoutNanos) {
-        return (gateway, callback) ->
-                view.submit(gateway, new CandidateRequest(index, asked, range, false), view.reading(timeoutNanos), callback);
+        return (gateway, callback) -> view.submit(
+                gateway, new CandidateRequest(index, asked, range, false), view.reading(timeoutNanos), callback);
     }
 
     /** Returns the entry at which the results have a key with these values, or null if the key does not match. */

@@ -1,9 +1,9 @@
 package io.whorl.internal.scan;
 
-import io.whorl.core.message.Failure;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.CandidatePage;
 import io.whorl.core.message.CandidateRange;
+import io.whorl.core.message.Failure;
 import io.whorl.core.request.Gateway;
 import io.whorl.core.request.KeyRequest.CandidateRequest;
 import io.whorl.internal.bucket.BucketView;
@@ -54,7 +54,10 @@ final class CountSurvey {
 
     /** Returns true if a survey of the partitions from {@code next} on pays. */
     boolean isUseful(int next, double keysPerPartition) {
-        return !isFutile && next >= end && keysPerPartition <= MAX_KEYS_PER_PARTITION && bounds.end() - next >= MIN_PARTITIONS;
+        return !isFutile
+                && next >= end
+                && keysPerPartition <= MAX_KEYS_PER_PARTITION
+                && bounds.end() - next >= MIN_PARTITIONS;
     }
 
     /** Surveys the partitions from {@code next} on, and then continues. */

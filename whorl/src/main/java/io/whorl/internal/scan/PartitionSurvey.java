@@ -70,7 +70,8 @@ final class PartitionSurvey {
         CandidateRequest request = new CandidateRequest(
                 null,
                 IntStream.range(next, bounds.end()).boxed().toList(),
-                new CandidateRange(bounds.from(), bounds.to(), false, 1), false);
+                new CandidateRange(bounds.from(), bounds.to(), false, 1),
+                false);
         view.submit(gateway, request, view.reading(Math.max(1, remainingNanos / TIMEOUT_DIVISOR)), new Callback<>() {
             @Override
             public void onSuccess(List<CandidatePage> pages) {

@@ -1,22 +1,22 @@
 package io.whorl.core.coordinate.read;
 
-import java.util.Optional;
-import io.whorl.core.version.DotSet;
-import io.whorl.core.message.ReplicaMessage.CountReport;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.message.CandidatePage;
 import io.whorl.core.message.RejectionReason;
+import io.whorl.core.message.ReplicaMessage.CountReport;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.state.ClusterState;
+import io.whorl.core.version.DotSet;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.TreeSet;
 
 /** One attempt of a {@link CandidateScan} in one partition: which nodes it asks, and what they have answered. */
@@ -167,7 +167,8 @@ final class CandidateQuorum {
         }
         return KeyCounts.representative(pages, CandidatePage::count, shard.bugs())
                 .map(page -> CandidatePage.ofCount(
-                        page.partition(), new CountReport(DotSet.empty(), page.count().keys())));
+                        page.partition(),
+                        new CountReport(DotSet.empty(), page.count().keys())));
     }
 
     private boolean areAllPagesEmpty() {

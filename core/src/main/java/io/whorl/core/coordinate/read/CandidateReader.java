@@ -1,7 +1,5 @@
 package io.whorl.core.coordinate.read;
 
-import io.whorl.core.version.DotSet;
-import io.whorl.core.message.ReplicaMessage.CountReport;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.message.CandidatePage;
 import io.whorl.core.message.CandidateRange;
@@ -10,6 +8,7 @@ import io.whorl.core.message.IndexMessage.RejectedPartition;
 import io.whorl.core.message.IndexMessage.ScanIndex;
 import io.whorl.core.message.IndexMessage.ScanIndexResponse;
 import io.whorl.core.message.RejectionReason;
+import io.whorl.core.message.ReplicaMessage.CountReport;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ReplicaId;
@@ -18,6 +17,7 @@ import io.whorl.core.store.records.RecordPage;
 import io.whorl.core.store.records.RecordPage.StoredRecord;
 import io.whorl.core.store.records.RecordRange;
 import io.whorl.core.store.records.RecordRange.RecordDetail;
+import io.whorl.core.version.DotSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -95,7 +95,10 @@ public final class CandidateReader {
             return RejectionReason.MOVING;
         }
         if (shard.isIdle(id)) {
-            pages.add(scan.count() == null ? CandidatePage.empty(partition) : CandidatePage.ofCount(partition, new CountReport(DotSet.empty(), 0)));
+            pages.add(
+                    scan.count() == null
+                            ? CandidatePage.empty(partition)
+                            : CandidatePage.ofCount(partition, new CountReport(DotSet.empty(), 0)));
             return null;
         }
         Optional<Replica> replica = shard.replica(id);

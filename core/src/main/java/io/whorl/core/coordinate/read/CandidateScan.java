@@ -187,7 +187,9 @@ public final class CandidateScan implements InFlightRequest {
         Map<NodeId, List<Integer>> byCountingNode = new TreeMap<>();
         undecided.forEach((partition, quorum) -> {
             for (NodeId node = quorum.nextNode(); node != null; node = quorum.nextNode()) {
-                (counts && quorum.hasAskedEnough() ? byCountingNode : byNode).computeIfAbsent(node, first -> new ArrayList<>()).add(partition);
+                (counts && quorum.hasAskedEnough() ? byCountingNode : byNode)
+                        .computeIfAbsent(node, first -> new ArrayList<>())
+                        .add(partition);
             }
         });
         ask(byNode, false);

@@ -1,6 +1,5 @@
 package io.whorl.core.coordinate.read;
 
-import java.util.function.Function;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.coordinate.ReadResult;
@@ -17,6 +16,7 @@ import io.whorl.core.version.DotSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -94,7 +94,8 @@ final class KeyCounts {
         if (bugs.has(PlantedBug.COUNTED_BY_STALE_REPLICA)) {
             return counted.findFirst();
         }
-        return counted.filter(response -> hasSeenAll(report.apply(response), reports)).findFirst();
+        return counted.filter(response -> hasSeenAll(report.apply(response), reports))
+                .findFirst();
     }
 
     private static boolean hasSeenAll(CountReport counting, List<CountReport> reports) {

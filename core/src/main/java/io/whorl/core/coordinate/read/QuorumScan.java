@@ -446,7 +446,8 @@ public final class QuorumScan implements InFlightRequest {
     }
 
     private void finishCount() {
-        Optional<ReplicaMessage.ScanResponse> counting = KeyCounts.representative(responses.values(), ReplicaMessage.ScanResponse::count, shard.bugs());
+        Optional<ReplicaMessage.ScanResponse> counting =
+                KeyCounts.representative(responses.values(), ReplicaMessage.ScanResponse::count, shard.bugs());
         if (counting.isPresent()) {
             completion.succeed(ScanResult.ofCount(
                     counting.get().count().keys(), counting.get().upTo()));

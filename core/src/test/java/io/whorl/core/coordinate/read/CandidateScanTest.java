@@ -2,14 +2,14 @@ package io.whorl.core.coordinate.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whorl.core.message.Failure.FailureType;
-import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.IndexField;
 import io.whorl.core.config.NodeOptions;
+import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.field.TermCodec;
 import io.whorl.core.message.CandidatePage;
 import io.whorl.core.message.CandidateRange;
+import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.request.KeyRequest.CandidateRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.IndexDefinition;
@@ -45,12 +45,14 @@ class CandidateScanTest {
                 coordinator.change(new ClusterChange.CreateIndex(bucket.number(), FIELD));
         world.until(created::isDone);
         index = created.result.bucket(bucket.number()).orElseThrow().indexes().get(0);
-        partitions = IntStream.range(0, created.result.ring().partitions()).boxed().toList();
+        partitions =
+                IntStream.range(0, created.result.ring().partitions()).boxed().toList();
         world.run(3_000);
     }
 
     private void put(int number) {
-        assertThat(coordinator.put(bucket, "k" + number, String.valueOf(number)).failure).isNull();
+        assertThat(coordinator.put(bucket, "k" + number, String.valueOf(number)).failure)
+                .isNull();
     }
 
     private RecordingCallback<List<CandidatePage>> start(int term, long timeoutNanos) {
@@ -59,7 +61,10 @@ class CandidateScanTest {
                 TermCodec.lowerBound(exact), TermCodec.upperBound(Arrays.copyOf(exact, exact.length + 1)), false, 9);
         RecordingCallback<List<CandidatePage>> answer = new RecordingCallback<>();
         coordinator.node.submit(
-                bucket, new CandidateRequest(index, partitions, range, false), CoordinatorOptions.of(0, timeoutNanos), answer);
+                bucket,
+                new CandidateRequest(index, partitions, range, false),
+                CoordinatorOptions.of(0, timeoutNanos),
+                answer);
         return answer;
     }
 
@@ -69,7 +74,9 @@ class CandidateScanTest {
         for (int term = from; term < to; term++) {
             RecordingCallback<List<CandidatePage>> answer = start(term, WorldNode.TIMEOUT);
             world.until(answer::isDone);
-            assertThat(answer.result.stream().flatMap(page -> page.entries().stream()).map(TermCodec::keyOf))
+            assertThat(answer.result.stream()
+                            .flatMap(page -> page.entries().stream())
+                            .map(TermCodec::keyOf))
                     .containsExactly(WorldNode.bytes("k" + term));
         }
         return (double) (coordinator.storage.scans - before) / (to - from);
@@ -102,8 +109,9 @@ class CandidateScanTest {
         coordinator.storage.onApply = () -> {
             scansBeforePut[0] = scansBeforePut[0] < 0 ? coordinator.storage.scans - before : scansBeforePut[0];
         };
-        List<RecordingCallback<List<CandidatePage>>> burst =
-                IntStream.range(0, BURST).mapToObj(term -> start(term, WorldNode.TIMEOUT)).toList();
+        List<RecordingCallback<List<CandidatePage>>> burst = IntStream.range(0, BURST)
+                .mapToObj(term -> start(term, WorldNode.TIMEOUT))
+                .toList();
         put(KEYS);
         assertThat(scansBeforePut[0]).isBetween(0, BURST / 10 * partitions.size());
         world.until(() -> burst.stream().allMatch(RecordingCallback::isDone));
@@ -119,7 +127,13 @@ class CandidateScanTest {
         world.run(12);
         nodes.get(2).kill();
         world.until(() -> burst.stream().allMatch(RecordingCallback::isDone));
-        assertThat(burst).filteredOn(answer -> answer.failure == null).isNotEmpty().allSatisfy(answer -> assertThat(answer.result).hasSize(1));
-        assertThat(burst).filteredOn(answer -> answer.failure != null).isNotEmpty().allSatisfy(answer -> assertThat(answer.failure.kind()).isEqualTo(FailureType.TIMED_OUT));
+        assertThat(burst)
+                .filteredOn(answer -> answer.failure == null)
+                .isNotEmpty()
+                .allSatisfy(answer -> assertThat(answer.result).hasSize(1));
+        assertThat(burst)
+                .filteredOn(answer -> answer.failure != null)
+                .isNotEmpty()
+                .allSatisfy(answer -> assertThat(answer.failure.kind()).isEqualTo(FailureType.TIMED_OUT));
     }
 }

@@ -2,11 +2,6 @@ package io.whorl.core.coordinate.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.IntStream;
-import io.whorl.core.request.KeyRequest.CandidateRequest;
-import io.whorl.core.message.IndexMessage;
-import io.whorl.core.message.CandidateRange;
-import io.whorl.core.message.CandidatePage;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Quorums;
 import io.whorl.core.bugs.PlantedBug;
@@ -16,10 +11,14 @@ import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.coordinate.read.QuorumScan.ScanRange;
 import io.whorl.core.coordinate.read.QuorumScan.ScanResult;
+import io.whorl.core.message.CandidatePage;
+import io.whorl.core.message.CandidateRange;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.IndexMessage;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.request.KeyRequest.CandidateRequest;
 import io.whorl.core.request.KeyRequest.ReadRequest;
 import io.whorl.core.request.KeyRequest.ScanRequest;
 import io.whorl.core.ring.BucketDefinition;
@@ -34,6 +33,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Tests what a scan returns while the replicas differ. */
@@ -179,7 +179,8 @@ class QuorumScanTest {
         int partitions = nodes.get(0).node.state().orElseThrow().ring().partitions();
         for (CandidatePage page : pages) {
             assertThat(keys)
-                    .filteredOn(key -> KeyHash.partition(KeyHash.of(WorldNode.bytes(key)), partitions) == page.partition())
+                    .filteredOn(
+                            key -> KeyHash.partition(KeyHash.of(WorldNode.bytes(key)), partitions) == page.partition())
                     .hasSize(page.count().keys());
         }
     }

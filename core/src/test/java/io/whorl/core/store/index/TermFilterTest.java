@@ -21,7 +21,9 @@ class TermFilterTest {
     }
 
     private long passing(int from, int to) {
-        return IntStream.range(from, to).filter(term -> filter.mayHaveTermOf(entry(term, 2))).count();
+        return IntStream.range(from, to)
+                .filter(term -> filter.mayHaveTermOf(entry(term, 2)))
+                .count();
     }
 
     private void fill(int terms, long availableBytes) {

@@ -72,6 +72,9 @@ public final class IndexScenario implements Scenario {
     /** A key whose write has failed is never settled again, because that write may still take effect. */
     private final Map<String, SettledKey> settled = new TreeMap<>();
 
+    /** By caller, including a write that is in flight. */
+    private final int[] failedWrites = new int[CALLERS];
+
     private World world;
     private SimulatedCluster cluster;
     private SplitMixRandom random;
@@ -268,7 +271,6 @@ public final class IndexScenario implements Scenario {
         private final SplitMixRandom choices;
         private final CallMixer calls;
         private final Bucket<String, IndexedDocument> bucket;
-        private int failedWrites;
 
         IndexCaller(Caller caller) {
             this.caller = caller;
@@ -301,9 +303,9 @@ public final class IndexScenario implements Scenario {
             Optional<IndexedDocument> value =
                     choices.chance(0.8) ? Optional.of(IndexedDocument.draw(choices)) : Optional.empty();
             settled.remove(key);
-            failedWrites++;
+            failedWrites[caller.index()]++;
             value.ifPresentOrElse(present -> bucket.put(key, present), () -> bucket.delete(key));
-            failedWrites--;
+            failedWrites[caller.index()]--;
             settled.put(key, new SettledKey(value));
         }
 
@@ -311,13 +313,15 @@ public final class IndexScenario implements Scenario {
         private void countOwn() {
             String prefix = caller.index() + "/";
             long known = settled.entrySet().stream()
-                    .filter(key -> key.getKey().startsWith(prefix) && !key.getValue().values.isEmpty())
+                    .filter(key -> key.getKey().startsWith(prefix)
+                            && !key.getValue().values.isEmpty())
                     .count();
+            int unknown = failedWrites[caller.index()];
             long count = bucket.scan().prefix(prefix).count();
-            if (isStrict && (count < known || count > known + failedWrites)) {
+            if (isStrict && (count < known || count > known + unknown)) {
                 world.fail(
                         Checker.WRONG_QUERY,
-                        prefix + " counts " + count + " keys, but has " + known + " and " + failedWrites + " unknown");
+                        prefix + " counts " + count + " keys, but has " + known + " and " + unknown + " unknown");
             }
         }
 
