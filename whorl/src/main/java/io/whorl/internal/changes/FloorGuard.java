@@ -39,10 +39,16 @@ final class FloorGuard implements ChangeListener {
     private static final long NOT_HOLDING = Long.MIN_VALUE;
 
     /**
-     * All consumers write one register, so each of them leaves this much time between its saves for every consumer. A group
-     * thus makes about 20 saves a second, whatever its size.
+     * All consumers write one register, so each of them leaves, on average, this much time between its saves for every
+     * consumer. A group thus makes about 20 saves a second, whatever its size.
      */
     private static final long SAVE_INTERVAL_PER_CONSUMER_NANOS = 50_000_000L;
+
+    /**
+     * A consumer may make up for the saves that it has not needed in this time. A backlog raises the floors several times in
+     * quick succession, and would otherwise wait for a whole interval each time.
+     */
+    private static final long SAVE_CREDIT_NANOS = 1_000_000_000L;
 
     private final KeyEventStream<?, ?> stream;
     private final HandledPositions positions;
@@ -61,7 +67,9 @@ final class FloorGuard implements ChangeListener {
     private long arrivingBytes;
     private long heldBytes;
     private boolean isRequestScheduled;
-    private long requestedAt;
+
+    /** The time up to which the intervals of the requested saves reach. The next save is due once that has passed. */
+    private long nextRequestAt;
 
     private volatile long mark;
     private volatile long requestedMark;
@@ -81,7 +89,7 @@ final class FloorGuard implements ChangeListener {
         this.platform = bucket.platform();
         this.bugs = bucket.requests().bugs();
         this.onSaveDue = onSaveDue;
-        this.requestedAt = platform.nanoTime() - SAVE_INTERVAL_PER_CONSUMER_NANOS;
+        this.nextRequestAt = platform.nanoTime();
     }
 
     // ---- for the consumer's thread
@@ -224,8 +232,7 @@ final class FloorGuard implements ChangeListener {
         holdingSince = held.isEmpty() ? NOT_HOLDING : held.element().arrivedAt();
         if (!held.isEmpty() && held.element().mark() > requestedMark && !isRequestScheduled) {
             isRequestScheduled = true;
-            long due = requestedAt + consumers * SAVE_INTERVAL_PER_CONSUMER_NANOS;
-            stream.feed().schedule(Math.max(0, due - platform.nanoTime()), () -> {
+            stream.feed().schedule(Math.max(0, nextRequestAt - platform.nanoTime()), () -> {
                 isRequestScheduled = false;
                 if (!held.isEmpty()) {
                     requestSave();
@@ -237,7 +244,9 @@ final class FloorGuard implements ChangeListener {
     private void requestSave() {
         if (requestedMark < mark) {
             requestedMark = mark;
-            requestedAt = platform.nanoTime();
+            long now = platform.nanoTime();
+            long credit = Math.max(0, Math.min(SAVE_CREDIT_NANOS, now - nextRequestAt));
+            nextRequestAt = now - credit + consumers * SAVE_INTERVAL_PER_CONSUMER_NANOS;
             onSaveDue.run();
         }
     }
