@@ -1,6 +1,7 @@
 package io.whorl.api;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +20,11 @@ public interface AsyncRegisters<K, V> {
     /** Asynchronous form of {@link Registers#getAll}. */
     default CompletableFuture<Map<K, Held<V>>> getAll(Collection<? extends K> keys) {
         throw new UnsupportedOperationException("this implementation of AsyncRegisters does not support getAll");
+    }
+
+    /** Asynchronous form of {@link Registers#expiry}. */
+    default CompletableFuture<Optional<Instant>> expiry(K key) {
+        throw new UnsupportedOperationException("this implementation of AsyncRegisters does not support expiry");
     }
 
     /** Asynchronous form of {@link Registers#putIfAbsent}. */
@@ -46,6 +52,11 @@ public interface AsyncRegisters<K, V> {
     /** See {@link Registers#expireAfter}. */
     default AsyncRegisters<K, V> expireAfter(Duration timeToLive) {
         return sync().expireAfter(timeToLive).async();
+    }
+
+    /** See {@link Registers#keepingExpiry}. */
+    default AsyncRegisters<K, V> keepingExpiry() {
+        return sync().keepingExpiry().async();
     }
 
     /** Returns the blocking form of this handle. */

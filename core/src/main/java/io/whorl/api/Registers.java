@@ -1,6 +1,7 @@
 package io.whorl.api;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,11 @@ public interface Registers<K, V> {
      */
     default Map<K, Held<V>> getAll(Collection<? extends K> keys) {
         throw new UnsupportedOperationException("this implementation of Registers does not support getAll");
+    }
+
+    /** Returns when a register's value expires, by the cluster's clock. Empty if it has no value, or a permanent one. */
+    default Optional<Instant> expiry(K key) {
+        throw new UnsupportedOperationException("this implementation of Registers does not support expiry");
     }
 
     /** Sets a register's value if it has none. */
@@ -157,8 +163,8 @@ public interface Registers<K, V> {
 
     /**
      * Returns a handle on the same registers whose changes, also in transactions, give the value a time to live. Every
-     * change sets the expiry again, so a change through a handle without one makes the value permanent. A {@link #compute}
-     * with an equal result writes nothing, and leaves the expiry as it is.
+     * change sets the expiry again, so a change through a handle without one makes the value permanent; but see
+     * {@link #keepingExpiry}. A {@link #compute} with an equal result writes nothing, and leaves the expiry as it is.
      *
      * <p>The cluster removes an expired value by a change like any other, before any caller sees the register empty. Clocks
      * therefore decide when a value expires, but cannot break linearizability.
@@ -171,6 +177,15 @@ public interface Registers<K, V> {
      */
     default Registers<K, V> expireAfter(Duration timeToLive) {
         throw new UnsupportedOperationException("this implementation of Registers does not support expireAfter");
+    }
+
+    /**
+     * Returns a handle whose changes, also in transactions, leave the expiry of an existing value as it is. A permanent value
+     * stays permanent. If the register has no value, the handle's {@linkplain #expireAfter time to live} applies. A change
+     * through this handle costs one more read, and has the same requirements as one with an expiry.
+     */
+    default Registers<K, V> keepingExpiry() {
+        throw new UnsupportedOperationException("this implementation of Registers does not support keepingExpiry");
     }
 
     /** Returns the asynchronous form of this handle. */

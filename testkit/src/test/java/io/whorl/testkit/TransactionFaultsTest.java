@@ -48,6 +48,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -315,6 +316,23 @@ class TransactionFaultsTest {
             assertThat(next.tryClose()).isTrue();
             assertThat(dead.open()).isFalse();
             assertThat(next.open()).isTrue();
+        });
+    }
+
+    @Test
+    void commits_need_no_second_run_after_the_clocks_have_gone_back() {
+        run(() -> {
+            long day = Duration.ofDays(1).toMillis();
+            cluster.hosts().forEach(host -> host.clock().jump(day));
+            world.sleep(MINUTE);
+            IntStream.range(0, 30).forEach(i -> transfer(cluster.node(0), "alice", "bob", 1));
+            cluster.hosts().forEach(host -> host.clock().jump(-day));
+            world.sleep(MINUTE); // the tombstones of the records are purged
+
+            IntStream.range(0, 30).forEach(i -> transfer(cluster.node(0), "alice", "bob", 1));
+
+            assertThat(balance(cluster.node(1), "bob")).isEqualTo(60);
+            assertThat(counter("transaction_conflicts")).isZero();
         });
     }
 

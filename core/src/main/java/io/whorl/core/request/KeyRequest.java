@@ -27,6 +27,7 @@ import io.whorl.core.ring.KeyHash;
 import io.whorl.core.ring.Ring;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.transaction.CommitResult;
+import io.whorl.core.transaction.SwapContent;
 import io.whorl.core.transaction.TransactionEntry;
 import io.whorl.core.version.Sibling;
 import java.util.List;
@@ -463,6 +464,10 @@ public sealed interface KeyRequest<R> {
 
         @Override
         public void start(ShardRequests shard, PendingRequest<RegisterResult> pending) {
+            if (operation.timeToLiveMillis() == RegisterAttributes.KEEP_EXPIRY) {
+                ExpiryKeepingReplace.begin(shard.registers(), operation, pending);
+                return;
+            }
             RegisterAttributes attributes = shard.registers().attributesFor(operation.timeToLiveMillis());
             shard.registers().begin(operation.toCommand(pending.replicaId(), pending.deadline(), attributes), pending);
         }
@@ -524,8 +529,15 @@ public sealed interface KeyRequest<R> {
      *
      * @param entries the transaction's registers in ascending order, of which at least one is written
      * @param isRetry true if an earlier attempt has met a conflict
+     * @param oldValues what the body has read from each register that it writes; empty if the coordinator has to read that
      */
-    record CommitRequest(List<TransactionEntry> entries, boolean isRetry) implements KeyRequest<CommitResult> {
+    record CommitRequest(List<TransactionEntry> entries, boolean isRetry, List<SwapContent> oldValues)
+            implements KeyRequest<CommitResult> {
+        /** Creates the request of a client, whose word must not decide what a rollback restores. */
+        public CommitRequest(List<TransactionEntry> entries, boolean isRetry) {
+            this(entries, isRetry, List.of());
+        }
+
         @Override
         public int partition(BucketDefinition bucket, Ring ring) {
             return partitionOf(entries.get(entries.size() - 1).key(), bucket, ring);

@@ -91,7 +91,7 @@ final class TransactionHost implements TransactionContext {
         commit.coordinator = new TransactionCoordinator(
                 this, recordBucket, request.entries(), request.isRetry(), deadlineNanos, commit);
         waiting.add(commit);
-        commit.coordinator.begin();
+        commit.coordinator.begin(request.oldValues());
     }
 
     private static Optional<Failure> checkBuckets(ClusterState state, List<TransactionEntry> entries) {
@@ -227,6 +227,11 @@ final class TransactionHost implements TransactionContext {
     @Override
     public long now() {
         return shard.now();
+    }
+
+    @Override
+    public long clusterMillis() {
+        return registers.clusterMillis();
     }
 
     @Override

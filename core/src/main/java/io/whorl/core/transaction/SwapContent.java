@@ -14,7 +14,8 @@ public record SwapContent(byte[] value, RegisterAttributes attributes) {
     /** The content of a register without a value. */
     public static final SwapContent ABSENT = new SwapContent(null, RegisterAttributes.NONE);
 
-    static SwapContent of(RegisterResult result) {
+    /** Returns the content that the result of an operation shows. */
+    public static SwapContent of(RegisterResult result) {
         return new SwapContent(result.value(), result.attributes());
     }
 

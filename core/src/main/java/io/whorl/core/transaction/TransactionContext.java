@@ -34,6 +34,9 @@ public interface TransactionContext {
     /** Returns the lane's monotonic time in nanoseconds. */
     long now();
 
+    /** Returns the cluster's time in milliseconds since 1970, or 0 while it is unknown. */
+    long clusterMillis();
+
     /** Runs the task on the lane after the given delay. */
     void schedule(long delayNanos, Runnable task);
 

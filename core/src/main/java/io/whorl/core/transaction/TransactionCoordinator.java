@@ -9,6 +9,7 @@ import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.Failure.GeneralFailure;
 import io.whorl.core.message.Failure.SizeFailure;
+import io.whorl.core.message.consensus.RegisterAttributes;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.register.RegisterResult;
 import io.whorl.core.ring.TransactionBucket;
@@ -27,7 +28,8 @@ import java.util.function.Consumer;
  *
  * <ol>
  *   <li><b>Check.</b> The coordinator reads the registers to be written, and so learns their old values. If one has
- *       changed since the body read it, the attempt ends without a write.
+ *       changed since the body read it, the attempt ends without a write. A first attempt of the node's own caller skips
+ *       this step if the body has read them all.
  *   <li><b>Begin.</b> It creates the {@link TransactionRecord} as pending.
  *   <li><b>Prepare.</b> It replaces each of those registers with an {@link Intent}, on condition of its version. A first
  *       attempt prepares in parallel. A retry prepares in key order, so that one of two rivals gets through.
@@ -47,6 +49,12 @@ public final class TransactionCoordinator {
     /** A retry prepares in at most this many rounds. A long series would be aborted by the callers that wait for it. */
     private static final int MAX_PREPARE_ROUNDS = 4;
 
+    /** More than a partition changes in a millisecond, so its versions do not run ahead of the time. */
+    private static final long VERSIONS_PER_MILLI = 1_024;
+
+    /** Keeps the bound below the highest version that a writer skips to. */
+    private static final long MAX_BOUND_MILLIS = 1L << 48;
+
     private final TransactionContext context;
     private final List<TransactionEntry> writes;
     private final List<TransactionEntry> reads;
@@ -56,8 +64,8 @@ public final class TransactionCoordinator {
     private final RegisterAddress transaction;
     private final RegisterAddress gate;
 
-    /** The result of each write's check. */
-    private final List<RegisterResult> checked = new ArrayList<>();
+    /** The content that each write replaces. */
+    private List<SwapContent> oldValues;
 
     /** The reply to each write's prepare, as far as the prepares were sent. */
     private final List<StepReply> prepares = new ArrayList<>();
@@ -97,20 +105,17 @@ public final class TransactionCoordinator {
         this.gate = RegisterAddress.of(recordBucket, TransactionBucket.gateKey());
     }
 
-    /** Starts the attempt. The callback is notified of the outcome by the deadline. */
-    public void begin() {
-        List<Consumer<Consumer<StepReply>>> steps = new ArrayList<>();
-        for (TransactionEntry write : writes) {
-            // Without a read there is no conflict yet. The coordinator has no intents, so it may wait for another's.
-            ReadMode mode = write.read() == null ? ReadMode.RESOLVE : ReadMode.INSPECT;
-            steps.add(reply -> context.read(write.address(), mode, deadline, reply));
+    /**
+     * Starts the attempt. The callback is notified of the outcome by the deadline.
+     *
+     * @param readValues what the body has read from each register to be written; empty to begin with the check
+     */
+    public void begin(List<SwapContent> readValues) {
+        if (readValues.isEmpty()) {
+            check();
+        } else {
+            plan(writes.stream().map(TransactionEntry::read).toList(), readValues);
         }
-        // The creation of the record needs a bound, so that it cannot take effect again after the record is removed.
-        steps.add(reply -> context.read(transaction, ReadMode.RESOLVE, deadline, reply));
-        if (isRetry) {
-            steps.add(this::readGate);
-        }
-        StepReply.all(steps, Consumer::accept, this::onChecked);
     }
 
     /** Fails the attempt with the outcome that is known, because the node stops. */
@@ -120,41 +125,63 @@ public final class TransactionCoordinator {
 
     // ---- step 1
 
+    private void check() {
+        List<Consumer<Consumer<StepReply>>> steps = new ArrayList<>();
+        for (TransactionEntry write : writes) {
+            // Without a read there is no conflict yet. The coordinator has no intents, so it may wait for another's.
+            ReadMode mode = write.read() == null ? ReadMode.RESOLVE : ReadMode.INSPECT;
+            steps.add(reply -> context.read(write.address(), mode, deadline, reply));
+        }
+        if (isRetry) {
+            steps.add(this::readGate);
+        }
+        StepReply.all(steps, Consumer::accept, this::onChecked);
+    }
+
     private void onChecked(List<StepReply> replies) {
         Optional<Failure> failure = StepReply.firstFailure(replies);
         if (failure.isPresent()) {
             failUnapplied(failure.get());
             return;
         }
-        if (isRetry && isClosed(replies.get(writes.size() + 1))) {
-            awaitOpenGate(replies.get(writes.size() + 1).result());
+        if (isRetry && isClosed(replies.get(writes.size()))) {
+            awaitOpenGate(replies.get(writes.size()).result());
             return;
         }
         gateWasClosed = false;
-        List<ExpectedRegister> planned = new ArrayList<>();
+        List<ObservedVersion> versions = new ArrayList<>();
+        List<SwapContent> contents = new ArrayList<>();
         for (TransactionEntry write : writes) {
-            RegisterResult current = replies.get(checked.size()).result();
+            RegisterResult current = replies.get(versions.size()).result();
             if (write.read() != null && !write.read().isConfirmedBy(current, context.bugs())) {
                 respond(false);
                 return;
             }
-            checked.add(current);
-            planned.add(new ExpectedRegister(
-                    write.address(), write.read() == null ? ObservedVersion.of(current) : write.read()));
+            versions.add(write.read() == null ? ObservedVersion.of(current) : write.read());
+            contents.add(SwapContent.of(current));
+        }
+        plan(versions, contents);
+    }
+
+    private void plan(List<ObservedVersion> versions, List<SwapContent> contents) {
+        oldValues = contents;
+        List<ExpectedRegister> planned = new ArrayList<>();
+        for (int i = 0; i < writes.size(); i++) {
+            planned.add(new ExpectedRegister(writes.get(i).address(), versions.get(i)));
         }
         record = new TransactionRecord(TransactionStatus.PENDING, planned);
         long bytes = totalBytes();
         if (bytes > Transaction.MAX_BYTES) {
             fail(tooLarge(bytes));
         } else {
-            createRecord(ObservedVersion.of(replies.get(writes.size()).result()));
+            createRecord();
         }
     }
 
     private long totalBytes() {
         return reads.stream().mapToLong(TransactionEntry::bytes).sum()
                 + writes.stream().mapToLong(TransactionEntry::bytes).sum()
-                + checked.stream().mapToLong(old -> SwapContent.of(old).size()).sum();
+                + oldValues.stream().mapToLong(SwapContent::size).sum();
     }
 
     /** Returns the failure of a transaction that exceeds {@link Transaction#MAX_BYTES}. */
@@ -186,7 +213,7 @@ public final class TransactionCoordinator {
             if (isClosed(reply)) {
                 awaitOpenGate(reply.result());
             } else {
-                begin();
+                check();
             }
         };
         if (closed.age().storedNanos() >= TransactionBucket.GATE_TIMEOUT_NANOS) {
@@ -198,22 +225,45 @@ public final class TransactionCoordinator {
 
     // ---- step 2
 
-    private void createRecord(ObservedVersion absent) {
+    private void createRecord() {
         PlantedBugs bugs = context.bugs();
         if (bugs.has(PlantedBug.INTENT_BEFORE_RECORD)) {
-            prepare(() -> storeRecord(absent, this::onPrepared));
+            prepare(() -> storeRecord(this::onPrepared));
             return;
         }
-        storeRecord(absent, this::onRecordStored);
+        storeRecord(this::onRecordStored);
     }
 
-    private void storeRecord(ObservedVersion absent, Runnable next) {
+    /**
+     * The creation of the record needs a bound, so that it cannot take effect again after the record is removed. Any bound is
+     * safe, because the writer gives the record a higher version. One that grows with the time is nearly always above the
+     * purged tombstones too, which saves a read.
+     */
+    private void storeRecord(Runnable next) {
+        long bound = Math.max(0, Math.min(MAX_BOUND_MILLIS, context.clusterMillis())) * VERSIONS_PER_MILLI;
+        storeRecord(new ObservedVersion(bound, true), next, () -> storeRecordAfterRead(next));
+    }
+
+    private void storeRecordAfterRead(Runnable next) {
+        context.read(transaction, ReadMode.RESOLVE, deadline, reply -> {
+            if (reply.failure() == null) {
+                storeRecord(new ObservedVersion(reply.result().version(), true), next, () -> respond(false));
+            } else {
+                failUnapplied(reply.failure());
+            }
+        });
+    }
+
+    /** @param ifRejected runs if a purge has passed the bound, and the record was certainly never stored */
+    private void storeRecord(ObservedVersion absent, Runnable next, Runnable ifRejected) {
         context.swap(transaction, absent, record.encode(), deadline, reply -> {
             if (reply.isApplied()) {
                 pending = reply.result();
                 next.run();
-            } else if (reply.failure() == null || reply.isOvertaken()) {
-                respond(false); // a purge has passed the bound
+            } else if (reply.failure() == null) {
+                ifRejected.run();
+            } else if (reply.isOvertaken()) {
+                respond(false);
             } else {
                 failUnapplied(reply.failure());
             }
@@ -255,10 +305,12 @@ public final class TransactionCoordinator {
 
     private void storeIntent(int index, Consumer<StepReply> reply) {
         TransactionEntry write = writes.get(index);
-        SwapContent after = write.value() == null
-                ? SwapContent.ABSENT
-                : new SwapContent(write.value(), context.attributesFor(write.timeToLiveMillis()));
-        Intent intent = new Intent(transaction, SwapContent.of(checked.get(index)), after);
+        SwapContent before = oldValues.get(index);
+        RegisterAttributes attributes = write.timeToLiveMillis() == RegisterAttributes.KEEP_EXPIRY
+                ? before.attributes()
+                : context.attributesFor(write.timeToLiveMillis());
+        SwapContent after = write.value() == null ? SwapContent.ABSENT : new SwapContent(write.value(), attributes);
+        Intent intent = new Intent(transaction, before, after);
         context.swap(write.address(), record.writes().get(index).expected(), intent.encode(), deadline, reply);
     }
 

@@ -8,7 +8,8 @@ package io.whorl.core.transaction;
  * @param read the state in which the body has read the register; null if it has only written it
  * @param written true if the body has put or removed the value
  * @param value the value that the body has put; otherwise null
- * @param timeToLiveMillis the time to live of that value; 0 if it never expires
+ * @param timeToLiveMillis the time to live of that value; 0 if it never expires, or {@code
+ *     RegisterAttributes.KEEP_EXPIRY}
  */
 public record TransactionEntry(
         long bucket,

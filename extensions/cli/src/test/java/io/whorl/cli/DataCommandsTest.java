@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -116,8 +117,24 @@ class DataCommandsTest {
 
         whorl.out("put", "leaders", "a", "x", "--expire-after", "1h");
         whorl.out("put", "leaders", "b", "y", "--if-absent", "--expire-after", "3h");
+        String ofRegister = expiresField(
+                cluster.node(0).registers("leaders", Codec.utf8(), Codec.utf8()).expiry("b"));
+        assertThat(whorl.out("get", "leaders", "b", "--json")).contains(ofRegister);
+        assertThat(whorl.out("scan", "leaders", "--prefix", "b", "--json"))
+                .hasLineCount(1)
+                .contains(ofRegister);
+        String ofValue = expiresField(cluster.node(0)
+                .bucket("tokens", Codec.utf8(), Codec.utf8())
+                .fetch("alice")
+                .expiry());
+        assertThat(whorl.out("get", "tokens", "alice", "--json")).contains(ofValue);
+        assertThat(whorl.out("scan", "tokens", "--json")).contains(ofValue);
         cluster.advance(Duration.ofHours(2));
         assertThat(whorl.out("keys", "leaders")).isEqualTo("b\n");
+    }
+
+    private static String expiresField(Optional<Instant> expiry) {
+        return "\"expires\":\"" + expiry.orElseThrow() + "\"";
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.whorl.core.message.CandidateRange;
 import io.whorl.core.message.FollowMessage.FollowQuery;
 import io.whorl.core.message.KeyedMutation;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
+import io.whorl.core.message.consensus.RegisterAttributes;
 import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.register.RegisterRange;
 import io.whorl.core.ring.BucketDefinition;
@@ -150,11 +151,14 @@ final class CallValidator {
         require(hasValue == (operation.value() != null), "an unexpected or missing value");
         require(!hasValue || operation.value().length <= MAX_VALUE_BYTES, "a value that is too long");
         require(operation.operationId() != 0 && operation.expected() >= 0, "an invalid operation id or version");
-        validateTimeToLive(operation.timeToLiveMillis(), hasValue);
+        validateTimeToLive(operation.timeToLiveMillis(), hasValue, operation.type() == RegisterOperationType.REPLACE);
     }
 
-    private static void validateTimeToLive(long millis, boolean hasValue) {
-        require(millis == 0 || hasValue && millis > 0 && millis <= MAX_TIME_TO_LIVE_MILLIS, "an invalid expiry");
+    private static void validateTimeToLive(long millis, boolean hasValue, boolean mayKeepExpiry) {
+        boolean isValid = millis == RegisterAttributes.KEEP_EXPIRY
+                ? mayKeepExpiry
+                : millis > 0 && millis <= MAX_TIME_TO_LIVE_MILLIS;
+        require(millis == 0 || hasValue && isValid, "an invalid expiry");
     }
 
     /** The coordinator checks the buckets of the entries, and the size together with that of the old values. */
@@ -176,7 +180,7 @@ final class CallValidator {
                     entry.written() || entry.read() != null && entry.value() == null,
                     "a register that is neither read nor written");
             require(entry.read() == null || entry.read().version() >= 0, "an invalid version");
-            validateTimeToLive(entry.timeToLiveMillis(), entry.value() != null);
+            validateTimeToLive(entry.timeToLiveMillis(), entry.value() != null, true);
         }
     }
 

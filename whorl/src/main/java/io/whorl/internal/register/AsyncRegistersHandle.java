@@ -5,6 +5,7 @@ import io.whorl.api.AsyncScan;
 import io.whorl.api.Change;
 import io.whorl.api.Held;
 import io.whorl.api.Registers;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +28,11 @@ final class AsyncRegistersHandle<K, V> implements AsyncRegisters<K, V> {
     @Override
     public CompletableFuture<Map<K, Held<V>>> getAll(Collection<? extends K> keys) {
         return ops.getAll(keys).start();
+    }
+
+    @Override
+    public CompletableFuture<Optional<Instant>> expiry(K key) {
+        return ops.expiry(key).start();
     }
 
     @Override

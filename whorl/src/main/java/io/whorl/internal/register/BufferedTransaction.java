@@ -93,8 +93,13 @@ final class BufferedTransaction implements Transaction {
         UsedRegister known = used.get(address);
         UsedRegister register = known == null ? new UsedRegister(ops.bucket(), key) : known;
         requireCapacity(known == null ? 1 : 0);
+        boolean keepsExpiry = ops.keepsExpiry() && value != null;
+        if (keepsExpiry && known == null) {
+            requests.read(List.of(register));
+        }
         requireSpace(register.bytesIfWritten(value) - (known == null ? 0 : known.bytes()));
-        register.write(value, ops.timeToLiveMillis());
+        register.write(
+                value, keepsExpiry && register.value() != null ? register.keptTimeToLive() : ops.timeToLiveMillis());
         used.put(address, register);
     }
 

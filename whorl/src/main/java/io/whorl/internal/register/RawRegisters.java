@@ -1,19 +1,28 @@
 package io.whorl.internal.register;
 
+import io.whorl.api.Codec;
 import io.whorl.api.RequestKind;
 import io.whorl.api.WhorlException;
+import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.register.RegisterPage.ScannedRegister;
 import io.whorl.core.register.RegisterResult;
 import io.whorl.internal.request.BulkSender;
+import io.whorl.internal.request.Encoding;
+import io.whorl.internal.request.Op;
 import io.whorl.internal.scan.RawPage;
 import io.whorl.internal.scan.ScanHandle;
 import io.whorl.internal.scan.ScanPosition;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/** Reads the registers of a bucket with their expiry, which the public API does not return. For backups. */
+/** Reads the registers of a bucket together with their expiry, for backups and the command line. */
 public final class RawRegisters {
+    /** Checks the size of a key that a user has given. */
+    private static final Encoding<byte[], byte[]> KEYS = new Encoding<>(Codec.bytes(), Codec.bytes(), 0);
+
     private final RegisterOps<?, ?> ops;
 
     public RawRegisters(RegistersHandle<?, ?> registers) {
@@ -38,6 +47,29 @@ public final class RawRegisters {
         return (withValues ? part.rawPage() : part.rawKeyPage()).await();
     }
 
+    /** Returns the registers whose keys have a prefix, and reads their pages as the stream is consumed. */
+    public Stream<ScannedRegister> scan(byte[] prefix) {
+        ScanHandle<?, ScannedRegister, ?> all = RegisterScanSource.scan(ops);
+        ScanHandle<?, ScannedRegister, ?> scan =
+                new ScanHandle<>(all.source(), all.source().narrow(all.bounds(), prefix), null, all.limit());
+        return Stream.iterate(
+                        scan.rawPage().await(),
+                        Objects::nonNull,
+                        page -> page.next()
+                                .map(next -> scan.at(next).rawPage().await())
+                                .orElse(null))
+                .flatMap(page -> page.entries().stream());
+    }
+
+    /** Reads one register. Returns empty if it has no value. */
+    public Optional<ScannedRegister> read(byte[] key) {
+        RegisterOperation get = RegisterOps.encodedReadRequest(KEYS.key(key));
+        return toRegister(
+                key,
+                Op.counted(ops.requests(), RequestKind.GET, () -> ops.prepare(get))
+                        .await());
+    }
+
     /** Reads registers in parallel. The result has an element for each key, which is empty if that register has no value. */
     public List<Optional<ScannedRegister>> read(List<byte[]> keys) {
         BulkSender<RegisterResult> gets = new BulkSender<>(
@@ -54,11 +86,14 @@ public final class RawRegisters {
             if (!(gets.outcome(i) instanceof RegisterResult result)) {
                 throw (WhorlException) gets.outcome(i);
             }
-            byte[] key = keys.get(i);
-            registers.add(Optional.ofNullable(result.value())
-                    .map(value -> new ScannedRegister(
-                            key, result.version(), value, result.attributes().expiresAt())));
+            registers.add(toRegister(keys.get(i), result));
         }
         return registers;
+    }
+
+    private static Optional<ScannedRegister> toRegister(byte[] key, RegisterResult result) {
+        return Optional.ofNullable(result.value())
+                .map(value -> new ScannedRegister(
+                        key, result.version(), value, result.attributes().expiresAt()));
     }
 }

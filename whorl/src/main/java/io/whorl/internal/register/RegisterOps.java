@@ -12,6 +12,7 @@ import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
+import io.whorl.core.message.consensus.RegisterAttributes;
 import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.register.RegisterPage;
 import io.whorl.core.register.RegisterRange;
@@ -28,6 +29,7 @@ import io.whorl.internal.request.RequestDispatcher;
 import io.whorl.internal.request.RequestSender;
 import io.whorl.internal.request.SingleRequest;
 import io.whorl.internal.update.UpdateLoop;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Map;
@@ -45,6 +47,7 @@ import org.slf4j.LoggerFactory;
  *     conditional on there being no later change, so that it takes effect at most once
  * @param repeatedOperation the idempotency token to use for changes; null to create a new one for each change
  * @param timeToLiveMillis the time to live of the values that are written; 0 if they never expire
+ * @param keepsExpiry true if a value that replaces another one gets the expiry of that one instead
  */
 public record RegisterOps<K, V>(
         RequestDispatcher requests,
@@ -53,7 +56,8 @@ public record RegisterOps<K, V>(
         AtomicLongArray highestVersions,
         long timeoutNanos,
         Operation repeatedOperation,
-        long timeToLiveMillis) {
+        long timeToLiveMillis,
+        boolean keepsExpiry) {
     private static final Logger LOG = LoggerFactory.getLogger(RegisterOps.class);
 
     /** Creates the operations of a handle whose values never expire. */
@@ -64,22 +68,28 @@ public record RegisterOps<K, V>(
             AtomicLongArray highestVersions,
             long timeoutNanos,
             Operation repeatedOperation) {
-        this(requests, bucket, encoding, highestVersions, timeoutNanos, repeatedOperation, 0);
+        this(requests, bucket, encoding, highestVersions, timeoutNanos, repeatedOperation, 0, false);
     }
 
     /** @param operation null to create a new token for each change */
     RegisterOps<K, V> with(Operation operation) {
         return new RegisterOps<>(
-                requests, bucket, encoding, highestVersions, timeoutNanos, operation, timeToLiveMillis);
+                requests, bucket, encoding, highestVersions, timeoutNanos, operation, timeToLiveMillis, keepsExpiry);
     }
 
     RegisterOps<K, V> withTimeout(long nanos) {
         return new RegisterOps<>(
-                requests, bucket, encoding, highestVersions, nanos, repeatedOperation, timeToLiveMillis);
+                requests, bucket, encoding, highestVersions, nanos, repeatedOperation, timeToLiveMillis, keepsExpiry);
     }
 
     RegisterOps<K, V> withTimeToLive(long millis) {
-        return new RegisterOps<>(requests, bucket, encoding, highestVersions, timeoutNanos, repeatedOperation, millis);
+        return new RegisterOps<>(
+                requests, bucket, encoding, highestVersions, timeoutNanos, repeatedOperation, millis, keepsExpiry);
+    }
+
+    RegisterOps<K, V> keepingExpiry() {
+        return new RegisterOps<>(
+                requests, bucket, encoding, highestVersions, timeoutNanos, repeatedOperation, timeToLiveMillis, true);
     }
 
     int partitions() {
@@ -126,6 +136,13 @@ public record RegisterOps<K, V>(
 
     Op<Map<K, Held<V>>> getAll(Collection<? extends K> keys) {
         return Op.countedPerKey(requests, RequestKind.GET, () -> new RegisterMultiGet<>(this, keys));
+    }
+
+    Op<Optional<Instant>> expiry(K key) {
+        return Op.counted(
+                requests,
+                RequestKind.GET,
+                () -> prepare(readRequest(key), result -> result.attributes().expiry()));
     }
 
     Op<Change<V>> putIfAbsent(K key, V value) {
@@ -255,7 +272,11 @@ public record RegisterOps<K, V>(
         byte[] bytes = encoding.key(key);
         boolean isPut = type == RegisterOperationType.PUT_IF_ABSENT;
         byte[] encoded = type == RegisterOperationType.REMOVE ? null : encoding.value(value);
-        long timeToLive = encoded == null ? 0 : timeToLiveMillis;
+        long timeToLive = switch (type) {
+            case PUT_IF_ABSENT -> timeToLiveMillis;
+            case REPLACE -> keepsExpiry ? RegisterAttributes.KEEP_EXPIRY : timeToLiveMillis;
+            default -> 0;
+        };
         if (repeatedOperation == null) {
             long expected = isPut ? highestVersions.get(partition(bytes)) : version;
             return new RegisterOperation(bytes, type, expected, newOperationId(), encoded, false, 0, timeToLive);

@@ -11,6 +11,7 @@ import io.whorl.api.Scan;
 import io.whorl.api.WriteOptions;
 import io.whorl.internal.request.ReplicaLocator;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +49,11 @@ public final class RegistersHandle<K, V> implements Registers<K, V> {
     @Override
     public Map<K, Held<V>> getAll(Collection<? extends K> keys) {
         return ops.getAll(keys).await();
+    }
+
+    @Override
+    public Optional<Instant> expiry(K key) {
+        return ops.expiry(key).await();
     }
 
     @Override
@@ -119,6 +125,11 @@ public final class RegistersHandle<K, V> implements Registers<K, V> {
         Duration valid =
                 WriteOptions.defaults().expireAfter(timeToLive).expireAfter().orElseThrow();
         return new RegistersHandle<>(ops.withTimeToLive(valid.toMillis()));
+    }
+
+    @Override
+    public Registers<K, V> keepingExpiry() {
+        return new RegistersHandle<>(ops.keepingExpiry());
     }
 
     @Override

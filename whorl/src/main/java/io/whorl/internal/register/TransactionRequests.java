@@ -21,6 +21,7 @@ import io.whorl.core.request.KeyRequest.RegisterRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.transaction.RegisterAddress;
+import io.whorl.core.transaction.SwapContent;
 import io.whorl.core.transaction.TransactionEntry;
 import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.BulkSender;
@@ -178,9 +179,10 @@ final class TransactionRequests {
     /**
      * Makes one attempt to commit a run. Only a transaction that writes and uses several registers needs a coordinator.
      *
+     * @param isContended true if a conflict is likely, so that the coordinator should look for one before it writes
      * @return false after a conflict
      */
-    boolean commit(List<UsedRegister> used, boolean isRetry) {
+    boolean commit(List<UsedRegister> used, boolean isRetry, boolean isContended) {
         // The coordinator would read the registers that the body has only written, but without reserving them.
         read(used.stream()
                 .filter(register -> !register.wasRead() && contended.contains(register.address()))
@@ -194,8 +196,10 @@ final class TransactionRequests {
         }
         List<TransactionEntry> entries =
                 used.stream().map(UsedRegister::toEntry).toList();
+        List<SwapContent> oldValues = isContended ? List.of() : oldValues(used);
         try {
-            return send(last.bucket(), new CommitRequest(entries, isRetry)).committed();
+            return send(last.bucket(), new CommitRequest(entries, isRetry, oldValues))
+                    .committed();
         } catch (BucketMismatchException e) {
             // The coordinator knows only the number of a dropped bucket.
             List<String> names = used.stream()
@@ -207,6 +211,15 @@ final class TransactionRequests {
             named.addSuppressed(e);
             throw named;
         }
+    }
+
+    /** Returns the values that the run replaces, or none if it has not read them all. */
+    private static List<SwapContent> oldValues(List<UsedRegister> used) {
+        List<UsedRegister> changed =
+                used.stream().filter(UsedRegister::isChanged).toList();
+        return changed.stream().allMatch(UsedRegister::wasRead)
+                ? changed.stream().map(UsedRegister::readContent).toList()
+                : List.of();
     }
 
     private boolean compareAndSet(UsedRegister register) {

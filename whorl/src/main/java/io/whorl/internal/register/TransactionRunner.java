@@ -68,7 +68,7 @@ public final class TransactionRunner {
     }
 
     private <R> R runUntilCommitted(Function<? super Transaction, ? extends R> body, TransactionTurns turns) {
-        while (true) {
+        for (boolean isFirstRun = true; ; isFirstRun = false) {
             long startedAt = platform.nanoTime();
             BufferedTransaction transaction = new BufferedTransaction(requests);
             R result;
@@ -88,7 +88,7 @@ public final class TransactionRunner {
                 requireTimeForAttempt();
                 continue;
             }
-            if (requests.commit(used, conflicts > 0)) {
+            if (requests.commit(used, conflicts > 0, !isFirstRun)) {
                 return result;
             }
             long attemptNanos = platform.nanoTime() - startedAt;

@@ -2,11 +2,13 @@ package io.whorl.internal.register;
 
 import io.whorl.api.Transaction;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
+import io.whorl.core.message.consensus.RegisterAttributes;
 import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.register.RegisterResult;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.transaction.ObservedVersion;
 import io.whorl.core.transaction.RegisterAddress;
+import io.whorl.core.transaction.SwapContent;
 import io.whorl.core.transaction.TransactionEntry;
 
 /** What one run of a transaction's body has read from a register, and what it will write to it. */
@@ -61,6 +63,16 @@ final class UsedRegister {
     /** Returns the value that the body sees, or null for none. The register must have been read or written. */
     byte[] value() {
         return written ? newValue : read.value();
+    }
+
+    /** Returns the time to live that leaves the expiry of {@link #value} as it is. */
+    long keptTimeToLive() {
+        return written ? timeToLiveMillis : RegisterAttributes.KEEP_EXPIRY;
+    }
+
+    /** Returns what the register held when it was read. */
+    SwapContent readContent() {
+        return SwapContent.of(read);
     }
 
     /** Returns the state in which the register was read; null if it was not. */

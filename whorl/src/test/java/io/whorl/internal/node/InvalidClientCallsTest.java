@@ -163,7 +163,11 @@ class InvalidClientCallsTest {
                             OPTIONS),
                     new RegisterCall(
                             owners,
-                            new RegisterOperation(KEY, RegisterOperationType.REPLACE, 1, 1, KEY, false, 0, -1),
+                            new RegisterOperation(KEY, RegisterOperationType.REPLACE, 1, 1, KEY, false, 0, -2),
+                            OPTIONS),
+                    new RegisterCall(
+                            owners,
+                            new RegisterOperation(KEY, RegisterOperationType.PUT_IF_ABSENT, 1, 1, KEY, false, 0, -1),
                             OPTIONS),
                     commit(owners),
                     commit(owners, write(owners, NEXT), write(owners, KEY)),

@@ -1,5 +1,8 @@
 package io.whorl.core.message.consensus;
 
+import java.time.Instant;
+import java.util.Optional;
+
 /**
  * What a register stores about its value. Anything but {@link #NONE} requires cluster level 8, because an older node
  * would take the value for a plain one.
@@ -13,6 +16,9 @@ public record RegisterAttributes(boolean intent, long expiresAt) {
 
     /** The attributes of an intent. The values inside it have their own expiry. */
     public static final RegisterAttributes INTENT = new RegisterAttributes(true, 0);
+
+    /** The time to live of a change that gives its value the expiry of the value that it replaces. */
+    public static final long KEEP_EXPIRY = -1;
 
     /**
      * Validates the arguments.
@@ -29,6 +35,11 @@ public record RegisterAttributes(boolean intent, long expiresAt) {
     /** Like the constructor, but does not allocate for a plain value. */
     public static RegisterAttributes of(boolean intent, long expiresAt) {
         return !intent && expiresAt == 0 ? NONE : new RegisterAttributes(intent, expiresAt);
+    }
+
+    /** Returns when the value expires, or empty if it never does. */
+    public Optional<Instant> expiry() {
+        return expiresAt == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(expiresAt));
     }
 
     /** Returns true if the value's time to live has ended by the given time of the cluster. */

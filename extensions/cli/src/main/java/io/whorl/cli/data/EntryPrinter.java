@@ -146,6 +146,7 @@ record EntryPrinter(PrintingCommand command, String bucket, ValueFormat keys, Va
             if (value instanceof RegisterContent register) {
                 json.put("version", register.version());
             }
+            value.expiry().ifPresent(expiry -> json.put("expires", expiry.toString()));
         }
         return json;
     }

@@ -1,16 +1,32 @@
 package io.whorl.cli.data;
 
+import io.whorl.api.Versioned;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /** What a key holds, by the kind of its bucket. */
 sealed interface RawValue {
 
+    /** Returns when the key expires; empty if it never does, or if that was not read. */
+    default Optional<Instant> expiry() {
+        return Optional.empty();
+    }
+
     /** The values of an ordinary key, latest first. There is at least one. */
-    record SiblingValues(List<byte[]> values) implements RawValue {}
+    record SiblingValues(List<byte[]> values, Optional<Instant> expiry) implements RawValue {
+        SiblingValues(List<byte[]> values) {
+            this(values, Optional.empty());
+        }
+
+        static RawValue of(Versioned<byte[]> versioned) {
+            return new SiblingValues(versioned.values(), versioned.expiry());
+        }
+    }
 
     /** The value of a counter. */
     record CounterTotal(long total) implements RawValue {}
 
     /** The value of a register. */
-    record RegisterContent(byte[] value, long version) implements RawValue {}
+    record RegisterContent(byte[] value, long version, Optional<Instant> expiry) implements RawValue {}
 }

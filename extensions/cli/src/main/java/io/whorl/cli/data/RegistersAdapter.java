@@ -5,11 +5,14 @@ import io.whorl.api.Change;
 import io.whorl.api.Held;
 import io.whorl.api.Holder;
 import io.whorl.api.Registers;
-import io.whorl.api.Scan;
 import io.whorl.backup.bucket.LockValues;
 import io.whorl.cli.command.ExitCodeHandler.CommandRejectedException;
 import io.whorl.cli.data.RawValue.RegisterContent;
+import io.whorl.core.message.consensus.RegisterAttributes;
+import io.whorl.core.register.RegisterPage.ScannedRegister;
 import io.whorl.internal.raw.RawKey;
+import io.whorl.internal.register.RawRegisters;
+import io.whorl.internal.register.RegistersHandle;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -27,16 +30,23 @@ record RegistersAdapter(WhorlClient client, Registers<RawKey, byte[]> registers)
 
     @Override
     public Optional<RawValue> get(RawKey key) {
-        return registers.get(key).filter(held -> isPresent(key, held)).map(RegistersAdapter::content);
+        return raw().read(key.first()).filter(this::isPresent).map(RegistersAdapter::content);
     }
 
-    private boolean isPresent(RawKey key, Held<byte[]> held) {
-        return !LockValues.isLock(held.value())
-                || client.locks(registers.name()).isLocked(lockName(key));
+    private RawRegisters raw() {
+        return new RawRegisters((RegistersHandle<?, ?>) registers);
     }
 
-    private static RawValue content(Held<byte[]> held) {
-        return new RegisterContent(held.value(), held.version());
+    private boolean isPresent(ScannedRegister register) {
+        return !LockValues.isLock(register.value())
+                || client.locks(registers.name()).isLocked(lockName(RawKey.of(register.key())));
+    }
+
+    private static RawValue content(ScannedRegister register) {
+        return new RegisterContent(
+                register.value(),
+                register.version(),
+                RegisterAttributes.of(false, register.expiresAt()).expiry());
     }
 
     private static String lockName(RawKey key) {
@@ -123,9 +133,8 @@ record RegistersAdapter(WhorlClient client, Registers<RawKey, byte[]> registers)
 
     @Override
     public Stream<Map.Entry<RawKey, RawValue>> entries(Optional<RawKey> prefix) {
-        Scan<RawKey, Held<byte[]>> scan = prefix.map(registers.scan()::prefix).orElseGet(registers::scan);
-        return scan.stream()
-                .filter(entry -> isPresent(entry.getKey(), entry.getValue()))
-                .map(entry -> Map.entry(entry.getKey(), content(entry.getValue())));
+        return raw().scan(prefix.map(RawKey::first).orElse(new byte[0]))
+                .filter(this::isPresent)
+                .map(register -> Map.entry(RawKey.of(register.key()), content(register)));
     }
 }

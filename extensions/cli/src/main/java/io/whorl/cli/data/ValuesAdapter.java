@@ -18,7 +18,7 @@ record ValuesAdapter(Bucket<RawKey, byte[]> bucket) implements BucketAdapter {
     @Override
     public Optional<RawValue> get(RawKey key) {
         Versioned<byte[]> versioned = bucket.fetch(key);
-        return versioned.isAbsent() ? Optional.empty() : Optional.of(new SiblingValues(versioned.values()));
+        return versioned.isAbsent() ? Optional.empty() : Optional.of(SiblingValues.of(versioned));
     }
 
     @Override
@@ -53,9 +53,7 @@ record ValuesAdapter(Bucket<RawKey, byte[]> bucket) implements BucketAdapter {
 
     @Override
     public Stream<Map.Entry<RawKey, RawValue>> entries(Optional<RawKey> prefix) {
-        return scan(prefix).stream()
-                .map(entry -> Map.entry(
-                        entry.getKey(), new SiblingValues(entry.getValue().values())));
+        return scan(prefix).stream().map(entry -> Map.entry(entry.getKey(), SiblingValues.of(entry.getValue())));
     }
 
     @Override

@@ -161,6 +161,11 @@ final class ModelProcess implements TransactionContext {
     }
 
     @Override
+    public long clusterMillis() {
+        return 0;
+    }
+
+    @Override
     public void schedule(long delayNanos, Runnable task) {
         throw new AssertionError("a process of the model waits only by not being chosen");
     }

@@ -58,6 +58,7 @@ final class ModelPrograms {
     private static void commit(
             ModelProcess process, Map<String, RegisterResult> read, Map<String, String> writes, CommitMode mode) {
         List<TransactionEntry> entries = new ArrayList<>();
+        List<SwapContent> oldValues = new ArrayList<>();
         read.forEach((key, result) -> {
             RegisterAddress register = ModelProcess.register(key);
             byte[] value = content(writes.getOrDefault(key, ABSENT)).value();
@@ -69,11 +70,12 @@ final class ModelPrograms {
                     writes.containsKey(key),
                     value,
                     0));
-            if (writes.containsKey(key)) {
+            if (writes.containsKey(key) && mode == CommitMode.RETRY) {
                 process.shortcuts.put(register, result); // the check passes, and the prepare finds any conflict
+            } else if (writes.containsKey(key)) {
+                oldValues.add(SwapContent.of(result));
             }
         });
-        process.shortcuts.put(ModelProcess.recordOf(process.index()), NEVER_WRITTEN);
         if (mode == CommitMode.RETRY) {
             process.shortcuts.put(ModelProcess.GATE, NEVER_WRITTEN);
         }
@@ -94,7 +96,7 @@ final class ModelPrograms {
         };
         new TransactionCoordinator(
                         process, ModelProcess.RECORD_BUCKET, entries, mode == CommitMode.RETRY, NO_DEADLINE, callback)
-                .begin();
+                .begin(oldValues);
         if (mode != CommitMode.GATED) {
             process.shortcuts.put(ModelProcess.GATE, NEVER_WRITTEN);
         }
