@@ -269,7 +269,8 @@ public interface Bucket<K, V> {
      * Every instance of an application can call this method at startup. The nodes index the existing values in the
      * background; see {@link Index#awaitBuilt}. For an index that this process knows, the call sends no request.
      *
-     * @throws IllegalArgumentException if this handle's codec encrypts the values
+     * @throws IllegalArgumentException if this handle's codec encrypts the values, or is a built-in binary one such as
+     *     {@link Codec#int64}
      * @throws ChangeRefusedException if the bucket has eight other indexes; or if this is the cluster's first index, and a
      *     member is disconnected or runs a version without indexes
      * @throws AccessDeniedException if the index is missing, and this client lacks the right {@code operate}
@@ -279,11 +280,12 @@ public interface Bucket<K, V> {
     }
 
     /**
-     * Drops the index on a field, cluster-wide. The values remain. Does nothing if the field has no index.
+     * Drops the index on a field, cluster-wide. The values remain.
      *
+     * @return false if the bucket has no index with this pointer and this type
      * @throws AccessDeniedException if this client lacks the right {@code operate}
      */
-    default void dropIndex(IndexField<?> field) {
+    default boolean dropIndex(IndexField<?> field) {
         throw new UnsupportedOperationException(getClass().getName() + " does not support indexes");
     }
 

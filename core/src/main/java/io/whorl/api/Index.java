@@ -42,7 +42,7 @@ public interface Index<T, K, V> {
     /**
      * Returns a scan of the entries that have this term.
      *
-     * @throws IllegalArgumentException if the term is a number that is not finite
+     * @throws IllegalArgumentException if the term is NaN, or a number whose decimal exponent exceeds 30,000
      */
     Scan<K, V> find(T term);
 
@@ -63,11 +63,12 @@ public interface Index<T, K, V> {
 
     /**
      * Waits until the index is built for the values that existed when it was created. Unavailable replicas do not end
-     * the wait.
+     * the wait. With a timeout of zero, the method checks once.
      *
-     * @throws RequestTimedOutException if the index is not built in time; the build continues
+     * @throws RequestTimedOutException if the index is not built in time; the build continues, and the outcome is
+     *     {@link Outcome#NOT_APPLIED}
      * @throws BucketMismatchException if the index or the bucket was dropped
-     * @throws IllegalArgumentException if the timeout is not positive
+     * @throws IllegalArgumentException if the timeout is negative
      */
     void awaitBuilt(Duration timeout);
 }

@@ -3,8 +3,8 @@ package io.whorl.api;
 import java.util.Optional;
 
 /**
- * Thrown when the deadline passes before enough nodes have responded. The outcome is unknown: a write may have taken
- * effect, or may take effect later.
+ * Thrown when the deadline passes before enough nodes have responded. The outcome of a request is unknown: a write may
+ * have taken effect, or may take effect later.
  */
 public final class RequestTimedOutException extends WhorlException {
     private static final long serialVersionUID = 1L;
@@ -23,7 +23,17 @@ public final class RequestTimedOutException extends WhorlException {
      * @param operation the idempotency token of the change
      */
     public RequestTimedOutException(int acknowledged, int required, String message, Operation operation) {
-        super(Outcome.UNKNOWN, message, null);
+        this(Outcome.UNKNOWN, acknowledged, required, message, operation);
+    }
+
+    /** Creates the exception for a call whose outcome is known, such as a wait that changes nothing. */
+    public RequestTimedOutException(Outcome outcome, int acknowledged, int required, String message) {
+        this(outcome, acknowledged, required, message, null);
+    }
+
+    private RequestTimedOutException(
+            Outcome outcome, int acknowledged, int required, String message, Operation operation) {
+        super(outcome, message, null);
         this.acknowledged = acknowledged;
         this.required = required;
         this.operation = operation;

@@ -110,7 +110,7 @@ class BulkFailuresTest {
 
             assertThatExceptionOfType(QuorumUnavailableException.class)
                     .isThrownBy(carts::clear)
-                    .withMessageContaining("the scan needs 2 of the key's replicas");
+                    .withMessageContaining("the scan needs 2 of the replicas of partition");
 
             cluster.startAll();
             cluster.awaitReady();

@@ -17,7 +17,9 @@ import io.whorl.api.CodecException;
 import io.whorl.api.CompositeKey;
 import io.whorl.api.Index;
 import io.whorl.api.IndexField;
+import io.whorl.api.Outcome;
 import io.whorl.api.Page;
+import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.Scan;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
@@ -103,6 +105,12 @@ class IndexTest {
             assertThat(scan.descending().keys()).containsExactlyElementsOf(descending);
             assertThat(scan.count()).isEqualTo(80);
         }
+        assertThat(orders.index(TOTAL)
+                        .from(Double.NEGATIVE_INFINITY)
+                        .to(Double.POSITIVE_INFINITY)
+                        .scan()
+                        .count())
+                .isEqualTo(ORDERS);
         assertThat(orders.index(TOTAL).from(5).to(5).scan().count()).isZero();
         assertThat(orders.index(TOTAL).from(5).find(4).count()).isZero();
     }
@@ -222,8 +230,9 @@ class IndexTest {
             assertThat(first.find(1).keys()).containsExactly("a");
             assertThat(bucket(CLUSTER.node(0), "drafts").indexes()).containsExactly(TOTAL);
 
-            drafts.dropIndex(TOTAL);
-            drafts.dropIndex(TOTAL);
+            assertThat(drafts.dropIndex(IndexField.text("/total"))).isFalse();
+            assertThat(drafts.dropIndex(TOTAL)).isTrue();
+            assertThat(drafts.dropIndex(TOTAL)).isFalse();
             assertThat(drafts.indexes()).isEmpty();
             CLUSTER.awaitConvergence();
             assertThatExceptionOfType(BucketMismatchException.class)
@@ -236,6 +245,32 @@ class IndexTest {
             assertThat(first.find(2).keys()).containsExactly("a");
             drafts.dropIndex(TOTAL);
         }
+    }
+
+    @Test
+    void a_wait_for_the_build_may_be_a_single_check_and_changes_nothing_if_it_times_out() {
+        orders.index(TOTAL).awaitBuilt(Duration.ZERO);
+        try (TestCluster cluster = TestCluster.builder(3).partitions(4).start()) {
+            Index<Number, String, String> index =
+                    bucket(cluster.node(0), "orders").index(TOTAL);
+            cluster.crash(1);
+            cluster.crash(2);
+            assertThatExceptionOfType(RequestTimedOutException.class)
+                    .isThrownBy(() -> index.awaitBuilt(Duration.ofMillis(50)))
+                    .withMessageContaining("is built in 0 of 4 partitions")
+                    .extracting(RequestTimedOutException::outcome)
+                    .isEqualTo(Outcome.NOT_APPLIED);
+        }
+    }
+
+    @Test
+    void finds_a_key_once_by_a_field_of_the_elements_of_an_array() {
+        Bucket<String, String> carts = bucket(CLUSTER.client(), "carts");
+        carts.put("ann", "{\"lines\":[{\"product\":\"tea\"},{\"product\":\"cup\"},{\"product\":\"tea\"}]}");
+        carts.put("bob", "{\"lines\":[{\"product\":\"pot\"}]}");
+        Index<String, String, String> byProduct = carts.index(IndexField.text("/lines/*/product"));
+        assertThat(byProduct.find("tea").keys()).containsExactly("ann");
+        assertThat(byProduct.from("d").scan().keys()).containsExactly("bob", "ann");
     }
 
     @Test
@@ -262,6 +297,11 @@ class IndexTest {
                         .index(TOTAL))
                 .withMessageContaining("encrypts");
         assertThatIllegalArgumentException()
+                .isThrownBy(() -> CLUSTER.node(0)
+                        .bucket("orders", Codec.utf8(), Codec.int64())
+                        .index(TOTAL))
+                .withMessageContaining("its codec is binary");
+        assertThatIllegalArgumentException()
                 .isThrownBy(() -> orders.index(TOTAL).scan().prefix("o"))
                 .withMessageContaining("Index.from");
 
@@ -279,6 +319,7 @@ class IndexTest {
             assertThat(sparse.keys()).containsExactlyInAnyOrderElementsOf(keys(10, 20));
             assertThat(sparse.pageSize(1).keys()).containsExactlyInAnyOrderElementsOf(keys(10, 20));
             assertThat(sparse.count()).isEqualTo(10);
+            assertThat(bucket(whorl, "orders").scan().count()).isEqualTo(ORDERS);
             for (int n = 0; n < 10; n++) {
                 assertThat(sparse.prefix(key(10 + n)).keys()).containsExactly(key(10 + n));
                 assertThat(sparse.prefix(key(10 + n)).count()).isOne();

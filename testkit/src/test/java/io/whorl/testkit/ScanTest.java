@@ -145,7 +145,7 @@ class ScanTest {
             cluster.split(Set.of(0), Set.of(1, 2));
             assertThatExceptionOfType(QuorumUnavailableException.class)
                     .isThrownBy(() -> isolated.scan().page())
-                    .withMessageContaining("the scan needs 2 of the key's replicas");
+                    .withMessageContaining("the scan needs 2 of the replicas of partition");
         }
     }
 

@@ -80,7 +80,7 @@ class TwoNodeAvailabilityTest {
         assertThatThrownBy(
                         () -> carts.with(ReadOptions.defaults().strict()).scan().count())
                 .isInstanceOf(QuorumUnavailableException.class)
-                .hasMessageContaining("the scan needs 2 of the key's replicas");
+                .hasMessageContaining("the scan needs 2 of the replicas of partition");
         assertThatThrownBy(() -> orders.with(WriteOptions.defaults().strict())
                         .batch()
                         .put(CompositeKey.of("alice", "1"), "sent")

@@ -43,6 +43,7 @@ record IndexComparison(String name, int keys) implements CallComparison {
     public void run(List<Whorl> nodes, PairedComparison comparison) throws InterruptedException {
         Bucket<Long, String> indexed = filled(nodes.get(0), "indexed", keys);
         compareQueries(indexed, comparison);
+        compareCount(filled(nodes.get(0), "small", KEYS_PER_CALL), comparison);
 
         Bucket<Long, String> plain = filled(nodes.get(0), "plain", keys);
         indexed.dropIndex(NUMBER);
@@ -134,6 +135,19 @@ record IndexComparison(String name, int keys) implements CallComparison {
         });
         comparison.compare(
                 "entries of a range", ranges * KEYS_PER_CALL, range, "of getAll", ranges * KEYS_PER_CALL, getAll);
+    }
+
+    private static void compareCount(Bucket<Long, String> small, PairedComparison comparison)
+            throws InterruptedException {
+        int counts = 100;
+        comparison.compare(
+                "gets",
+                KEYS_PER_CALL,
+                () -> LongStream.range(0, KEYS_PER_CALL).forEach(small::get),
+                "counts of a bucket of " + KEYS_PER_CALL + " keys",
+                counts,
+                () -> LongStream.range(0, counts)
+                        .forEach(round -> require(KEYS_PER_CALL, small.scan().count())));
     }
 
     private void compareDuringBuild(Bucket<Long, String> bucket, PairedComparison comparison)

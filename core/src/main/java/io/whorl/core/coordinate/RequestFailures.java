@@ -20,15 +20,30 @@ public final class RequestFailures {
     private RequestFailures() {}
 
     public static Failure unavailable(RequestParameters params, int required, int reachable, String subject) {
+        return unavailable(params, required, reachable, subject, "the key's replicas");
+    }
+
+    /** Like {@link #unavailable}, for a request that reads a partition instead of a key. */
+    public static Failure partitionUnavailable(RequestParameters params, int required, int reachable, String subject) {
+        return unavailable(
+                params,
+                required,
+                reachable,
+                subject,
+                "the replicas of partition " + params.replicaId().partition());
+    }
+
+    private static Failure unavailable(
+            RequestParameters params, int required, int reachable, String subject, String replicas) {
         if (params.isLocal()) {
-            return noLocalMajority(required, reachable, subject);
+            return noLocalMajority(required, reachable, subject, replicas);
         }
         return new GeneralFailure(
                 FailureType.QUORUM_UNAVAILABLE,
                 Outcome.NOT_APPLIED,
                 reachable,
                 required,
-                subject + " needs " + required + " of the key's replicas"
+                subject + " needs " + required + " of " + replicas
                         + (params.strict() ? "" : ", or fallbacks for them") + ", but only " + reachable
                         + " can be reached; nothing was done. Bring nodes back online, or use a smaller quorum"
                         + (params.allowsSingleReplica() ? "" : " or a sloppy one"));
@@ -36,12 +51,16 @@ public final class RequestFailures {
 
     /** Too few replicas in the caller's zone can be reached for a local request. */
     public static Failure noLocalMajority(int required, int reachable, String subject) {
+        return noLocalMajority(required, reachable, subject, "the key's replicas");
+    }
+
+    private static Failure noLocalMajority(int required, int reachable, String subject, String replicas) {
         return new GeneralFailure(
                 FailureType.QUORUM_UNAVAILABLE,
                 Outcome.NOT_APPLIED,
                 reachable,
                 required,
-                subject + " needs " + required + " of the key's replicas in the caller's zone, but only " + reachable
+                subject + " needs " + required + " of " + replicas + " in the caller's zone, but only " + reachable
                         + " can be reached; nothing was done. Bring the zone's nodes back online, or use a handle"
                         + " without local()");
     }

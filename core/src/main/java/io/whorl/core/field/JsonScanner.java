@@ -1,5 +1,8 @@
 package io.whorl.core.field;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
@@ -13,6 +16,9 @@ final class JsonScanner {
     private static final byte[] BYTE_ORDER_MARK = {(byte) 0xef, (byte) 0xbb, (byte) 0xbf};
     private static final String ESCAPE_LETTERS = "\"\\/bfnrt";
     private static final String ESCAPED_CHARACTERS = "\"\\/\b\f\n\r\t";
+
+    private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final long EACH_BYTE = 0x0101_0101_0101_0101L;
 
     private final byte[] text;
     private int position;
@@ -107,10 +113,24 @@ final class JsonScanner {
     private void skipPlainCharacters() {
         byte[] bytes = text;
         int index = position;
+        while (index <= bytes.length - Long.BYTES && isPlain((long) WORDS.get(bytes, index))) {
+            index += Long.BYTES;
+        }
         while (index < bytes.length && bytes[index] >= ' ' && bytes[index] != '"' && bytes[index] != '\\') {
             index++;
         }
         position = index;
+    }
+
+    /**
+     * Tests eight bytes at once. Among ASCII bytes, a subtraction sets a high bit if and only if one of them is below the
+     * subtrahend, and the exclusive or turns a quote or a backslash into 0.
+     */
+    private static boolean isPlain(long word) {
+        long control = word - ' ' * EACH_BYTE;
+        long quote = (word ^ '"' * EACH_BYTE) - EACH_BYTE;
+        long backslash = (word ^ '\\' * EACH_BYTE) - EACH_BYTE;
+        return ((word | control | quote | backslash) & 0x80 * EACH_BYTE) == 0;
     }
 
     private boolean skipEscape() {

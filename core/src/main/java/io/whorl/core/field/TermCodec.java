@@ -38,9 +38,9 @@ public final class TermCodec {
 
     /**
      * Returns the exact term for an application's value. A {@code double} or a {@code float} counts as the decimal
-     * number that it prints as, which is what a JSON library writes.
+     * number that it prints as, which is what a JSON library writes. An infinity sorts before or after all stored terms.
      *
-     * @throws IllegalArgumentException if no JSON value can have this term
+     * @throws IllegalArgumentException for a number that is NaN, or has too large an exponent
      */
     public static <T> byte[] exact(IndexField<T> field, T term) {
         return switch (field.type()) {
@@ -74,9 +74,12 @@ public final class TermCodec {
     }
 
     private static byte[] number(Number number) {
+        if ((number instanceof Double || number instanceof Float) && Double.isInfinite(number.doubleValue())) {
+            return new byte[] {(byte) (number.doubleValue() < 0 ? NEGATIVE - 1 : POSITIVE + 1)};
+        }
         byte[] term = DecimalParser.term(number.toString().getBytes(StandardCharsets.US_ASCII));
         if (term == null) {
-            throw new IllegalArgumentException("a term must be a finite decimal number with an exponent of at most "
+            throw new IllegalArgumentException("a term must be a decimal number with an exponent of at most "
                     + MAX_EXPONENT + ", but was " + number);
         }
         return term;

@@ -226,6 +226,18 @@ class JsonFieldReaderTest {
     }
 
     @Test
+    void notices_a_special_byte_at_any_position_of_a_long_string() {
+        for (int position = 1; position <= 20; position++) {
+            for (int value = 0; value < 256; value++) {
+                byte[] json = ('"' + "x".repeat(20) + '"').getBytes(StandardCharsets.UTF_8);
+                json[position] = (byte) value;
+                boolean isPlain = value >= ' ' && value < 0x80 && value != '"' && value != '\\';
+                assertThat(hex(IndexField.text(""), json)).hasSize(isPlain ? 1 : 0);
+            }
+        }
+    }
+
+    @Test
     void reads_whatever_an_instant_prints() {
         SplittableRandom random = new SplittableRandom(1);
         for (int i = 0; i < 10_000; i++) {

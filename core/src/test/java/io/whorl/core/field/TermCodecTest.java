@@ -46,6 +46,17 @@ class TermCodecTest {
     }
 
     @Test
+    void the_infinities_enclose_all_numbers() {
+        assertAscending(
+                NUMBER,
+                List.of(
+                        Float.NEGATIVE_INFINITY,
+                        new BigDecimal("-9e29999"),
+                        new BigDecimal("9e29999"),
+                        Double.POSITIVE_INFINITY));
+    }
+
+    @Test
     void numbers_sort_like_their_decimal_values() {
         SplittableRandom random = new SplittableRandom(1);
         for (int i = 0; i < 5_000; i++) {
@@ -93,10 +104,10 @@ class TermCodecTest {
 
     @Test
     void rejects_a_number_that_json_cannot_have() {
-        for (Number number : List.of(Double.NaN, Float.NEGATIVE_INFINITY, new BigDecimal("1e40000"))) {
+        for (Number number : List.of(Double.NaN, Float.NaN, new BigDecimal("1e40000"))) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> TermCodec.exact(NUMBER, number))
-                    .withMessageContaining("finite decimal number");
+                    .withMessageContaining("must be a decimal number");
         }
     }
 }

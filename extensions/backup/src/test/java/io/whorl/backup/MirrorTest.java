@@ -106,6 +106,19 @@ class MirrorTest {
     }
 
     @Test
+    void an_index_that_is_dropped_in_the_spare_is_created_again() {
+        carts(source).index(IndexField.text("/0"));
+        try (RunningMirror mirror = Mirror.of(source).to(spare)) {
+            mirror.awaitCurrent(Waits.LIMIT);
+            assertThat(carts(spare).dropIndex(IndexField.text("/0"))).isTrue();
+            Waits.await("the index in the spare").until(() -> {
+                mirror.awaitCurrent(Waits.LIMIT);
+                return !carts(spare).indexes().isEmpty();
+            });
+        }
+    }
+
+    @Test
     void the_example_of_the_manual_copies_one_bucket() {
         carts(source).putAll(IntStream.range(0, 2_500).boxed().collect(Collectors.toMap(i -> "k" + i, i -> "v" + i)));
         visits(source).add("home", 1);

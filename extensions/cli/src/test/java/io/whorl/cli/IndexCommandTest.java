@@ -23,7 +23,7 @@ class IndexCommandTest {
                 .start()) {
             Path config = Files.writeString(directory.resolve("whorl.properties"), "at=" + node.address());
             Path table = Files.writeString(
-                    directory.resolve("towns.csv"), "name,land,people\nGraz,AT,290\nLinz,AT,1000\nBern,CH,35\n");
+                    directory.resolve("towns.csv"), "name,land,people\nGraz,AT, 0290\nLinz,AT,1000\nBern,CH,35\n");
             CommandRunner whorl = CommandRunner.with("--config", config.toString(), "--timeout", "120");
             whorl.run("bucket", "create", "towns");
             Printed imported = whorl.run("import", "towns", table.toString(), "--key", "name");
@@ -38,8 +38,10 @@ class IndexCommandTest {
                     .containsExactly("Graz", "Linz");
             assertThat(whorl.run("index", "create", "towns", "/people", "--type", "number")
                             .err())
-                    .contains("no value of the bucket has the field /people (number)");
-            whorl.run("index", "create", "towns", "/people", "--type", "numeric-text");
+                    .contains("no value of the bucket has the field /people (number)", "need --type numeric-text");
+            assertThat(whorl.run("index", "create", "towns", "/people", "--type", "numeric-text")
+                            .out())
+                    .contains("/people (numeric-text): built");
             assertThat(whorl.run("keys", "towns", "--index", "/people").err()).contains("choose one with --type");
             assertThat(whorl.run("index", "drop", "towns", "/people", "--type", "number", "--yes")
                             .out())

@@ -156,8 +156,8 @@ public final class BucketHandle<K, V> implements Bucket<K, V> {
     }
 
     @Override
-    public void dropIndex(IndexField<?> field) {
-        new BucketIndexes<>(view).drop(field);
+    public boolean dropIndex(IndexField<?> field) {
+        return new BucketIndexes<>(view).drop(field);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.whorl.internal.index;
 
 import io.whorl.api.BucketMismatchException;
+import io.whorl.api.Codec;
 import io.whorl.api.Index;
 import io.whorl.api.IndexField;
 import io.whorl.core.ring.BucketDefinition;
@@ -16,6 +17,8 @@ import java.util.Optional;
  * an access right, so a call that finds nothing to change needs neither.
  */
 public record BucketIndexes<K, V>(BucketView<K, V> view) {
+    private static final List<Codec<?>> BINARY_CODECS =
+            List.of(Codec.int32(), Codec.int64(), Codec.sortedInt64(), Codec.uuid(), Codec.instant());
 
     /** Returns the index on a field, and creates it if it is missing. */
     public <T> Index<T, K, V> open(IndexField<T> field) {
@@ -24,6 +27,11 @@ public record BucketIndexes<K, V>(BucketView<K, V> view) {
             throw new IllegalArgumentException("the values of bucket '" + name() + "' cannot be indexed through this"
                     + " handle: its codec encrypts them, so the nodes cannot read their fields. Use changes().view()"
                     + " with View.indexedBy, or a bucket that is not encrypted");
+        }
+        if (BINARY_CODECS.contains(view.encoding().values())) {
+            throw new IllegalArgumentException("the values of bucket '" + name() + "' cannot be indexed through this"
+                    + " handle: its codec is binary, and an index finds only JSON values. Use a JsonCodec, or"
+                    + " changes().view() with View.indexedBy");
         }
         ClusterState known = view.requests().node().state().orElseThrow(view.requests()::closedException);
         IndexDefinition index = known.bucket(view.definition().number())
@@ -55,8 +63,8 @@ public record BucketIndexes<K, V>(BucketView<K, V> view) {
                 .orElseThrow(() -> new BucketMismatchException(description + ": another caller has just dropped it"));
     }
 
-    /** Drops the index on a field, if there is one. */
-    public void drop(IndexField<?> field) {
+    /** Drops the index on a field. Returns false if there is none. */
+    public boolean drop(IndexField<?> field) {
         Optional<IndexDefinition> index = newest().index(Objects.requireNonNull(field, "field"));
         if (index.isPresent()) {
             long nanos = view.writeNanos();
@@ -67,6 +75,7 @@ public record BucketIndexes<K, V>(BucketView<K, V> view) {
                             (node, callback) -> node.dropIndex(
                                     view.definition(), index.get().number(), nanos, callback));
         }
+        return index.isPresent();
     }
 
     /** Returns the indexed fields, oldest first. */

@@ -68,15 +68,16 @@ record IndexHandle<T, K, V>(IndexField<T> field, IndexQuery<K, V> query) impleme
 
     @Override
     public void awaitBuilt(Duration timeout) {
-        if (Objects.requireNonNull(timeout, "timeout").isNegative() || timeout.isZero()) {
-            throw new IllegalArgumentException("timeout must be positive, but was " + DurationText.of(timeout));
+        if (Objects.requireNonNull(timeout, "timeout").isNegative()) {
+            throw new IllegalArgumentException("timeout must not be negative, but was " + DurationText.of(timeout));
         }
         Platform platform = query.view().requests().platform();
         long deadline = platform.nanoTime() + (timeout.compareTo(MAX_WAIT) < 0 ? timeout : MAX_WAIT).toNanos();
         int built = 0;
         WhorlException lastFailure = null;
         long pauseNanos = MIN_POLL_NANOS;
-        for (long left = deadline - platform.nanoTime(); left > 0; left = deadline - platform.nanoTime()) {
+        long left = timeout.isZero() ? Long.MAX_VALUE : Math.max(1, deadline - platform.nanoTime());
+        for (; left > 0; left = deadline - platform.nanoTime()) {
             try {
                 built = builtPartitions(Math.min(left, query.view().readNanos()));
                 lastFailure = null;
@@ -106,6 +107,7 @@ record IndexHandle<T, K, V>(IndexField<T> field, IndexQuery<K, V> query) impleme
     private RequestTimedOutException notBuilt(Duration timeout, int built, WhorlException lastFailure) {
         int partitions = query.partitions().size();
         return new RequestTimedOutException(
+                Outcome.NOT_APPLIED,
                 built,
                 partitions,
                 "the index of " + query + " is built in " + built + " of " + partitions + " partitions after "

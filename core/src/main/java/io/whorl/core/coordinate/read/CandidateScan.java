@@ -122,7 +122,8 @@ public final class CandidateScan implements InFlightRequest {
             CandidateQuorum quorum = new CandidateQuorum(shard, params.inPartition(partition));
             undecided.put(partition, quorum);
             if (quorum.possible() < quorum.required()) {
-                fail(RequestFailures.unavailable(params, quorum.required(), quorum.possible(), SUBJECT));
+                fail(RequestFailures.partitionUnavailable(
+                        quorum.params(), quorum.required(), quorum.possible(), SUBJECT));
                 return;
             }
         }

@@ -237,7 +237,7 @@ public final class QuorumScan implements InFlightRequest {
     private void run() {
         plan();
         if (candidates.size() < required) {
-            callback.onFailure(RequestFailures.unavailable(params, required, candidates.size(), "the scan"));
+            callback.onFailure(RequestFailures.partitionUnavailable(params, required, candidates.size(), "the scan"));
             return;
         }
         if (params.isExpired(shard)) {
@@ -407,7 +407,7 @@ public final class QuorumScan implements InFlightRequest {
         number = completion.reregister(this);
         plan();
         if (candidates.size() < required) {
-            fail(RequestFailures.unavailable(params, required, candidates.size(), "the scan"));
+            fail(RequestFailures.partitionUnavailable(params, required, candidates.size(), "the scan"));
         } else {
             askInitialNodes();
         }

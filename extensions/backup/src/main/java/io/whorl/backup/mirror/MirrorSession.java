@@ -150,7 +150,7 @@ public final class MirrorSession implements AutoCloseable {
         }
         this.comparison = new SpareComparison(platform, source, spare, new SessionForComparison());
         this.indexes = new MirroredIndexes(RawBucket.withStoredKeys(guard.source(), name, options), spare);
-        indexes.copyNew();
+        indexes.copyMissing();
         this.losses = new LossGuard(guard.source(), name, checkpoint.comparison(), guard.bugs());
         if (checkpoint.needsComparison()) {
             requireNoReportedLoss();
@@ -266,7 +266,7 @@ public final class MirrorSession implements AutoCloseable {
             }
             if (isAwaited) {
                 requireUnchangedBuckets();
-                indexes.copyNew();
+                indexes.copyMissing();
             }
             Optional<RuntimeException> problem = problem();
             if (problem.isPresent()) {
@@ -287,7 +287,7 @@ public final class MirrorSession implements AutoCloseable {
         if (now - checkedAt > CHECK_INTERVAL_NANOS) {
             checkedAt = now;
             requireUnchangedBuckets();
-            indexes.copyNew();
+            indexes.copyMissing();
             lookForLossDuringOutage();
         }
     }

@@ -18,18 +18,21 @@ final class MirroredIndexes {
     private final RawBucket<?> source;
     private final MirroredBucket<?> spare;
 
-    /** The fields for which the spare has created or refused an index. */
-    private final List<IndexField<?>> handled = new ArrayList<>();
+    /** The fields for which the spare has refused an index. */
+    private final List<IndexField<?>> refused = new ArrayList<>();
 
     MirroredIndexes(RawBucket<?> source, MirroredBucket<?> spare) {
         this.source = source;
         this.spare = spare;
     }
 
-    /** Sends requests only if the source has a new index. After an outage of the spare, the next call tries again. */
-    void copyNew() {
+    /**
+     * Sends requests only if the spare lacks an index, for example because it was dropped there.
+     * After an outage of the spare, the next call tries again.
+     */
+    void copyMissing() {
         for (Index<?, ?, byte[]> index : source.knownIndexes()) {
-            if (!handled.contains(index.field()) && spare instanceof MirroredValues values) {
+            if (!refused.contains(index.field()) && spare instanceof MirroredValues values) {
                 copy(index.field(), values);
             }
         }
@@ -38,10 +41,9 @@ final class MirroredIndexes {
     private void copy(IndexField<?> field, MirroredValues values) {
         try {
             values.createIndex(field);
-            handled.add(field);
         } catch (ChangeRefusedException | AccessDeniedException e) {
             LOG.warn("The spare lacks the index on {} of bucket '{}': {}", field, source.name(), e.getMessage());
-            handled.add(field);
+            refused.add(field);
         } catch (WhorlException e) {
             LOG.debug("The spare cannot create the index on {} now: {}", field, e.getMessage());
         }

@@ -93,10 +93,19 @@ public final class IndexCommand {
             if (!noWait
                     && index.scan().pageSize(1).keys().findAny().isEmpty()
                     && bucket.values().scan().pageSize(1).keys().findAny().isPresent()) {
-                remark("warning: no value of the bucket has the field " + field + ". Check the pointer and --type;"
-                        + " numbers in quotes, as in an imported table, need --type numeric-text");
+                remark("warning: no value of the bucket has the field " + field + ". " + advice(field));
             }
             return 0;
+        }
+
+        private static String advice(IndexField<?> field) {
+            return "Check the pointer, whose names are case-sensitive, and --type"
+                    + switch (field.type()) {
+                        case TEXT -> "; numbers without quotes need --type number";
+                        case NUMBER -> "; numbers in quotes, as in an imported table, need --type numeric-text";
+                        case NUMERIC_TEXT -> "; a number must not have a comma or a unit";
+                        case INSTANT -> "; a date without a time and an offset needs --type text";
+                    };
         }
 
         private static boolean awaitBuilt(Index<?, ?, ?> index) {
