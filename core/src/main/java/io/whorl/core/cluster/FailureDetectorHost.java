@@ -7,6 +7,7 @@ import io.whorl.core.liveness.DetectorOutput;
 import io.whorl.core.liveness.FailureDetector;
 import io.whorl.core.liveness.LivenessSettings;
 import io.whorl.core.liveness.MemberLiveness;
+import io.whorl.core.message.ClusterMessage;
 import io.whorl.core.message.Envelope;
 import io.whorl.core.message.LivenessMessage;
 import io.whorl.core.message.LivenessMessage.PeerStatus;
@@ -35,6 +36,9 @@ public final class FailureDetectorHost {
     private static final Logger LOG = LoggerFactory.getLogger(FailureDetectorHost.class);
     private static final long MILLISECOND = 1_000_000L;
 
+    /** Shorter than the time after which {@code PeerHealth} takes a peer to be quiet. */
+    private static final long BEACON_INTERVAL_NANOS = 1_000 * MILLISECOND;
+
     private final NodeContext context;
     private final LivenessTable table;
     private final ShardGroup shards;
@@ -48,6 +52,7 @@ public final class FailureDetectorHost {
     private final long origin;
     private Lane.Timer timer;
     private long timerAt;
+    private boolean isBeaconScheduled;
 
     FailureDetectorHost(NodeContext context, LivenessTable table, ShardGroup shards, HintBudget hintBudget, Lane lane) {
         this.context = context;
@@ -76,8 +81,26 @@ public final class FailureDetectorHost {
         hintReports.setMembers(members);
         members.remove(context.id());
         context.clock().setMembers(members);
+        measureDistances(state, members);
         table.replace(detector.snapshot().stream().map(this::snapshot).toList());
         processOutputs();
+    }
+
+    /** Probes the members in other zones that have not answered a probe yet. Their turn could be a minute away. */
+    private void measureDistances(ClusterState state, TreeSet<NodeId> others) {
+        String zone = state.zoneOf(context.id());
+        TreeSet<NodeId> inOtherZones = new TreeSet<>(others);
+        inOtherZones.removeIf(member -> zone.isEmpty()
+                || state.zoneOf(member).isEmpty()
+                || state.zoneOf(member).equals(zone));
+        table.distances().setMembersInOtherZones(inOtherZones);
+        for (NodeId member : inOtherZones) {
+            if (detector.snapshot(member)
+                    .filter(known -> known.connected() && known.roundTripNanos() < 0)
+                    .isPresent()) {
+                detector.probeNow(now(), member);
+            }
+        }
     }
 
     public void onConnected(NodeId peer, long incarnation) {
@@ -163,15 +186,40 @@ public final class FailureDetectorHost {
         if (measured.wallMillis() != 0) {
             context.clock().recordSample(member.member(), measured.wallMillis(), member.roundTripNanos());
         }
+        table.distances().onRoundTrip(member.member(), member.roundTripNanos());
+        scheduleBeacons();
+    }
+
+    /**
+     * Keeps this node from seeming quiet to distant members. They would check a quiet node before they forward a write to
+     * it, which costs a round trip.
+     */
+    private void scheduleBeacons() {
+        if (!isBeaconScheduled && table.distances().isAnyDistant() && !context.hasEnded()) {
+            isBeaconScheduled = true;
+            lane.schedule(BEACON_INTERVAL_NANOS, () -> {
+                isBeaconScheduled = false;
+                table.distances().distantMembers().forEach(this::sendBeacon);
+                scheduleBeacons();
+            });
+        }
+    }
+
+    private void sendBeacon(NodeId to) {
+        detector.snapshot(to)
+                .filter(MemberLiveness::connected)
+                .ifPresent(member -> send(to, member.processIncarnation(), new ClusterMessage.EpochBeacon()));
     }
 
     private void send(DetectorOutput.SendMessage send) {
-        LivenessMessage message = withLocalState(send.message());
+        send(send.to(), send.processIncarnation(), withLocalState(send.message()));
+    }
+
+    private void send(NodeId to, long incarnation, ClusterMessage message) {
         if (!context.hasEnded()) {
             context.ports()
                     .transport()
-                    .ifPresent(transport -> transport.send(
-                            send.to(), new Envelope(send.processIncarnation(), context.epoch(), message)));
+                    .ifPresent(transport -> transport.send(to, new Envelope(incarnation, context.epoch(), message)));
         }
     }
 

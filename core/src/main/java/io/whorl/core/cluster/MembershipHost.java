@@ -227,6 +227,11 @@ public final class MembershipHost implements MembershipContext {
     }
 
     @Override
+    public long maxDistanceNanos() {
+        return liveness.distances().maxDistanceNanos();
+    }
+
+    @Override
     public boolean isResponsive(NodeId node) {
         return node.equals(context.id()) || (isConnected(node) && !liveness.isSuspect(node));
     }

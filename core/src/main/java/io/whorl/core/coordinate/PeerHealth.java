@@ -1,5 +1,6 @@
 package io.whorl.core.coordinate;
 
+import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Lane;
 
@@ -85,6 +86,31 @@ public final class PeerHealth {
     /** Returns the round-trip time of the last probe that the peer answered, or 0 if it has answered none. */
     long roundTripNanos(NodeId peer) {
         return network.roundTripNanos(peer);
+    }
+
+    /** See {@link PeerNetwork#distanceNanos}. */
+    public long distanceNanos(NodeId peer) {
+        return network.distanceNanos(peer);
+    }
+
+    /** Returns true if the peer is in another zone, and that zone is farther away than an availability zone would be. */
+    public boolean isDistant(NodeId peer) {
+        return network.distanceNanos(peer) > 0;
+    }
+
+    /** Returns true if any member is {@linkplain #isDistant distant}. */
+    public boolean hasDistantPeers() {
+        return network.hasDistantPeers();
+    }
+
+    /** Returns true if this node may send the peer a {@link io.whorl.core.message.CrossZoneMessage}. */
+    public boolean supportsCrossZoneWrites(NodeId peer) {
+        return network.supportsLevel(peer, ClusterLevel.CROSS_ZONE_WRITES);
+    }
+
+    /** Returns the incarnation of this node. */
+    public long ownIncarnation() {
+        return network.ownIncarnation();
     }
 
     /** Returns how long the peers usually take to respond to a read. */

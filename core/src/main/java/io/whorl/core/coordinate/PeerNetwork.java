@@ -25,6 +25,18 @@ public interface PeerNetwork {
     /** Returns the round-trip time of the last probe that the node answered, or 0 if it has answered none. */
     long roundTripNanos(NodeId node);
 
+    /** Returns the round-trip time to a member in a distant zone, such as another region, and 0 for any other node. */
+    long distanceNanos(NodeId node);
+
+    /** Returns true if {@link #distanceNanos} is positive for any member. */
+    boolean hasDistantPeers();
+
+    /** Returns true if both this node and the given one, which must be connected, run a release with that level. */
+    boolean supportsLevel(NodeId node, int level);
+
+    /** Returns the incarnation of this node. */
+    long ownIncarnation();
+
     /** Returns true if a hint on some member may still deliver a write that no replica knows of. */
     boolean mayHintsBeInFlight();
 

@@ -15,7 +15,8 @@ import java.util.function.IntSupplier;
  * <p>A node that is permanently slow must not limit the throughput of the cluster, so:
  * <ul>
  *   <li>Lag is measured only on responses. A node that has stopped or is unreachable never causes a pause.
- *   <li>Replica nodes in other zones are not reported to the throttle. A slow link looks like lag, which no pause removes.
+ *   <li>{@linkplain PeerHealth#isDistant Distant} replica nodes are not reported to the throttle. A long link looks like
+ *       lag, which no pause removes. Those in other availability zones of the same region are reported.
  *   <li>A pause is short, and in the long run pauses take at most a fifth of the time.
  *   <li>A few dozen concurrent callers are not a flood, and are never paused.
  * </ul>

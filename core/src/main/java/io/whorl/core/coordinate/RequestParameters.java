@@ -27,6 +27,7 @@ import java.util.function.Consumer;
  * @param zones the number of zones that must acknowledge a write, capped at the number of zones that the slots are in
  * @param deadlineNanos the deadline, in the time of {@link Lane#nanoTime}
  * @param synced whether a copy of a write counts only once it is synced to disk, whatever the bucket's durability
+ * @param origin the node in another zone that has forwarded the write; null for most requests
  */
 public record RequestParameters(
         ReplicaId replicaId,
@@ -37,7 +38,22 @@ public record RequestParameters(
         boolean allowsSingleReplica,
         int zones,
         long deadlineNanos,
-        boolean synced) {
+        boolean synced,
+        ForwardOrigin origin) {
+
+    /** Creates the parameters of a request that has no {@link #origin}. */
+    public RequestParameters(
+            ReplicaId replicaId,
+            BucketDefinition bucket,
+            byte[] key,
+            int quorum,
+            boolean strict,
+            boolean allowsSingleReplica,
+            int zones,
+            long deadlineNanos,
+            boolean synced) {
+        this(replicaId, bucket, key, quorum, strict, allowsSingleReplica, zones, deadlineNanos, synced, null);
+    }
 
     /** Creates the parameters of a read, or of a write that is as durable as its bucket. */
     public RequestParameters(
@@ -59,6 +75,23 @@ public record RequestParameters(
     public RequestParameters withoutFallbacks() {
         return new RequestParameters(
                 replicaId, bucket, key, quorum, true, allowsSingleReplica, zones, deadlineNanos, synced);
+    }
+
+    /** Returns these parameters with the given origin, which may be null. */
+    public RequestParameters withOrigin(ForwardOrigin other) {
+        return other == origin
+                ? this
+                : new RequestParameters(
+                        replicaId,
+                        bucket,
+                        key,
+                        quorum,
+                        strict,
+                        allowsSingleReplica,
+                        zones,
+                        deadlineNanos,
+                        synced,
+                        other);
     }
 
     /** Returns these parameters for another partition of the bucket. */

@@ -16,8 +16,10 @@ import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.Sibling;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
@@ -43,6 +45,9 @@ public final class UpdateFences {
     /** The reason with which a fenced update is rejected. */
     public static final String REJECTION = "a delete of the key is in progress";
 
+    /** The reason with which an update or a touch is rejected while another touch is relayed. */
+    public static final String RELAY_REJECTION = "a touch of the key is in progress";
+
     private static final int MAX_KEYS = 1_024;
 
     /** A fence ends by itself, because the second step never comes if the delete has failed or has stopped waiting. */
@@ -52,6 +57,9 @@ public final class UpdateFences {
     private final Map<HashedKey, UpdateChain> chains = new RecentKeys<>();
     private final Map<HashedKey, ValueFence> fences = new RecentKeys<>();
     private final Map<HashedKey, OwnDelete> ownDeletes = new RecentKeys<>();
+
+    /** The keys of the touches that this shard has relayed, and that are in flight. */
+    private final Set<HashedKey> relayed = new LinkedHashSet<>();
 
     /** Keys that share a hash do no harm, because their values have different timestamps. */
     private record HashedKey(ReplicaId replica, long hash) {
@@ -137,6 +145,20 @@ public final class UpdateFences {
         return record.siblings().stream()
                 .filter(value -> update.read().contains(value.dot()))
                 .toList();
+    }
+
+    // ---- touches that this shard has another node coordinate
+
+    /** Fences a key until the returned task is run. The key must not be fenced in this way already. */
+    public Runnable beginRelay(Replica replica, byte[] key) {
+        HashedKey hashed = new HashedKey(replica, key);
+        relayed.add(hashed);
+        return () -> relayed.remove(hashed);
+    }
+
+    /** Returns true if no update or touch of the key may be written, because a relayed touch is in flight. */
+    public boolean isRelaying(Replica replica, byte[] key) {
+        return !relayed.isEmpty() && relayed.contains(new HashedKey(replica, key));
     }
 
     // ---- deletes that this shard coordinates

@@ -34,6 +34,9 @@ final class ChangeQueue implements PaxosParticipant.AgreementListener {
     /** How often the timeout of an attempt doubles at most after failed attempts. */
     private static final int MAX_TIMEOUT_DOUBLINGS = 3;
 
+    /** An attempt gets this many round trips to the farthest zone in addition to its timeout, one for each phase. */
+    static final int ROUND_TRIPS_PER_ATTEMPT = 2;
+
     /** How long a peer's request stays queued unless it is repeated, in attempt timeouts. */
     private static final int REQUEST_LIFETIME_IN_ATTEMPTS = 10;
 
@@ -222,7 +225,8 @@ final class ChangeQueue implements PaxosParticipant.AgreementListener {
         if (!included.isEmpty()) {
             inProposal = included;
             proposed = draft.build();
-            agreement.propose(proposed, attemptTimeout << Math.min(MAX_TIMEOUT_DOUBLINGS, collisions));
+            long timeout = attemptTimeout << Math.min(MAX_TIMEOUT_DOUBLINGS, collisions);
+            agreement.propose(proposed, timeout + ROUND_TRIPS_PER_ATTEMPT * context.maxDistanceNanos());
         }
     }
 

@@ -189,7 +189,10 @@ public final class ChangeRequester {
                 if (pending.retryTimer != null) {
                     pending.retryTimer.cancel();
                 }
-                pending.retryTimer = context.schedule(attemptTimeoutNanos << pending.doublings, () -> retry(requestId));
+                // A second voter that is asked too early competes with the first, and both start again.
+                long travelNanos = (ChangeQueue.ROUND_TRIPS_PER_ATTEMPT + 1) * context.maxDistanceNanos();
+                pending.retryTimer = context.schedule(
+                        (attemptTimeoutNanos << pending.doublings) + travelNanos, () -> retry(requestId));
                 pending.doublings = Math.min(MAX_TIMEOUT_DOUBLINGS, pending.doublings + 1);
                 if (isSelf) {
                     submitLocally(requestId, pending);

@@ -52,6 +52,11 @@ public interface MembershipContext {
     /** Returns true for this node, and for a connected node that is not suspected. */
     boolean isResponsive(NodeId node);
 
+    /** Returns the round-trip time to the farthest member in a distant zone, or 0 if there is none. */
+    default long maxDistanceNanos() {
+        return 0;
+    }
+
     /** Returns true if this node's data survives a restart. */
     boolean isPersistent();
 

@@ -10,6 +10,7 @@ import io.whorl.core.ring.ReplicaId;
  */
 public sealed interface PeerRequest extends Message
         permits ReplicaRequest,
+                CrossZoneMessage.CrossZoneReplicate,
                 RepairMessage.Push,
                 StoreHint,
                 HintMessage.HandoffRequest,

@@ -8,6 +8,7 @@ import io.whorl.core.message.ReplicaMessage.ReplicaResponse;
  */
 public sealed interface PeerResponse extends Message
         permits ReplicaResponse,
+                CrossZoneMessage.DirectAcknowledge,
                 HintMessage.HandoffResponse,
                 RepairMessage.SummaryResponse,
                 RepairMessage.PushResponse,

@@ -15,6 +15,7 @@ import java.util.function.UnaryOperator;
 public sealed interface ReplicaMessage extends Message
         permits ReplicaMessage.ReplicaRequest,
                 ReplicaMessage.ReplicaResponse,
+                CrossZoneMessage,
                 HintMessage,
                 FollowMessage,
                 IndexMessage {
@@ -356,7 +357,8 @@ public sealed interface ReplicaMessage extends Message
      * Forwards one or more writes to a replica node, which coordinates them. The id {@code request} increases with
      * every forward from one incarnation of the sender, and the receiver executes each id at most once.
      */
-    sealed interface ForwardRequest extends ReplicaRequest permits Forward, ForwardAll {
+    sealed interface ForwardRequest extends ReplicaRequest
+            permits Forward, ForwardAll, CrossZoneMessage.CrossZoneForward {
         /**
          * Returns the write quorum W, or 0 to use the bucket's setting in the epoch in which the write is coordinated.
          */

@@ -23,6 +23,7 @@ import io.whorl.core.replica.ClusterClock;
 import io.whorl.core.request.Gateway;
 import io.whorl.core.request.KeyRequest;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.runtime.ConnectionTable;
@@ -158,6 +159,14 @@ public final class Node implements Gateway, ShutdownControl {
     @Override
     public boolean isReachable(NodeId member) {
         return outbox.isReachable(member);
+    }
+
+    @Override
+    public boolean doAllSupportCrossZoneWrites() {
+        int level = ClusterLevel.CROSS_ZONE_WRITES;
+        return state().filter(state -> state.level() >= level
+                        || state.members().stream().allMatch(member -> outbox.supportsLevel(member.id(), level)))
+                .isPresent();
     }
 
     @Override

@@ -77,6 +77,28 @@ final class RegisterChange implements RegisterRequestTable.ResponseListener {
         }
     }
 
+    /**
+     * Has the writer read a register while the caller does. Otherwise the writer would read it when the caller's change
+     * arrives, unless it has already done so in its term, and the change would take one more round trip.
+     */
+    static void prefetch(RegisterContext context, RegisterCommand read, RegisterSlots slots) {
+        slots.completeNodes().stream()
+                .filter(context::isResponsive)
+                .findFirst()
+                .ifPresent(writer -> context.send(
+                        writer,
+                        new RegisterWriterRequest(
+                                context.requests().nextNumber(),
+                                read.replicaId(),
+                                RegisterOperationType.GET,
+                                read.key(),
+                                RegisterOperation.PREFETCH,
+                                read.operationId(),
+                                null,
+                                Math.max(1, read.deadlineNanos() - context.now()),
+                                read.attributes())));
+    }
+
     static Failure unavailable(RegisterContext context, RegisterSlots slots) {
         long reachable =
                 slots.replicaNodes().stream().filter(context::isReachable).count();

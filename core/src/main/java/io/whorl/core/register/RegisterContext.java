@@ -83,6 +83,11 @@ public interface RegisterContext {
         return isReachable(node) && !isUnresponsive(node);
     }
 
+    /** Returns the round-trip time to the farthest replica node in a distant zone, or 0 if there is none. */
+    default long distanceNanos(RegisterSlots slots) {
+        return 0;
+    }
+
     /** Sends a message, possibly to this node itself. The message may be lost. */
     void send(NodeId to, RegisterMessage message);
 

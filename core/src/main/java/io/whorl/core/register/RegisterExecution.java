@@ -87,6 +87,10 @@ final class RegisterExecution implements WriterTask {
             writer.skipVersionsUpTo(request.expected());
         }
         TermWriter.KnownVersion known = writer.cachedVersion(key);
+        if (known != null && isPrefetch()) {
+            end(RegisterWriterStatus.REFUSED, 0, null);
+            return;
+        }
         PlantedBugs bugs = context.bugs();
         if (bugs.has(PlantedBug.WRITER_TRUSTS_ITSELF)) {
             known = known == null ? TermWriter.KnownVersion.of(writer.localRecord(key)) : known;
@@ -104,6 +108,11 @@ final class RegisterExecution implements WriterTask {
         }
     }
 
+    /** A prefetch only fills the writer's cache. No caller waits for its response. */
+    private boolean isPrefetch() {
+        return request.type() == RegisterOperationType.GET && request.expected() == RegisterOperation.PREFETCH;
+    }
+
     private boolean onRead(RegisterPoll poll) {
         boolean hasQuorum = poll.isMajority();
         PlantedBugs bugs = context.bugs();
@@ -117,7 +126,9 @@ final class RegisterExecution implements WriterTask {
         writer.cache(key, newest);
         age = poll.age(newest);
         TermWriter.KnownVersion known = TermWriter.KnownVersion.of(newest);
-        if (context.isExpired(known.attributes()) && !isOwnChange(newest)) {
+        if (isPrefetch() && poll.isMajority(newest)) {
+            end(RegisterWriterStatus.REFUSED, 0, null);
+        } else if (context.isExpired(known.attributes()) && !isOwnChange(newest)) {
             removeExpired(known);
         } else if (conditionHolds(known)) {
             change(known);

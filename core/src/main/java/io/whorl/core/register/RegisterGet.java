@@ -38,6 +38,9 @@ final class RegisterGet {
     }
 
     private void ask(RegisterSlots slots) {
+        if (command.expected() == RegisterOperation.PRECEDES_CHANGE && context.distanceNanos(slots) > 0) {
+            RegisterChange.prefetch(context, command, slots);
+        }
         RegisterPoll[] self = new RegisterPoll[1];
         self[0] = new RegisterPoll(context, slots, this::tryComplete, response -> {
             if (response.verdict() == RegisterReplicaStatus.BEHIND) {

@@ -40,6 +40,15 @@ public record RegisterOperation(
      */
     public static final long NEEDS_BOUND = 2;
 
+    /** The {@code expected} of a get that a change of the register will probably follow. Older releases ignore it. */
+    static final long PRECEDES_CHANGE = 3;
+
+    /**
+     * The {@code expected} of a get that only makes the writer read the register, and whose response has no result. Older
+     * releases execute an ordinary get.
+     */
+    static final long PREFETCH = 4;
+
     /** The {@code expected} of a get that reserves its register is this number plus the milliseconds of the reservation. */
     private static final long RESERVES = 1_000;
     /** Creates an operation whose bound the coordinator may raise. */
@@ -77,6 +86,11 @@ public record RegisterOperation(
     /** Returns this get, marked to ask further nodes if the first ones run a release that reports no age. */
     public RegisterOperation needingAge() {
         return new RegisterOperation(key, type, NEEDS_AGE, operationId, value, maybeSent);
+    }
+
+    /** Returns this get, marked as one that a change of the register will probably follow. */
+    public RegisterOperation precedingChange() {
+        return new RegisterOperation(key, type, PRECEDES_CHANGE, operationId, value, maybeSent);
     }
 
     /** Returns true if this is a get that was marked by {@link #needingAge}. */

@@ -25,6 +25,7 @@ import java.util.function.Predicate;
  * the replicas that have not responded, until the responses satisfy a condition.
  */
 final class RegisterPoll implements RegisterRequestTable.ResponseListener {
+    /** The round trip to a distant zone is added, because the callers take a retry to mean that a replica is late. */
     private static final long RETRY_INTERVAL_NANOS = 150_000_000L;
 
     private final RegisterContext context;
@@ -105,7 +106,10 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
     @Override
     public void onTick() {
         long now = context.now();
-        if (!ended && now - sentAt >= RETRY_INTERVAL_NANOS) {
+        long waitedNanos = now - sentAt;
+        if (!ended
+                && waitedNanos >= RETRY_INTERVAL_NANOS
+                && waitedNanos >= RETRY_INTERVAL_NANOS + context.distanceNanos(slots)) {
             sentAt = now;
             retries++;
             replicaNodes.stream()

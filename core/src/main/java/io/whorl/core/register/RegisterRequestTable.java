@@ -52,6 +52,11 @@ public final class RegisterRequestTable {
         return number;
     }
 
+    /** Returns a new number for a request whose response is not needed. */
+    long nextNumber() {
+        return numbers.getAsLong();
+    }
+
     /** Removes a request number. Later responses with that number are dropped. */
     void remove(long number) {
         listeners.remove(number);

@@ -32,12 +32,16 @@ final class TouchWriter {
         this.bugs = bugs;
     }
 
-    /** Writes a touch, or returns empty if the touched value is not among the key's current values. */
+    /**
+     * Writes a touch. Returns empty if the touched value is not among the key's current values, or if it has a sibling
+     * although the caller has taken it for the only value.
+     */
     Optional<LocalWriteResult> touch(byte[] key, TouchMutation write, QuorumRecord read) {
         Record stored = store.records().get(key);
         Record filled = stored.fill(store.seen());
-        Optional<Sibling> touched = current(filled.join(read.record()), write.touched());
-        if (touched.isEmpty()) {
+        Record joined = filled.join(read.record());
+        Optional<Sibling> touched = current(joined, write.touched());
+        if (touched.isEmpty() || hasUnreadSibling(joined, write)) {
             return Optional.empty();
         }
         long timestamp = touched.get().timestamp();
@@ -56,6 +60,15 @@ final class TouchWriter {
     /** Returns the key's record, filled and joined with that of the quorum. */
     Record joined(byte[] key, QuorumRecord read) {
         return store.records().get(key).fill(store.seen()).join(read.record());
+    }
+
+    /** The caller may have read only its nearest replica, and relies on the coordinator's read for the other values. */
+    private static boolean hasUnreadSibling(Record record, TouchMutation write) {
+        return write.read().isOnly(write.touched())
+                && record.siblings().stream()
+                        .map(Sibling::dot)
+                        .anyMatch(dot ->
+                                !dot.equals(write.touched()) && !write.context().contains(dot));
     }
 
     private Optional<Sibling> current(Record record, Dot dot) {

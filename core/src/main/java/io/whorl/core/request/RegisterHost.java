@@ -294,6 +294,17 @@ public final class RegisterHost implements RegisterContext {
     }
 
     @Override
+    public long distanceNanos(RegisterSlots partition) {
+        long farthest = 0;
+        if (shard.peers().hasDistantPeers()) {
+            for (NodeId node : partition.replicaNodes()) {
+                farthest = Math.max(farthest, shard.peers().distanceNanos(node));
+            }
+        }
+        return farthest;
+    }
+
+    @Override
     public void send(NodeId to, RegisterMessage message) {
         if (to.equals(self())) {
             respond(to, context.incarnation(), message);

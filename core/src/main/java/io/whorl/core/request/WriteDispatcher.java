@@ -9,12 +9,14 @@ import io.whorl.core.coordinate.write.PriorRead;
 import io.whorl.core.coordinate.write.ReplicaPut;
 import io.whorl.core.coordinate.write.UntrustedContext;
 import io.whorl.core.coordinate.write.WriteForwarder;
+import io.whorl.core.coordinate.write.ZoneRelay;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.KeyedMutation;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.replica.QuorumRecord;
 import io.whorl.core.replica.Replica;
+import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.QuarantinedException;
 import io.whorl.core.version.RetiredIncarnations;
 import io.whorl.core.version.Sibling;
@@ -149,9 +151,28 @@ final class WriteDispatcher {
         if (!PriorRead.isRequired(write)) {
             return put(parameters, write, null, callback);
         }
-        if (readableReplica(parameters).isEmpty()) {
+        Optional<Replica> replica = readableReplica(parameters);
+        if (replica.isEmpty()) {
             return false;
         }
+        Optional<NodeId> relay = ZoneRelay.target(shard, parameters, write);
+        if (relay.isPresent()) {
+            ZoneRelay.begin(
+                    shard,
+                    replica.get(),
+                    parameters,
+                    write,
+                    relay.get(),
+                    0,
+                    callback,
+                    () -> readAndPut(parameters, write, callback));
+        } else {
+            readAndPut(parameters, write, callback);
+        }
+        return true;
+    }
+
+    private void readAndPut(RequestParameters parameters, Mutation write, Callback<WriteResult> callback) {
         PriorRead.begin(shard, parameters, write, new Callback<>() {
             @Override
             public void onSuccess(QuorumRecord read) {
@@ -165,7 +186,6 @@ final class WriteDispatcher {
                 callback.onFailure(failure);
             }
         });
-        return true;
     }
 
     private boolean put(

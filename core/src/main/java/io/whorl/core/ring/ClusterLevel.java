@@ -38,6 +38,12 @@ public final class ClusterLevel {
     /** Adds writes with a local quorum. An older node could neither coordinate them, nor protect them in a move. */
     public static final int LOCAL_WRITES = TRANSACTIONS;
 
+    /**
+     * Adds the messages that save crossings between zones. They change nothing that is stored, so two nodes that support
+     * this level use them whatever the cluster's level is.
+     */
+    public static final int CROSS_ZONE_WRITES = TRANSACTIONS;
+
     /** The highest level that this version supports. */
     public static final int LATEST = TRANSACTIONS;
 

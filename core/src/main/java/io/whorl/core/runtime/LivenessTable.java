@@ -21,6 +21,7 @@ public final class LivenessTable {
     private volatile Consumer<NodeId> prober = peer -> {};
 
     private final HintReports hintReports;
+    private final PeerDistances distances = new PeerDistances();
 
     /** Creates the table of a node that probes one member in each interval. */
     public LivenessTable(long probeIntervalNanos) {
@@ -30,6 +31,11 @@ public final class LivenessTable {
     /** Returns what the members have reported about their hints. */
     public HintReports hintReports() {
         return hintReports;
+    }
+
+    /** Returns which members are in other regions. */
+    public PeerDistances distances() {
+        return distances;
     }
 
     /** Sets the function that probes a peer. The failure detector calls this method when it starts. */

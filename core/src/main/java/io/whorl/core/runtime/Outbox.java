@@ -1,5 +1,6 @@
 package io.whorl.core.runtime;
 
+import io.whorl.core.config.NodeOptions;
 import io.whorl.core.coordinate.PeerNetwork;
 import io.whorl.core.message.Envelope;
 import io.whorl.core.message.Message;
@@ -80,6 +81,27 @@ public final class Outbox implements PeerNetwork {
     @Override
     public long roundTripNanos(NodeId peer) {
         return liveness.roundTripNanos(peer);
+    }
+
+    @Override
+    public long distanceNanos(NodeId peer) {
+        return liveness.distances().distanceNanos(peer);
+    }
+
+    @Override
+    public boolean hasDistantPeers() {
+        return liveness.distances().isAnyDistant();
+    }
+
+    @Override
+    public boolean supportsLevel(NodeId peer, int level) {
+        return context.options().get(NodeOptions.LEVEL) >= level
+                && (peer.equals(context.id()) || connections.level(peer).orElse(0) >= level);
+    }
+
+    @Override
+    public long ownIncarnation() {
+        return context.incarnation();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.whorl.core.shard;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.handoff.HintStore;
+import io.whorl.core.message.CrossZoneMessage.CrossZoneForward;
 import io.whorl.core.message.Delivery;
 import io.whorl.core.message.HintMessage.StoreHint;
 import io.whorl.core.message.Message;
@@ -141,6 +142,10 @@ public final class LaneRetirement {
         Delivery resolved = delivery.withMessage(resolved(delivery.message()));
         if (accepts(resolved.message(), resolved.asOf())) {
             return resolved;
+        }
+        if (resolved.message() instanceof CrossZoneForward forward) {
+            // The coordinator can do without the sender's read.
+            return resolved.withMessage(new CrossZoneForward(forward.forward(), null));
         }
         return isReadOnly(resolved.message())
                 ? resolved.withMessage(asRejection((ReplicaMessage) resolved.message()))

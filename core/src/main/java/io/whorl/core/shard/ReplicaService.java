@@ -3,6 +3,7 @@ package io.whorl.core.shard;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.commit.GroupCommit;
+import io.whorl.core.coordinate.ForwardOrigin;
 import io.whorl.core.coordinate.ForwardWindow;
 import io.whorl.core.coordinate.ForwardWindow.ForwardStatus;
 import io.whorl.core.coordinate.RequestParameters;
@@ -12,11 +13,15 @@ import io.whorl.core.coordinate.read.CandidateReader;
 import io.whorl.core.coordinate.read.QuorumScan;
 import io.whorl.core.coordinate.write.BatchPut;
 import io.whorl.core.coordinate.write.ConflictReportCache;
+import io.whorl.core.coordinate.write.DirectAcknowledgements;
 import io.whorl.core.coordinate.write.PriorRead;
 import io.whorl.core.coordinate.write.ReplicaPut;
 import io.whorl.core.coordinate.write.UntrustedContext;
+import io.whorl.core.coordinate.write.ZoneRelay;
 import io.whorl.core.handoff.HintService;
 import io.whorl.core.message.Callback;
+import io.whorl.core.message.CrossZoneMessage.CrossZoneForward;
+import io.whorl.core.message.CrossZoneMessage.CrossZoneReplicate;
 import io.whorl.core.message.Delivery;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.IndexMessage;
@@ -34,12 +39,14 @@ import io.whorl.core.replica.QuorumRecord;
 import io.whorl.core.replica.RecordExcerpt;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaRegistry;
+import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.store.layout.ReplicaHealth;
 import io.whorl.core.version.DotSet;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -83,7 +90,7 @@ public final class ReplicaService {
     void serve(Delivery delivery, PeerRequest request) {
         if (request instanceof ReplicaMessage.ScanKeys || request instanceof IndexMessage.ScanIndex) {
             serveRead(delivery, request);
-        } else if (request instanceof ReplicaMessage.ReplicateAll) {
+        } else if (request instanceof ReplicaMessage.ReplicateAll || request instanceof CrossZoneReplicate) {
             replicate(delivery, request);
         } else if (request instanceof ReplicaMessage.ForwardRequest forward) {
             serveForward(delivery, forward);
@@ -330,6 +337,8 @@ public final class ReplicaService {
             rejectNotReplicaNode(delivery, message);
         } else if (message instanceof ReplicaMessage.ReplicateAll batch) {
             shard.commits().execute(new ReplicatedBatch(delivery, replica, batch));
+        } else if (message instanceof CrossZoneReplicate crossZone) {
+            shard.commits().execute(new ReplicatedRecord(delivery, replica, crossZone.replicate()));
         } else {
             shard.commits().execute(new ReplicatedRecord(delivery, replica, (ReplicaMessage.Replicate) message));
         }
@@ -393,6 +402,9 @@ public final class ReplicaService {
                     : new ReplicaMessage.Acknowledge(
                             message.request(), replica.id(), concurrent.record(), concurrent.bases());
             shard.respond(delivery, response);
+            if (concurrent == null && delivery.message() instanceof CrossZoneReplicate write) {
+                DirectAcknowledgements.send(shard, write.origin(), write.originIncarnation(), write.result());
+            }
         }
     }
 
@@ -475,6 +487,11 @@ public final class ReplicaService {
         } else if (request instanceof ReplicaMessage.Forward forward) {
             coordinate(
                     delivery, replica, parameters(delivery, replica, forward, forward.key()), forward, forward.write());
+        } else if (request instanceof CrossZoneForward crossZone) {
+            ReplicaMessage.Forward forward = crossZone.forward();
+            ForwardOrigin origin = ForwardOrigin.of(delivery, crossZone);
+            RequestParameters parameters = parameters(delivery, replica, forward, forward.key());
+            coordinate(delivery, replica, parameters.withOrigin(origin), forward, forward.write());
         }
     }
 
@@ -526,14 +543,45 @@ public final class ReplicaService {
                             forward,
                             (current, checked) -> coordinate(delivery, current, parameters, forward, checked)));
         } else if (PriorRead.isRequired(write)) {
-            PriorRead.begin(shard, parameters, write, resuming(delivery, forward, (current, read) -> {
-                if (mayCoordinate(delivery, current, forward)) {
-                    put(delivery, current, parameters, forward, write, read);
-                }
-            }));
+            relayOrRead(delivery, replica, parameters, forward, write);
         } else {
             put(delivery, replica, parameters, forward, write, null);
         }
+    }
+
+    private void relayOrRead(
+            Delivery delivery,
+            Replica replica,
+            RequestParameters parameters,
+            ReplicaMessage.Forward forward,
+            Mutation write) {
+        Runnable readAndPut =
+                () -> PriorRead.begin(shard, parameters, write, resuming(delivery, forward, (current, read) -> {
+                    if (mayCoordinate(delivery, current, forward)) {
+                        put(delivery, current, parameters, forward, write, read);
+                    }
+                }));
+        Optional<NodeId> target = ZoneRelay.target(shard, parameters, write);
+        if (target.isEmpty()) {
+            readAndPut.run();
+            return;
+        }
+        Runnable takeBack = () -> {
+            coordinatedWrites--;
+            readAndPut.run();
+        };
+        coordinate(
+                delivery,
+                forward,
+                callback -> ZoneRelay.begin(
+                        shard,
+                        replica,
+                        parameters,
+                        write,
+                        target.get(),
+                        forward.latestTimestamp(),
+                        callback,
+                        takeBack));
     }
 
     /** Returns a callback that resumes a forwarded write after a read, on the replica that this node has by then. */

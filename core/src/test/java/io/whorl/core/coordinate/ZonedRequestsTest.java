@@ -3,6 +3,7 @@ package io.whorl.core.coordinate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
+import io.whorl.api.Outcome;
 import io.whorl.api.Quorums;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.Failure.FailureType;
@@ -11,6 +12,8 @@ import io.whorl.core.message.Mutation;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.request.KeyRequest.WriteRequest;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.ClusterLevel;
+import io.whorl.core.ring.ReplicaSlots;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.TestWorld.SentMessage;
@@ -92,6 +95,77 @@ class ZonedRequestsTest {
                 .filter(message -> message.is(StoreHint.class))
                 .toList();
         assertThat(hintMessages.get(0).to()).isSameAs(fallbackInZoneOf(replicaNodes.get(2)));
+    }
+
+    @Test
+    void a_hint_is_stored_and_read_in_the_zone_of_its_target() {
+        for (WorldNode absent : replicaNodes) {
+            WorldNode writer = replicaNodes.get((replicaNodes.indexOf(absent) + 1) % 3);
+            absent.kill();
+            world.run(10);
+            world.sent.clear();
+
+            assertThat(writer.put(bucket, "k", "v").failure).isNull();
+            assertThat(writer.values(bucket, "k", 3)).containsExactly("v");
+
+            assertThat(receivers(StoreHint.class)).containsExactly(fallbackInZoneOf(absent));
+            assertThat(receivers(ReplicaMessage.Read.class))
+                    .filteredOn(fallbacks::contains)
+                    .containsExactly(fallbackInZoneOf(absent));
+            absent.start();
+            world.run(10_000);
+        }
+    }
+
+    @Test
+    void a_hint_is_stored_in_another_zone_if_that_of_its_target_is_away() {
+        fallbackInZoneOf(replicaNodes.get(2)).kill();
+        replicaNodes.get(2).kill();
+        world.run(10);
+
+        assertThat(replicaNodes.get(0).put(bucket, "k", "v").failure).isNull();
+
+        assertThat(receivers(StoreHint.class))
+                .singleElement()
+                .isIn(fallbackInZoneOf(replicaNodes.get(0)), fallbackInZoneOf(replicaNodes.get(1)));
+    }
+
+    @Test
+    void a_local_write_is_rejected_with_the_reason_until_the_last_member_is_upgraded() {
+        WorldNode older = fallbacks.get(0);
+        restart(older, ClusterLevel.CHANGES);
+
+        RecordingCallback<WriteResult> rejected = writeLocally();
+
+        assertThat(rejected.failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
+        assertThat(rejected.failure.detail())
+                .contains("cluster level 8", older.id().toString());
+        assertThat(replicaNodes.get(0).values(bucket, "k", ReplicaSlots.LOCAL_QUORUM))
+                .isEmpty();
+        restart(older, ClusterLevel.LATEST);
+        assertThat(writeLocally().failure).isNull();
+    }
+
+    private void restart(WorldNode node, int level) {
+        node.kill();
+        node.options = config -> config.with(NodeOptions.ZONE, "z" + zone(node)).with(NodeOptions.LEVEL, level);
+        node.start();
+        world.run(5_000);
+    }
+
+    private RecordingCallback<WriteResult> writeLocally() {
+        RecordingCallback<WriteResult> write = replicaNodes
+                .get(0)
+                .write(bucket, "k", Mutation.put(WorldNode.bytes("v"), 0), ReplicaSlots.LOCAL_QUORUM);
+        world.until(write::isDone);
+        return write;
+    }
+
+    private List<WorldNode> receivers(Class<?> kind) {
+        return world.sent.stream()
+                .filter(sent -> sent.is(kind))
+                .map(SentMessage::to)
+                .toList();
     }
 
     @Test

@@ -32,7 +32,10 @@ class RequestLevelsTest {
             ClusterLevel.CHANGES,
             List.of(FollowMessage.Follow.class),
             ClusterLevel.INDEXES,
-            List.of(IndexMessage.ScanIndex.class));
+            List.of(
+                    IndexMessage.ScanIndex.class,
+                    CrossZoneMessage.CrossZoneForward.class,
+                    CrossZoneMessage.CrossZoneReplicate.class));
 
     @Test
     void every_request_to_a_replica_belongs_to_a_cluster_level() {

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 
 /** A single event queue in virtual time, and the network between the nodes that run on it. */
 public final class TestWorld {
@@ -48,6 +49,9 @@ public final class TestWorld {
     public String cause = "";
     /** The maximum random extra delay of a message, in nanoseconds. It lets messages overtake each other. */
     public long jitter;
+
+    /** The extra delay of each message, in nanoseconds. */
+    public ToLongFunction<SentMessage> delays = message -> 0;
 
     /** A message that was sent. */
     public record SentMessage(WorldNode from, long fromIncarnation, WorldNode to, Envelope envelope, String cause) {
@@ -275,7 +279,7 @@ public final class TestWorld {
 
     /** Delivers a message, even if it was delivered before. */
     public void deliver(SentMessage message) {
-        long delay = LATENCY + (jitter == 0 ? 0 : random.nextInt((int) jitter));
+        long delay = LATENCY + delays.applyAsLong(message) + (jitter == 0 ? 0 : random.nextInt((int) jitter));
         schedule(delay, () -> {
             if (message.to.isAlive() && !cuts.contains(pair(message.from, message.to))) {
                 message.to.sink.onReceived(message.from.id(), message.fromIncarnation, message.envelope);

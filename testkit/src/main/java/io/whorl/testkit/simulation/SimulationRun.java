@@ -41,6 +41,10 @@ final class SimulationRun {
     private static final double EXPIRY_PROBABILITY = 0.3;
     private static final double BOUND_PROBABILITY = 0.25;
     private static final double REGISTERS_PROBABILITY = 0.2;
+    /** The fraction of runs with zones in which they are far enough apart for adds and touches to be relayed. */
+    private static final double DISTANT_ZONES_PROBABILITY = 0.5;
+
+    private static final long ZONE_DISTANCE_NANOS = 3 * Kernel.MILLI;
     /** The fraction of runs with a rolling upgrade, among those whose buckets the first release supports. */
     private static final double UPGRADE_PROBABILITY = 0.3;
     /** The fraction of runs in which faults may destroy enough copies of a write to void guarantee P1. */
@@ -91,6 +95,9 @@ final class SimulationRun {
         for (int i = 0; i < hostCount; i++) {
             hostRegistry.add(new SimulatedHost(
                     kernel, network, history, violations, i, options.lanes(), random.fork("host-" + i)));
+        }
+        if (random.fork("distances").chance(DISTANT_ZONES_PROBABILITY)) {
+            separateZones();
         }
         this.withCounters = random.fork("counters").chance(COUNTERS_PROBABILITY);
         this.withExpiry = random.fork("expiry").chance(EXPIRY_PROBABILITY);
@@ -145,6 +152,16 @@ final class SimulationRun {
                 random.fork("moving in calm"));
         if (random.fork("excuses").chance(EXCUSED_LOSS_PROBABILITY)) {
             history.losses().permitExcuses();
+        }
+    }
+
+    private void separateZones() {
+        for (SimulatedHost host : hostRegistry.all()) {
+            String zone = options.zone(host.index());
+            List<SimulatedHost> elsewhere = hostRegistry.all().stream()
+                    .filter(other -> !options.zone(other.index()).equals(zone))
+                    .toList();
+            network.slow(List.of(host), elsewhere, ZONE_DISTANCE_NANOS);
         }
     }
 

@@ -15,6 +15,7 @@ final class MessageKindTable {
     private static final List<MessageKind> ALL = Stream.of(
                     ReplicaMessageCodec.KINDS,
                     BatchMessageCodec.KINDS,
+                    CrossZoneMessageCodec.KINDS,
                     IndexMessageCodec.KINDS,
                     FollowMessageCodec.KINDS,
                     HintMessageCodec.KINDS,

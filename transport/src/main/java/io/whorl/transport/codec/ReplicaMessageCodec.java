@@ -110,7 +110,7 @@ final class ReplicaMessageCodec {
                 .setDetail(m.detail());
     }
 
-    private static Wire.ForwardDone.Builder encode(ForwardDone m) {
+    static Wire.ForwardDone.Builder encode(ForwardDone m) {
         return Wire.ForwardDone.newBuilder()
                 .setRequest(m.request())
                 .setReplica(FieldCodec.replica(m.replica()))
@@ -219,7 +219,7 @@ final class ReplicaMessageCodec {
         return response;
     }
 
-    private static Wire.Replicate.Builder encode(Replicate m) {
+    static Wire.Replicate.Builder encode(Replicate m) {
         return Wire.Replicate.newBuilder()
                 .setRequest(m.request())
                 .setReplica(FieldCodec.replica(m.replica()))
@@ -254,7 +254,7 @@ final class ReplicaMessageCodec {
                 .setTimeoutNanos(m.timeoutNanos());
     }
 
-    private static Wire.Forward.Builder encode(Forward m) {
+    static Wire.Forward.Builder encode(Forward m) {
         return Wire.Forward.newBuilder()
                 .setRequest(m.request())
                 .setReplica(FieldCodec.replica(m.replica()))
@@ -324,7 +324,7 @@ final class ReplicaMessageCodec {
                 FieldCodec.dots(m.getBases()));
     }
 
-    private static Replicate decode(Wire.Replicate m) {
+    static Replicate decode(Wire.Replicate m) {
         return new Replicate(
                 m.getRequest(),
                 FieldCodec.replica(m.hasReplica(), m.getReplica()),
@@ -355,7 +355,7 @@ final class ReplicaMessageCodec {
                 m.getDetail());
     }
 
-    private static Forward decode(Wire.Forward m) {
+    static Forward decode(Wire.Forward m) {
         return new Forward(
                 m.getRequest(),
                 FieldCodec.replica(m.hasReplica(), m.getReplica()),
@@ -370,7 +370,7 @@ final class ReplicaMessageCodec {
                 m.getSynced());
     }
 
-    private static ForwardDone decode(Wire.ForwardDone m) {
+    static ForwardDone decode(Wire.ForwardDone m) {
         return new ForwardDone(
                 m.getRequest(),
                 FieldCodec.replica(m.hasReplica(), m.getReplica()),

@@ -16,6 +16,7 @@ import io.whorl.core.message.ChangeMessage.ChangeRequest;
 import io.whorl.core.message.ClientMessage;
 import io.whorl.core.message.ClusterMessage;
 import io.whorl.core.message.ClusterMessage.DiscoverCluster;
+import io.whorl.core.message.CrossZoneMessage;
 import io.whorl.core.message.DataMessage;
 import io.whorl.core.message.DataMessage.DataReport;
 import io.whorl.core.message.DataMessage.DataReportRequest;
@@ -98,33 +99,14 @@ public final class MessageGenerator {
     private final List<Supplier<Message>> kinds = List.of(
             () -> new ReplicaMessage.Read(number(), replica(), number(), bytes(), flag(), flag(), positive(), flag()),
             () -> new ReplicaMessage.ReadResponse(number(), replica(), record(), dots()),
-            () -> new ReplicaMessage.Replicate(
-                    number(),
-                    replica(),
-                    number(),
-                    bytes(),
-                    record(),
-                    dots(),
-                    dots(),
-                    positive(),
-                    flag(),
-                    oneOf(AcknowledgementContent.values()),
-                    flag()),
+            this::replicate,
             this::acknowledge,
             () -> new ReplicaMessage.RequestRejected(number(), replica(), oneOf(RejectionReason.values()), text()),
-            () -> new ReplicaMessage.Forward(
-                    number(),
-                    replica(),
-                    number(),
-                    bytes(),
-                    write(),
-                    upTo(16),
-                    flag(),
-                    positive(),
-                    number(),
-                    upTo(8),
-                    flag()),
-            () -> new ReplicaMessage.ForwardDone(number(), replica(), dots(), number(), flag() ? 0 : number()),
+            this::forward,
+            () -> forwardDone(replica()),
+            () -> new CrossZoneMessage.CrossZoneForward(forward(), flag() ? null : zoneRead()),
+            this::crossZoneReplicate,
+            () -> new CrossZoneMessage.DirectAcknowledge(forwardDone(replica()), number()),
             () -> new ReplicaMessage.ForwardFailed(number(), replica(), failure()),
             () -> new ReplicaMessage.Pull(number(), replica(), number(), dots(), dots(), upTo(1 << 24)),
             () -> new ReplicaMessage.PullResponse(number(), replica(), dots(), dots(), entries(), flag(), flag()),
@@ -504,6 +486,49 @@ public final class MessageGenerator {
         int all = (1 << RepairMessage.SECTIONS) - 1;
         int known = upTo(all);
         return new RepairMessage.SummaryResponse(number(), known, ~known & upTo(all), known & upTo(all));
+    }
+
+    private ReplicaMessage.Replicate replicate() {
+        return new ReplicaMessage.Replicate(
+                number(),
+                replica(),
+                number(),
+                bytes(),
+                record(),
+                dots(),
+                dots(),
+                positive(),
+                flag(),
+                oneOf(AcknowledgementContent.values()),
+                flag());
+    }
+
+    private ReplicaMessage.Forward forward() {
+        return new ReplicaMessage.Forward(
+                number(),
+                replica(),
+                number(),
+                bytes(),
+                write(),
+                upTo(16),
+                flag(),
+                positive(),
+                number(),
+                upTo(8),
+                flag());
+    }
+
+    private ReplicaMessage.ForwardDone forwardDone(ReplicaId replica) {
+        return new ReplicaMessage.ForwardDone(number(), replica, dots(), number(), flag() ? 0 : number());
+    }
+
+    private CrossZoneMessage.ZoneRead zoneRead() {
+        return new CrossZoneMessage.ZoneRead(number(), number(), List.of(node(), node()), record());
+    }
+
+    private Message crossZoneReplicate() {
+        ReplicaMessage.Replicate replicate = replicate();
+        return new CrossZoneMessage.CrossZoneReplicate(replicate, node(), number(), forwardDone(replicate.replica()));
     }
 
     private ReplicaMessage.Acknowledge acknowledge() {

@@ -18,6 +18,7 @@ import io.whorl.core.request.Gateway;
 import io.whorl.core.request.KeyRequest;
 import io.whorl.core.request.KeyRequest.RegisterRequest;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.Ring;
 import io.whorl.core.spi.Lane;
@@ -87,6 +88,14 @@ final class RemoteGateway implements Gateway {
     @Override
     public boolean isReachable(NodeId node) {
         return connections.isConnected(node);
+    }
+
+    /** The release that executes local requests is also the first with such writes. */
+    @Override
+    public boolean doAllSupportCrossZoneWrites() {
+        return state().filter(state -> state.level() >= ClusterLevel.CROSS_ZONE_WRITES
+                        || state.members().stream().allMatch(member -> connections.supportsLocalRequests(member.id())))
+                .isPresent();
     }
 
     @Override

@@ -84,7 +84,7 @@ final class RegisterUpdate<K, V, R> implements KeyUpdate<R> {
         this.platform = ops.requests().platform();
         this.edit = edit;
         this.toResult = toResult;
-        this.read = ops.readRequest(key);
+        this.read = ops.readRequest(key).precedingChange();
         this.deadline = platform.nanoTime() + ops.timeoutNanos();
     }
 

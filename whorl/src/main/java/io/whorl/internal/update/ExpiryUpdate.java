@@ -1,8 +1,10 @@
 package io.whorl.internal.update;
 
+import io.whorl.api.BucketOptions;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Mutation;
+import io.whorl.core.request.Gateway;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Sibling;
 import io.whorl.internal.bucket.BucketView;
@@ -31,6 +33,28 @@ public final class ExpiryUpdate extends ReadModifyWrite<Boolean> {
     @Override
     Object request() {
         return List.of(view.reading(), view.writing());
+    }
+
+    /**
+     * The coordinator of a touch reads half of the replicas, or W if that is less, and returns their values if they differ
+     * from the caller's. A caller in a zone need not wait for other zones to learn the same. An older coordinator would
+     * ignore a sibling that the caller lacks.
+     */
+    @Override
+    boolean mayReadNearestReplica() {
+        Gateway gateway = view.requests().node();
+        if (gateway.zone().isEmpty()
+                || view.reading().isLocal()
+                || view.writing().isLocal()) {
+            return false;
+        }
+        BucketOptions options = view.options();
+        int readQuorum = view.reading().quorum().orElse(options.readQuorum());
+        int writeQuorum = view.writing().quorum().orElse(options.writeQuorum());
+        int verified = Math.min(writeQuorum, (options.replicas() + 1) / 2);
+        boolean overlapsWrites =
+                view.reading().quorum().isEmpty() && verified + options.writeQuorum() > options.replicas();
+        return readQuorum > 1 && (readQuorum <= verified || overlapsWrites) && gateway.doAllSupportCrossZoneWrites();
     }
 
     @Override

@@ -1,11 +1,13 @@
 package io.whorl.internal.update;
 
 import io.whorl.api.Outcome;
+import io.whorl.api.Quorums;
 import io.whorl.api.ReplicasFailedException;
 import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.WhorlException;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Callback;
@@ -28,6 +30,9 @@ import java.util.Optional;
  * @param <R> the result of the call
  */
 abstract class ReadModifyWrite<R> implements KeyUpdate<R> {
+    /** A read of the nearest replica leaves most of the timeout to the ordinary read that may follow. */
+    private static final int NEAREST_READ_TIME_DIVISOR = 4;
+
     private final BucketView<?, ?> view;
     private final byte[] key;
     private final String name;
@@ -55,6 +60,11 @@ abstract class ReadModifyWrite<R> implements KeyUpdate<R> {
     /** Returns false if the key should be read once more instead of using this result. */
     boolean accepts(ReadResult result) {
         return true;
+    }
+
+    /** Returns true if the first write may be based on the nearest replica alone, because its coordinator verifies it. */
+    boolean mayReadNearestReplica() {
+        return false;
     }
 
     /** Returns true if the call promises that its function runs alone; see {@code UpdateQueues}. */
@@ -95,7 +105,41 @@ abstract class ReadModifyWrite<R> implements KeyUpdate<R> {
         if (!retryPolicy.hasTimeForWrite()) {
             throw outOfTime("other updates of the key on this node were queued ahead of it");
         }
-        return new KeyReadStep();
+        return mayReadNearestReplica() ? new NearestReadStep() : new KeyReadStep();
+    }
+
+    /** Reads one replica. Unless that has exactly one value, the call starts again with an ordinary read. */
+    private final class NearestReadStep implements SendStep<ReadResult, R> {
+        private final long timeoutNanos = retryPolicy.atMost(view.readNanos()) / NEAREST_READ_TIME_DIVISOR;
+
+        @Override
+        public String name() {
+            return name;
+        }
+
+        @Override
+        public long timeoutNanos() {
+            return timeoutNanos;
+        }
+
+        @Override
+        public void send(Gateway gateway, Callback<ReadResult> callback) {
+            CoordinatorOptions options = new CoordinatorOptions(1, Optional.of(Quorums.STRICT), timeoutNanos);
+            gateway.submit(view.definition(), new ReadRequest(key), options, callback);
+        }
+
+        @Override
+        public UpdateStep<R> onResult(ReadResult result) {
+            return result.siblings().size() == 1 ? afterRead(result) : new KeyReadStep();
+        }
+
+        @Override
+        public UpdateStep<R> onFailure(RuntimeException failure) {
+            if (failure instanceof RequestInterruptedException) {
+                throw interrupted();
+            }
+            return new KeyReadStep();
+        }
     }
 
     /** Reads the key. */

@@ -13,6 +13,7 @@ import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.message.Callback;
+import io.whorl.core.message.CrossZoneMessage.ZoneRead;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.Failure.GeneralFailure;
@@ -92,14 +93,15 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
     private static final Set<FailureType> FATAL_FAILURES =
             EnumSet.of(FailureType.BUCKET_MISMATCH, FailureType.NODE_CLOSED, FailureType.STORAGE_FAILURE);
 
-    private static final ResultMapper<ReadResult> FOR_CALLER = QuorumGet::result;
-    private static final ResultMapper<Record> FOR_WRITE = (shard, params, merged) -> merged;
+    private static final ResultMapper<ReadResult> FOR_CALLER =
+            (shard, params, merged, responses) -> result(shard, params, merged);
+    private static final ResultMapper<Record> FOR_WRITE = (shard, params, merged, responses) -> merged;
     private static final ResultMapper<ReadResult> FOR_PRESENCE =
-            (shard, params, merged) -> result(shard, params, merged.withheld());
+            (shard, params, merged, responses) -> result(shard, params, merged.withheld());
 
     /** Converts the merged record into the result of the read. */
     private interface ResultMapper<T> {
-        T map(ShardContext shard, RequestParameters params, Record merged);
+        T map(ShardContext shard, RequestParameters params, Record merged, ReadResponses responses);
     }
 
     private enum GetPhase {
@@ -166,6 +168,16 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
         new QuorumGet<>(shard, params, FOR_WRITE, callback).run();
     }
 
+    /** Reads the key for a write that a node in another zone is to coordinate. That node fetches the values if it must. */
+    public static void readZone(ShardContext shard, RequestParameters params, Callback<ZoneRead> callback) {
+        long epoch = shard.epoch();
+        long readAt = shard.clock().lower();
+        boolean withValues = params.bucket().options().counters();
+        ResultMapper<ZoneRead> mapper = (sameShard, sameParams, merged, responses) ->
+                new ZoneRead(epoch, readAt, responses.nodes(), withValues ? merged : merged.withheld());
+        new QuorumGet<>(shard, params, mapper, callback).run();
+    }
+
     /** Returns true if a write cannot succeed either after a read has failed in this way. */
     public static boolean isFatal(Failure failure) {
         return FATAL_FAILURES.contains(failure.kind());
@@ -195,7 +207,23 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
         }
 
         number = completion.register(this, params.deadlineNanos(), this);
+        if (params.origin() != null && params.origin().read() != null) {
+            countEarlier(params.origin().read());
+        }
         askInitialNodes();
+    }
+
+    /**
+     * Counts the responses that the origin of a write has collected. Within one epoch, neither slots nor actors have
+     * changed since. One response is left to this node, which has the values.
+     */
+    private void countEarlier(ZoneRead read) {
+        for (NodeId node : read.epoch() == shard.epoch() ? read.nodes() : List.<NodeId>of()) {
+            if (tally.responded() + 1 < tally.required() && !node.equals(shard.self()) && candidates.remove(node)) {
+                tally.ask(node, isReplicaNode(node));
+                addResponse(node, read.record());
+            }
+        }
     }
 
     /** Returns the time that the read had when it started. */
@@ -282,7 +310,7 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
      */
     private void askInitialNodes() {
         sortByProximity(Math.min(slots.readSlotCount(), candidates.size()));
-        for (int asked = 0; asked < tally.required() && !candidates.isEmpty(); asked++) {
+        for (int asked = tally.responded(); asked < tally.required() && !candidates.isEmpty(); asked++) {
             ask(candidates.remove(0));
         }
         decide();
@@ -672,7 +700,7 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
             new QuorumGet<>(shard, params, resultMapper, callback).run();
             return;
         }
-        completion.succeed(resultMapper.map(shard, params, merged));
+        completion.succeed(resultMapper.map(shard, params, merged, responses));
         boolean repairs = resultMapper == FOR_CALLER;
         PlantedBugs bugs = shard.bugs();
         if (bugs.has(PlantedBug.REPAIRED_WITHOUT_VALUES)) {

@@ -98,6 +98,15 @@ final class ReadResponses {
         return merged;
     }
 
+    /** Returns the nodes that have responded, sorted by id. */
+    List<NodeId> nodes() {
+        List<NodeId> nodes = new ArrayList<>();
+        for (NodeResponse response = first; response != null; response = response.next) {
+            nodes.add(response.node);
+        }
+        return nodes;
+    }
+
     /** Returns the nodes whose siblings differ from those of the given record, sorted by id. */
     List<NodeId> nodesThatDifferFrom(Record merged) {
         List<NodeId> nodes = List.of();

@@ -4,13 +4,20 @@ import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.message.KeyedMutation;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.ring.NodeId;
 import java.util.List;
 
 /** What a {@link WriteForwarder} hands to a replica node: a write that has no dot and no record yet. */
-sealed interface ForwardedWrite {
+sealed interface ForwardedWrite permits ForwardedWrite.ForwardedPut, ForwardedWrite.ForwardedBatch, CrossZonePut {
 
     /** Returns the message that asks a replica node to coordinate the write. */
-    ReplicaMessage message(long number, RequestParameters params, long timeoutNanos, long timestampFloor);
+    ReplicaMessage message(
+            NodeId coordinator, long number, RequestParameters params, long timeoutNanos, long timestampFloor);
+
+    /** Returns the write without what only a coordinator in another zone needs. */
+    default ForwardedWrite plain() {
+        return this;
+    }
 
     /** Returns true if all writes of this kind to the key are to be coordinated by the same replica node. */
     boolean needsFirstReplica();
@@ -25,7 +32,8 @@ sealed interface ForwardedWrite {
     record ForwardedPut(Mutation write) implements ForwardedWrite {
 
         @Override
-        public ReplicaMessage message(long number, RequestParameters params, long timeoutNanos, long timestampFloor) {
+        public ReplicaMessage.Forward message(
+                NodeId coordinator, long number, RequestParameters params, long timeoutNanos, long timestampFloor) {
             return new ReplicaMessage.Forward(
                     number,
                     params.replicaId(),
@@ -64,7 +72,8 @@ sealed interface ForwardedWrite {
     record ForwardedBatch(List<KeyedMutation> writes) implements ForwardedWrite {
 
         @Override
-        public ReplicaMessage message(long number, RequestParameters params, long timeoutNanos, long timestampFloor) {
+        public ReplicaMessage message(
+                NodeId coordinator, long number, RequestParameters params, long timeoutNanos, long timestampFloor) {
             return new ReplicaMessage.ForwardAll(
                     number,
                     params.replicaId(),

@@ -7,6 +7,7 @@ import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.coordinate.read.QuorumGet;
 import io.whorl.core.message.Callback;
+import io.whorl.core.message.CrossZoneMessage.ZoneRead;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.Failure.GeneralFailure;
@@ -16,6 +17,7 @@ import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaSlots;
 import io.whorl.core.ring.RetirementState;
 import io.whorl.core.version.Record;
+import java.util.function.Consumer;
 
 /**
  * The quorum read that precedes an add to a counter and a touch.
@@ -26,12 +28,18 @@ import io.whorl.core.version.Record;
  *
  * <p>Without that quorum a touch fails. An add proceeds, in a form that does not rely on the coordinator's record (see
  * {@link io.whorl.core.replica.CounterAdd#unconfirmed}).
+ *
+ * <p>A node that forwards such a write to another zone first {@linkplain #readOwnZone reads its own zone}, and those
+ * responses count toward the coordinator's read.
  */
 public final class PriorRead implements Callback<Record> {
     /** An add can proceed without the read, so it spends at most a quarter of its timeout on it. */
     private static final int ADD_TIME_DIVISOR = 4;
 
     private static final int TOUCH_TIME_DIVISOR = 2;
+
+    /** The read of this node's own zone only saves time, so it gets little. */
+    private static final int OWN_ZONE_TIME_DIVISOR = 16;
 
     private final ShardContext shard;
     private final RequestParameters params;
@@ -46,7 +54,8 @@ public final class PriorRead implements Callback<Record> {
         this.params = params;
         this.write = write;
         this.callback = callback;
-        this.readAt = shard.clock().lower();
+        ZoneRead earlier = params.origin() == null ? null : params.origin().read();
+        this.readAt = Math.min(shard.clock().lower(), earlier == null ? Long.MAX_VALUE : earlier.readAt());
         this.isClockKnown = shard.clock().isKnown();
         this.retirementsAtStart = shard.state().retirement();
     }
@@ -66,12 +75,62 @@ public final class PriorRead implements Callback<Record> {
         new PriorRead(shard, params, write, callback).run();
     }
 
+    /** Returns true if the coordinator of updates is in another zone, and that zone is too small for the write's read. */
+    static boolean wouldCrossBack(ShardContext shard, RequestParameters params, Mutation write) {
+        if (isRequired(write)) {
+            for (NodeId node : params.keySlots(shard).updateCoordinators()) {
+                if (shard.isReachable(node)) {
+                    return shard.isInOtherZone(node)
+                            && shard.peers().supportsCrossZoneWrites(node)
+                            && ZoneRelay.readersNear(shard, params, node) < quorum(shard, params, write);
+                }
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Reads a majority of the key's replicas in this node's zone, for a write that another zone is to coordinate.
+     *
+     * @param write fails if the write cannot succeed anywhere; {@code next} is not called then
+     * @param next receives the responses, or null if there are too few
+     */
+    static void readOwnZone(ShardContext shard, RequestParameters params, Callback<?> write, Consumer<ZoneRead> next) {
+        if (!shard.clock().isKnown()) {
+            next.accept(null);
+            return;
+        }
+        long deadline = shard.now() + params.remainingNanos(shard) / OWN_ZONE_TIME_DIVISOR;
+        RequestParameters read = new RequestParameters(
+                params.replicaId(), params.bucket(), params.key(), ReplicaSlots.LOCAL_QUORUM, true, false, 1, deadline);
+        QuorumGet.readZone(shard, read, new Callback<>() {
+            @Override
+            public void onSuccess(ZoneRead responses) {
+                next.accept(responses);
+            }
+
+            @Override
+            public void onFailure(Failure failure) {
+                if (QuorumGet.isFatal(failure)) {
+                    write.onFailure(failure);
+                } else {
+                    next.accept(null);
+                }
+            }
+        });
+    }
+
+    /** Returns the number of replicas that must respond to the read. */
+    static int quorum(ShardContext shard, RequestParameters params, Mutation write) {
+        if (params.isLocal()) {
+            return params.readQuorum(shard);
+        }
+        return write.adds() ? quorumOfAdd(shard, params.slots(shard), write) : params.replicaQuorum(shard);
+    }
+
     private void run() {
         ReplicaSlots slots = params.slots(shard);
-        int quorum = write.adds() ? quorumOfAdd(slots) : params.replicaQuorum(shard);
-        if (params.isLocal()) {
-            quorum = params.readQuorum(shard);
-        }
+        int quorum = quorum(shard, params, write);
         if (quorum == 1) {
             onSuccess(Record.empty());
         } else if (write.adds() && countResponsive(slots) < quorum) {
@@ -88,7 +147,7 @@ public final class PriorRead implements Callback<Record> {
                     false,
                     1,
                     now + timeoutNanos);
-            QuorumGet.readRecord(shard, read, this);
+            QuorumGet.readRecord(shard, read.withOrigin(params.origin()), this);
         }
     }
 
@@ -97,7 +156,7 @@ public final class PriorRead implements Callback<Record> {
      * bucket's W is less than a majority, deletes guarantee no overlap, and the add reads from only W replicas. An add
      * that has to evaluate an expiry or return the total must also overlap with every earlier add.
      */
-    private int quorumOfAdd(ReplicaSlots slots) {
+    private static int quorumOfAdd(ShardContext shard, ReplicaSlots slots, Mutation write) {
         PlantedBugs bugs = shard.bugs();
         if (bugs.has(PlantedBug.ADD_WITHOUT_READ)) {
             return 1;

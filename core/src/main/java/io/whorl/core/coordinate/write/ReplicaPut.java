@@ -2,11 +2,13 @@ package io.whorl.core.coordinate.write;
 
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.coordinate.ForwardOrigin;
 import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.coordinate.UpdateFences;
 import io.whorl.core.coordinate.WriteResult;
+import io.whorl.core.coordinate.write.WritePayload.CrossZonePayload;
 import io.whorl.core.coordinate.write.WritePayload.RecordPayload;
 import io.whorl.core.coordinate.write.WritePlan.WriteMode;
 import io.whorl.core.message.AcknowledgementContent;
@@ -55,8 +57,8 @@ public final class ReplicaPut extends WriteStep {
      */
     private Optional<Record> conflict = Optional.empty();
 
-    /** Whether the write is an update of a value that a delete is about to remove. Nothing is written then. */
-    private boolean isFenced;
+    /** Why the shard's {@link UpdateFences} reject the write; null if they do not. Nothing is written then. */
+    private String fence;
 
     private Optional<LocalWriteResult> written = Optional.empty();
     private long timestamp;
@@ -124,6 +126,10 @@ public final class ReplicaPut extends WriteStep {
             written = Optional.of(replica.add(params.key(), add.isOrderedAdd() ? order(add) : add, minTimestamp, read));
             return;
         }
+        if (write.read() != null && shard.updateFences().isRelaying(replica, params.key())) {
+            fence = UpdateFences.RELAY_REJECTION;
+            return;
+        }
         if (write instanceof TouchMutation touch) {
             written = replica.touch(params.key(), touch, read);
             conflict = written.isPresent() ? Optional.empty() : Optional.of(replica.joined(params.key(), read));
@@ -151,12 +157,14 @@ public final class ReplicaPut extends WriteStep {
     private void updateExistingValue() {
         UpdateFences fences = shard.updateFences();
         Record before = replica.current(params.key());
-        isFenced = fences.blocks(replica, params.key(), before, write);
+        boolean isFenced = fences.blocks(replica, params.key(), before, write);
         PlantedBugs bugs = shard.bugs();
         if (bugs.has(PlantedBug.UPDATE_NOT_FENCED)) {
             isFenced = false;
         }
-        if (!isFenced) {
+        if (isFenced) {
+            fence = UpdateFences.REJECTION;
+        } else {
             written = replica.writeWithin(params.key(), write, minTimestamp, shard.maxRecordBytes());
             written.ifPresent(stored -> fences.onUpdated(replica, params.key(), before, write, timestampOf(stored)));
         }
@@ -168,10 +176,10 @@ public final class ReplicaPut extends WriteStep {
             onConflict(conflict.get());
         } else if (written.isPresent()) {
             onWritten(written.get());
-        } else if (isFenced) {
+        } else if (fence != null) {
             // The caller retries after a pause.
-            replication.reject(
-                    RequestFailures.rejected(params.writeQuorum(shard), "the update", 1, UpdateFences.REJECTION));
+            String subject = write.isTouch() ? "the touch" : "the update";
+            replication.reject(RequestFailures.rejected(params.writeQuorum(shard), subject, 1, fence));
         } else {
             replication.reject(
                     RequestFailures.tooLarge(replica.bytesAfter(params.key(), write), shard.maxRecordBytes()));
@@ -195,9 +203,27 @@ public final class ReplicaPut extends WriteStep {
         }
         AcknowledgementContent report =
                 write.isTouch() ? AcknowledgementContent.PREVIOUS_RECORD : AcknowledgementContent.NONE;
-        replicate(
-                RecordPayload.of(stored, write.replacesAll(), report),
-                new WriteResult(stored.history(), timestamp, total));
+        RecordPayload payload = RecordPayload.of(stored, write.replacesAll(), report);
+        WriteResult result = new WriteResult(stored.history(), timestamp, total);
+        if (params.origin() == null || write.replacesAll()) {
+            replicate(payload, result);
+        } else {
+            replicateForOrigin(payload, result, params.origin());
+        }
+    }
+
+    /** Has every copy, including this node's, acknowledged to the origin too; see {@link CrossZonePut}. */
+    private void replicateForOrigin(RecordPayload payload, WriteResult result, ForwardOrigin origin) {
+        ReplicaMessage.ForwardDone done =
+                new ReplicaMessage.ForwardDone(origin.request(), replica.id(), result.history(), timestamp, total);
+        DeferredReports deferred = new DeferredReports(shard, replication.plan(), origin.countsUntilNanos());
+        replicate(new CrossZonePayload(shard, payload, done, deferred), result);
+        Runnable acknowledge = () -> DirectAcknowledgements.send(shard, origin.node(), origin.incarnation(), done);
+        if (needsSync()) {
+            shard.syncs().afterSync(acknowledge);
+        } else {
+            acknowledge.run();
+        }
     }
 
     /**

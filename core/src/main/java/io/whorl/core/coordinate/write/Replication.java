@@ -285,16 +285,31 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
             onRejected(from, rejection);
             return;
         }
-        if (quorumSequence != 0 && !shard.isInOtherZone(from)) {
+        if (quorumSequence != 0 && !shard.peers().isDistant(from)) {
             shard.lagThrottle().onLateAcknowledgement(from, quorumSequence);
         }
-        if (response instanceof ReplicaMessage.Acknowledge || response instanceof ReplicaMessage.AcknowledgeAll) {
-            if (!completion.isCallerNotified()) {
-                // A value that is reported after the write is decided may be newer than the write.
-                localWrite.onAcknowledgement(response);
-            }
-            onAcknowledged(from);
+        if (payload instanceof WritePayload.CrossZonePayload crossZone
+                && response instanceof ReplicaMessage.Acknowledge report
+                && report.record() != null
+                && !completion.isCallerNotified()) {
+            long attempt = number;
+            crossZone.reports().add(from, () -> {
+                if (attempt == number && phase != ReplicationPhase.FINISHED) {
+                    onAcknowledgement(from, report);
+                }
+            });
+        } else if (response instanceof ReplicaMessage.Acknowledge
+                || response instanceof ReplicaMessage.AcknowledgeAll) {
+            onAcknowledgement(from, response);
         }
+    }
+
+    private void onAcknowledgement(NodeId from, ReplicaMessage acknowledgement) {
+        if (!completion.isCallerNotified()) {
+            // A value that is reported after the write is decided may be newer than the write.
+            localWrite.onAcknowledgement(acknowledgement);
+        }
+        onAcknowledged(from);
     }
 
     private void onAcknowledged(NodeId node) {

@@ -12,6 +12,8 @@ import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.coordinate.write.ForwardedWrite.ForwardedBatch;
 import io.whorl.core.coordinate.write.ForwardedWrite.ForwardedPut;
 import io.whorl.core.message.Callback;
+import io.whorl.core.message.CrossZoneMessage.DirectAcknowledge;
+import io.whorl.core.message.CrossZoneMessage.ZoneRead;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.Failure.GeneralFailure;
@@ -28,6 +30,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Forwards a write to the replica node that is to coordinate it. This happens to a write that this node cannot
@@ -35,7 +38,8 @@ import java.util.Set;
  * and responsive one of the {@link KeySlots#updateCoordinators}, even if this node is another replica node. That way each update
  * sees what the previous one has written. The same holds for {@linkplain OrderedAdd ordered adds}. If their coordinator
  * is overloaded, they wait for it, because a burst is exactly when a rate limit must not get a second coordinator. Any other
- * write goes to a replica node in this node's zone if there is one.
+ * write goes to a replica node in this node's zone if there is one. If the coordinator of updates is in another zone, the
+ * write is a {@link CrossZonePut}.
  *
  * <p>The forwarder tries another replica node only if the previous one is known to have done nothing: it rejected the
  * write, or the message was not sent. Two nodes that executed the same write would give it two dots, and so create
@@ -123,7 +127,52 @@ public final class WriteForwarder
             Callback<WriteResult> callback,
             Runnable restartAction,
             Runnable localCoordinator) {
-        new WriteForwarder(shard, params, new ForwardedPut(write), callback, restartAction, localCoordinator).run();
+        if (write.needsFirstReplica() && !shard.zone().isEmpty() && !params.isLocal()) {
+            beginInZone(shard, params, write, callback, restartAction, localCoordinator);
+        } else {
+            new WriteForwarder(shard, params, new ForwardedPut(write), callback, restartAction, localCoordinator).run();
+        }
+    }
+
+    private static void beginInZone(
+            ShardContext shard,
+            RequestParameters params,
+            Mutation write,
+            Callback<WriteResult> callback,
+            Runnable restartAction,
+            Runnable localCoordinator) {
+        Consumer<ZoneRead> forward = read -> new WriteForwarder(
+                        shard,
+                        params,
+                        new CrossZonePut(shard, write, read, 0),
+                        callback,
+                        restartAction,
+                        localCoordinator)
+                .run();
+        if (PriorRead.wouldCrossBack(shard, params, write)) {
+            PriorRead.readOwnZone(shard, params, callback, forward);
+        } else {
+            forward.accept(null);
+        }
+    }
+
+    /**
+     * Forwards a write for a {@link ZoneRelay}.
+     *
+     * @param takeBack runs instead of the callback if the target has not executed the write, and never will
+     */
+    static void relay(
+            ShardContext shard,
+            RequestParameters params,
+            CrossZonePut write,
+            NodeId target,
+            Callback<WriteResult> callback,
+            Runnable takeBack) {
+        WriteForwarder forwarder = new WriteForwarder(shard, params, write, callback, takeBack, takeBack);
+        forwarder.candidates.add(target);
+        forwarder.candidates.add(shard.self());
+        forwarder.completion.setDeadline(params.deadlineNanos(), forwarder);
+        forwarder.tryNext();
     }
 
     /**
@@ -264,6 +313,7 @@ public final class WriteForwarder
             }
             long number = completion.registerForward(this);
             ReplicaMessage forward = write.message(
+                    coordinator,
                     number,
                     params,
                     params.remainingNanos(shard),
@@ -286,7 +336,7 @@ public final class WriteForwarder
         // Otherwise FallbackPut explains why it is rejected.
         boolean fallsBack =
                 mayFallBack() || (!params.strict() && !overloaded && rejections == 0 && !write.isOrderedAdd());
-        if (fallsBack && write instanceof ForwardedPut put) {
+        if (fallsBack && write.plain() instanceof ForwardedPut put) {
             fallBack(put.write());
         } else if (overloaded) {
             shard.schedule(OVERLOAD_DELAY_NANOS, this::restart);
@@ -308,12 +358,26 @@ public final class WriteForwarder
 
     @Override
     public void onResponse(NodeId from, ReplicaMessage response) {
-        if (completion.isDeregistered() || !from.equals(coordinator)) {
+        if (completion.isDeregistered()) {
             return;
         }
+        if (response instanceof DirectAcknowledge direct) {
+            if (write instanceof CrossZonePut put && put.count(from, direct, params)) {
+                succeed(direct.result());
+            }
+        } else if (from.equals(coordinator)) {
+            onCoordinatorResponse(from, response);
+        }
+    }
+
+    private void succeed(ReplicaMessage.ForwardDone done) {
+        completion.deregister();
+        completion.succeed(new WriteResult(done.history(), done.timestamp(), done.total()));
+    }
+
+    private void onCoordinatorResponse(NodeId from, ReplicaMessage response) {
         if (response instanceof ReplicaMessage.ForwardDone done) {
-            completion.deregister();
-            completion.succeed(new WriteResult(done.history(), done.timestamp(), done.total()));
+            succeed(done);
         } else if (response instanceof ReplicaMessage.ReadResponse current) {
             completion.deregister();
             completion.succeed(WriteResult.notApplied(current.record().fill(current.bases())));

@@ -1,11 +1,14 @@
 package io.whorl.core.coordinate.write;
 
 import io.whorl.core.coordinate.RequestParameters;
+import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.message.AcknowledgementContent;
+import io.whorl.core.message.CrossZoneMessage.CrossZoneReplicate;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.replica.IncomingRecord;
 import io.whorl.core.replica.LocalWriteResult;
 import io.whorl.core.replica.RecordExcerpt;
+import io.whorl.core.ring.NodeId;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
 import java.util.ArrayList;
@@ -53,7 +56,7 @@ sealed interface WritePayload {
         }
 
         @Override
-        public ReplicaMessage replicateMessage(long number, RequestParameters params, long timeoutNanos) {
+        public ReplicaMessage.Replicate replicateMessage(long number, RequestParameters params, long timeoutNanos) {
             return new ReplicaMessage.Replicate(
                     number,
                     params.replicaId(),
@@ -76,6 +79,43 @@ sealed interface WritePayload {
         @Override
         public RecordExcerpt hint() {
             return excerpt;
+        }
+    }
+
+    /**
+     * The record of a write whose {@linkplain RequestParameters#origin origin} counts the acknowledgements too.
+     *
+     * @param result the response that the origin gets if the write needs no second step
+     */
+    record CrossZonePayload(
+            ShardContext shard, RecordPayload payload, ReplicaMessage.ForwardDone result, DeferredReports reports)
+            implements WritePayload {
+
+        @Override
+        public ReplicaMessage replicateMessage(long number, RequestParameters params, long timeoutNanos) {
+            ReplicaMessage.Replicate replicate = payload.replicateMessage(number, params, timeoutNanos);
+            for (NodeId writer : params.slots(shard).writers()) {
+                if (shard.isReachable(writer) && !shard.peers().supportsCrossZoneWrites(writer)) {
+                    return replicate;
+                }
+            }
+            return new CrossZoneReplicate(
+                    replicate, params.origin().node(), params.origin().incarnation(), result);
+        }
+
+        @Override
+        public List<IncomingRecord> arrivals(RequestParameters params) {
+            return payload.arrivals(params);
+        }
+
+        @Override
+        public RecordExcerpt hint() {
+            return payload.hint();
+        }
+
+        @Override
+        public DotSet announced() {
+            return payload.announced();
         }
     }
 

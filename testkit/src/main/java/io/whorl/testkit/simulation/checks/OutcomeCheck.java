@@ -149,7 +149,9 @@ public final class OutcomeCheck {
 
     public void onFailure(ClientRequest request, Failure failure) {
         request.outcome = failure.outcome();
-        if (failure.outcome() == Outcome.NOT_APPLIED && failure.detail().contains(UpdateFences.REJECTION)) {
+        boolean isFenced = failure.detail().contains(UpdateFences.REJECTION)
+                || failure.detail().contains(UpdateFences.RELAY_REJECTION);
+        if (failure.outcome() == Outcome.NOT_APPLIED && isFenced) {
             requests--; // As after a changed key, a handle retries the update, and its caller sees no failure.
         }
         ProbeCounters probes = kernel.probes();

@@ -1,6 +1,7 @@
 package io.whorl.testkit.simulation.checks;
 
 import io.whorl.core.message.AcknowledgementContent;
+import io.whorl.core.message.CrossZoneMessage.CrossZoneReplicate;
 import io.whorl.core.message.HintMessage.StoreHint;
 import io.whorl.core.message.Message;
 import io.whorl.core.message.ReplicaMessage;
@@ -47,7 +48,8 @@ public final class SiblingReportTracker implements MessageObserver {
      * @return true if the message is an acknowledgement that omits the replica's concurrent siblings
      */
     @Override
-    public boolean onSend(SimulatedHost from, long incarnation, long toIncarnation, Message message) {
+    public boolean onSend(SimulatedHost from, long incarnation, long toIncarnation, Message sent) {
+        Message message = sent instanceof CrossZoneReplicate crossZone ? crossZone.replicate() : sent;
         if (message instanceof ReplicaMessage.Acknowledge acknowledge) {
             ClientRequest reportedTo = reports.get(new SentRequestId(toIncarnation, acknowledge.request()));
             if (reportedTo != null) {

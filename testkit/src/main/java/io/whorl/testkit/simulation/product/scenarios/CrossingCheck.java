@@ -7,10 +7,14 @@ import io.whorl.api.Codec;
 import io.whorl.api.CompositeKey;
 import io.whorl.api.Counters;
 import io.whorl.api.ReadOptions;
+import io.whorl.api.Registers;
 import io.whorl.api.WriteOptions;
 import io.whorl.testkit.simulation.Checker;
 import io.whorl.testkit.simulation.product.World;
+import io.whorl.testkit.simulation.world.SimulatedHost;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * Makes each kind of call in a healthy cluster, and counts by the virtual time how often it has waited for another zone.
@@ -19,6 +23,7 @@ import java.time.Duration;
 final class CrossingCheck {
     private static final String VALUES = "timed-values";
     private static final String COUNTERS = "timed-counters";
+    private static final String REGISTERS = "timed-registers";
     private static final Codec<CompositeKey<String, String>> KEYS = Codec.composite(Codec.utf8(), Codec.utf8());
     private static final Duration EXPIRY = Duration.ofHours(10);
 
@@ -28,6 +33,8 @@ final class CrossingCheck {
     private final String caller;
     private final Bucket<CompositeKey<String, String>, String> values;
     private final Counters<String> counters;
+    private final Registers<String, String> registers;
+    private final BucketOperations whorl;
     private int keyCount;
 
     CrossingCheck(World world, Regions regions, int zone, BucketOperations whorl, String caller) {
@@ -37,6 +44,8 @@ final class CrossingCheck {
         this.caller = caller;
         this.values = whorl.bucket(VALUES, KEYS, Codec.utf8());
         this.counters = whorl.counters(COUNTERS, Codec.utf8());
+        this.registers = whorl.registers(REGISTERS, Codec.utf8(), Codec.utf8());
+        this.whorl = whorl;
     }
 
     static void createBuckets(BucketOperations whorl, int replicas) {
@@ -45,6 +54,15 @@ final class CrossingCheck {
                 BucketOptions.builder().replicas(replicas).partitionKeys().build());
         whorl.createBucket(
                 COUNTERS, BucketOptions.builder().replicas(replicas).counters().build());
+        whorl.createBucket(
+                REGISTERS,
+                BucketOptions.builder().replicas(replicas).linearizable().build());
+    }
+
+    /** The request to a voter and the two phases of Paxos cross once each. */
+    void checkClusterChange() {
+        BucketOptions options = BucketOptions.builder().replicas(1).build();
+        expect("the creation of a bucket", 3, () -> whorl.createBucket("of-" + caller.replace(' ', '-'), options));
     }
 
     /** Checks calls with a quorum of one, and with the bucket's quorums. */
@@ -53,18 +71,44 @@ final class CrossingCheck {
         BucketOptions options = values.options();
         checkSingleSteps(values, options.readQuorum(), options.writeQuorum());
 
+        checkReadsBeforeWrites(options);
+        checkRegisterUpdates();
+    }
+
+    private void checkReadsBeforeWrites(BucketOptions options) throws InterruptedException {
         CompositeKey<String, String> key = newKey();
-        boolean isNear = nearReplicas(key) >= options.writeQuorum();
+        int forRead = nearReplicas(key) >= options.readQuorum() ? 0 : 1;
+        int forWrite = nearReplicas(key) >= options.writeQuorum() ? 0 : 1;
+        expect("a touch of an absent key", forRead, () -> values.touch(key, EXPIRY));
         values.put(key, "first");
         awaitReplication();
-        // Each step crosses once: the read, the forward to the coordinator of updates, its own read, and the write.
-        expect("an update", isNear ? 0 : 3, () -> values.update(key, old -> "second"));
+        expect("an update", forRead + forWrite, () -> values.update(key, old -> "second"));
         awaitReplication();
-        expect("a touch", isNear ? 0 : 4, () -> values.touch(key, EXPIRY));
+        expect("a touch", forWrite, () -> values.touch(key, EXPIRY));
+        awaitReplication();
+        expect("a compute that deletes", forRead + forWrite, () -> values.compute(key, old -> Optional.empty()));
 
         String name = key.partition();
         int near = regions.replicasIn(zone, COUNTERS, Codec.utf8().encode(name)).size();
-        expect("an add", near >= options.writeQuorum() ? 0 : 2, () -> counters.add(name, 1));
+        int forAdd = near >= options.writeQuorum() ? 0 : 1;
+        expect("the first add", forAdd, () -> counters.add(name, 1));
+        expect("a later add", forAdd, () -> counters.add(name, 1));
+        expect("an addAndGet", 2 * forAdd, () -> counters.addAndGet(name, 1));
+    }
+
+    /** The writer has not read the register before the first update. */
+    private void checkRegisterUpdates() throws InterruptedException {
+        String key = newKey().partition();
+        byte[] encoded = Codec.utf8().encode(key);
+        List<SimulatedHost> replicas = regions.replicas(REGISTERS, encoded);
+        List<SimulatedHost> near = regions.replicasIn(zone, REGISTERS, encoded);
+        int forMajority = 2 * near.size() > replicas.size() ? 0 : 1;
+        int forUpdate = near.contains(replicas.get(0)) ? 2 * forMajority : 3;
+        expect("the first update of a register", forUpdate, () -> registers.update(key, old -> "first"));
+        awaitReplication();
+        expect("a later update of a register", forUpdate, () -> registers.update(key, old -> "second"));
+        awaitReplication();
+        expect("a get of a register", forMajority, () -> registers.get(key));
     }
 
     private void checkSingleSteps(Bucket<CompositeKey<String, String>, String> bucket, int reads, int writes)

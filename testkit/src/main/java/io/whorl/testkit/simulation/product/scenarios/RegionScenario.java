@@ -35,8 +35,16 @@ public final class RegionScenario implements Scenario {
     /** Longer than a node needs to notice a lost connection. */
     private static final Duration DETECTION = Duration.ofSeconds(10);
 
+    /** Long enough for the nodes to probe each other four times. */
+    private static final Duration DISTANCE_MEASUREMENT = Duration.ofSeconds(50);
+
     private static final List<RegionLayout> LAYOUTS = List.of(
-            new RegionLayout(3, 6, 3), new RegionLayout(2, 6, 6), new RegionLayout(2, 5, 4), new RegionLayout(2, 4, 3));
+            new RegionLayout(3, 6, 3),
+            new RegionLayout(2, 6, 6),
+            new RegionLayout(2, 5, 4),
+            new RegionLayout(2, 4, 3),
+            new RegionLayout(3, 6, 6),
+            new RegionLayout(3, 6, 5));
 
     private record RegionLayout(int zones, int nodes, int replicas) {}
 
@@ -63,6 +71,7 @@ public final class RegionScenario implements Scenario {
         // The first local write raises the cluster's level, which takes the voters of all zones.
         values(first).local().put("first", "first");
         regions.separate();
+        world.sleep(DISTANCE_MEASUREMENT);
         cluster.settle();
 
         List<TimedCaller> callers = timedCallers();
@@ -72,6 +81,8 @@ public final class RegionScenario implements Scenario {
                 caller.check.checkLocalCalls();
             });
         }
+        TimedCaller creator = random.pick(callers);
+        runIn(creator.process, creator.check::checkClusterChange);
         checkCut(callers);
         checkLostMajority();
         checkDuringMoves(layout);

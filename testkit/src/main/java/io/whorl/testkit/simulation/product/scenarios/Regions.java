@@ -95,12 +95,18 @@ final class Regions {
 
     /** Returns the hosts in a zone that have a complete replica of a key. */
     List<SimulatedHost> replicasIn(int zone, String bucket, byte[] key) {
+        return replicas(bucket, key).stream()
+                .filter(host -> host.index() % zones == zone)
+                .toList();
+    }
+
+    /** Returns the hosts that have a complete replica of a key, in order of preference. */
+    List<SimulatedHost> replicas(String bucket, byte[] key) {
         ClusterState state = cluster.registry().newestState().orElseThrow();
         BucketDefinition definition = state.bucket(bucket).orElseThrow();
         int partition = KeyHash.partition(definition.hash(key), state.ring().partitions());
         return state.slots(definition, partition).readers().stream()
                 .map(cluster.registry()::hostOf)
-                .filter(host -> host.index() % zones == zone)
                 .toList();
     }
 

@@ -1,0 +1,130 @@
+package io.whorl.core.coordinate.write;
+
+import io.whorl.core.coordinate.PeerHealth;
+import io.whorl.core.coordinate.RequestFailures;
+import io.whorl.core.coordinate.RequestParameters;
+import io.whorl.core.coordinate.ShardContext;
+import io.whorl.core.coordinate.UpdateFences;
+import io.whorl.core.coordinate.WriteResult;
+import io.whorl.core.message.Callback;
+import io.whorl.core.message.CrossZoneMessage.ZoneRead;
+import io.whorl.core.message.Failure;
+import io.whorl.core.message.Mutation;
+import io.whorl.core.replica.Replica;
+import io.whorl.core.ring.NodeId;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Hands an add or a touch from its coordinator to a replica node in a distant zone. The coordinator itself would wait for
+ * that zone twice: for the {@link PriorRead}, and for the write. Instead it reads its own zone and sends the result along,
+ * so that the other node can complete the read and write at once. The write then comes back as a {@link CrossZonePut}.
+ *
+ * <p>The price is that of any forward: if the other node fails meanwhile, the outcome is unknown. So a write is relayed
+ * only where that saves much time, and only to a node that has just been heard from.
+ *
+ * <p>A touch must not be concurrent with another touch or an update of its key, or both results would stay as siblings.
+ * The coordinator therefore {@linkplain UpdateFences#beginRelay rejects} those until the relayed touch has ended.
+ */
+public final class ZoneRelay implements Callback<WriteResult> {
+    private final Callback<WriteResult> callback;
+    private final Runnable endFence;
+
+    private ZoneRelay(Callback<WriteResult> callback, Runnable endFence) {
+        this.callback = callback;
+        this.endFence = endFence;
+    }
+
+    /**
+     * Returns the nearest node to which this node should relay a write that needs a prior read, or empty if this node
+     * should coordinate the write itself.
+     */
+    public static Optional<NodeId> target(ShardContext shard, RequestParameters params, Mutation write) {
+        PeerHealth peers = shard.peers();
+        if (!peers.hasDistantPeers() || params.isLocal() || params.origin() != null || write.isOrderedAdd()) {
+            return Optional.empty();
+        }
+        int readQuorum = PriorRead.quorum(shard, params, write);
+        int near = readersNear(shard, params, shard.self());
+        if (near >= readQuorum || near >= params.writeQuorum(shard)) {
+            return Optional.empty();
+        }
+        NodeId nearest = null;
+        for (NodeId node : params.slots(shard).readers()) {
+            boolean isEligible = peers.isDistant(node)
+                    && shard.isReachable(node)
+                    && !peers.isUncertain(node)
+                    && peers.supportsCrossZoneWrites(node)
+                    && readersNear(shard, params, node) + near / 2 + 1 >= readQuorum;
+            if (isEligible && (nearest == null || peers.distanceNanos(node) < peers.distanceNanos(nearest))) {
+                nearest = node;
+            }
+        }
+        return Optional.ofNullable(nearest);
+    }
+
+    /** Returns the number of the key's complete replicas in the zone of a node. */
+    static int readersNear(ShardContext shard, RequestParameters params, NodeId node) {
+        String zone = shard.state().zoneOf(node);
+        List<NodeId> readers = params.slots(shard).readers();
+        int count = 0;
+        for (int i = 0; i < readers.size(); i++) {
+            count += shard.state().zoneOf(readers.get(i)).equals(zone) ? 1 : 0;
+        }
+        return count;
+    }
+
+    /**
+     * Relays a write.
+     *
+     * @param floor the write's timestamp will be greater than this
+     * @param coordinateHere runs instead of the callback if the target has not executed the write, and never will
+     */
+    public static void begin(
+            ShardContext shard,
+            Replica replica,
+            RequestParameters params,
+            Mutation write,
+            NodeId target,
+            long floor,
+            Callback<WriteResult> callback,
+            Runnable coordinateHere) {
+        UpdateFences fences = shard.updateFences();
+        if (write.isTouch() && fences.isRelaying(replica, params.key())) {
+            callback.onFailure(
+                    RequestFailures.rejected(params.writeQuorum(shard), "the touch", 1, UpdateFences.RELAY_REJECTION));
+            return;
+        }
+        ZoneRelay relay =
+                new ZoneRelay(callback, write.isTouch() ? fences.beginRelay(replica, params.key()) : () -> {});
+        Runnable takeBack = () -> {
+            relay.endFence.run();
+            coordinateHere.run();
+        };
+        PriorRead.readOwnZone(shard, params, relay, (ZoneRead read) -> {
+            if (read == null) {
+                takeBack.run();
+            } else {
+                WriteForwarder.relay(
+                        shard, params, new CrossZonePut(shard, write, read, floor), target, relay, takeBack);
+            }
+        });
+    }
+
+    @Override
+    public void onSuccess(WriteResult result) {
+        endFence.run();
+        callback.onSuccess(result);
+    }
+
+    @Override
+    public void onFailure(Failure failure) {
+        endFence.run();
+        callback.onFailure(failure);
+    }
+
+    @Override
+    public boolean isAwaited() {
+        return callback.isAwaited();
+    }
+}

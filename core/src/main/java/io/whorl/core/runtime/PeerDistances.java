@@ -1,0 +1,77 @@
+package io.whorl.core.runtime;
+
+import io.whorl.core.ring.NodeId;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Tells the members in other regions from those in other availability zones of this region, by the round-trip times of
+ * probes. Written on the cluster lane; readable on any thread.
+ */
+public final class PeerDistances {
+    /** Availability zones of one region are at most about 2 ms apart. */
+    private static final long MIN_DISTANT_NANOS = 5_000_000L;
+
+    /** The distance is the shortest of this many round trips, so that a busy moment does not make a member distant. */
+    private static final int SAMPLES = 3;
+
+    private final Map<NodeId, Deque<Long>> samples = new TreeMap<>();
+
+    /** Never modified once it is published. */
+    private volatile Map<NodeId, Long> distant = Map.of();
+
+    /** Sets the members in other zones. No other member is ever distant. */
+    public void setMembersInOtherZones(Set<NodeId> members) {
+        samples.keySet().retainAll(members);
+        members.forEach(member -> samples.putIfAbsent(member, new ArrayDeque<>()));
+        publish();
+    }
+
+    /** Records the round-trip time of a probe. */
+    public void onRoundTrip(NodeId member, long nanos) {
+        Deque<Long> latest = samples.get(member);
+        if (latest != null) {
+            latest.addLast(nanos);
+            if (latest.size() > SAMPLES) {
+                latest.removeFirst();
+            }
+            publish();
+        }
+    }
+
+    private void publish() {
+        Map<NodeId, Long> current = new TreeMap<>();
+        samples.forEach((member, latest) -> {
+            long nanos = latest.isEmpty() ? 0 : Collections.min(latest);
+            if (nanos >= MIN_DISTANT_NANOS) {
+                current.put(member, nanos);
+            }
+        });
+        distant = current;
+    }
+
+    /** Returns the round-trip time to a distant member, and 0 for any other node. */
+    public long distanceNanos(NodeId node) {
+        Map<NodeId, Long> known = distant;
+        return known.isEmpty() ? 0 : known.getOrDefault(node, 0L);
+    }
+
+    /** Returns the round-trip time to the farthest distant member, or 0 if there is none. */
+    public long maxDistanceNanos() {
+        return distant.values().stream().reduce(0L, Math::max);
+    }
+
+    /** Returns true if any member is distant. */
+    public boolean isAnyDistant() {
+        return !distant.isEmpty();
+    }
+
+    /** Returns the distant members, ordered by id. */
+    public Set<NodeId> distantMembers() {
+        return Collections.unmodifiableSet(distant.keySet());
+    }
+}

@@ -1,0 +1,58 @@
+package io.whorl.testkit.simulation.product;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.api.Bucket;
+import io.whorl.api.CausalContext;
+import io.whorl.api.Codec;
+import io.whorl.api.ReadOptions;
+import io.whorl.core.config.NodeOptions;
+import io.whorl.core.message.RepairMessage;
+import io.whorl.core.message.ReplicaMessage;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** A caller in a zone bases a touch on its nearest replica, which here has missed the latest write of each key. */
+class ZonedTouchTest {
+    private static final Duration HOUR = Duration.ofHours(1);
+
+    private static Bucket<String, String> open(SimulatedCluster cluster, int node) {
+        return cluster.node(node).bucket("texts", Codec.utf8(), Codec.utf8());
+    }
+
+    @Test
+    void a_stale_replica_does_not_decide_what_is_touched() {
+        VirtualTime.run(world -> {
+            SimulatedCluster cluster = world.cluster("simulated")
+                    .options(config -> config.with(
+                            NodeOptions.ZONE,
+                            "zone-" + config.find(NodeOptions.ADVERTISE).hashCode()))
+                    .start();
+            Bucket<String, String> writer = open(cluster, 0);
+            Bucket<String, String> stale = open(cluster, 1);
+            CausalContext absent = writer.fetch("with a sibling").context();
+            writer.put("with a sibling", "old");
+            writer.put("deleted", "old");
+            writer.put("replaced", "old");
+            cluster.settle();
+            cluster.network().conditions().lostMessages = (to, message) ->
+                    message instanceof RepairMessage || to.index() == 1 && message instanceof ReplicaMessage.Replicate;
+            writer.put("with a sibling", "new", absent);
+            writer.delete("deleted");
+            writer.put("replaced", "new");
+            writer.put("created", "new");
+            cluster.network().conditions().lostMessages = (to, message) -> message instanceof RepairMessage;
+            assertThat(stale.with(ReadOptions.quorum(1)).get("deleted")).contains("old");
+
+            assertThat(stale.touch("deleted", HOUR)).isFalse();
+            for (String key : new String[] {"with a sibling", "replaced", "created"}) {
+                assertThat(stale.touch(key, HOUR)).isTrue();
+                assertThat(writer.fetch(key).expiry()).as(key).isPresent();
+                assertThat(writer.fetch(key).values()).contains("new");
+            }
+            assertThat(writer.fetch("with a sibling").values()).hasSize(2);
+            assertThat(writer.fetch("replaced").values()).hasSize(1);
+            assertThat(writer.get("deleted")).isEmpty();
+        });
+    }
+}
