@@ -15,6 +15,7 @@ import io.whorl.benchmarks.many.TogetherBenchmark;
 import io.whorl.benchmarks.nodes.ManyNodesBenchmark;
 import io.whorl.benchmarks.outgrown.OutgrownBenchmark;
 import io.whorl.benchmarks.overload.OverloadBenchmark;
+import io.whorl.benchmarks.regions.RegionsBenchmark;
 import io.whorl.benchmarks.sidebyside.CountsSuite;
 import io.whorl.benchmarks.sidebyside.SideBySide;
 import java.nio.file.Path;
@@ -47,6 +48,7 @@ enum BenchmarkSuite {
     TOGETHER(TogetherBenchmark.class, "-Xmx1g"),
     /** The options name the comparisons to run; by default all run. */
     CALLS(CallsBenchmark.class, "-Xmx2g"),
+    REGIONS(RegionsBenchmark.class, "-Xmx2g"),
     CHANGES(ChangesBenchmark.class, "-Xmx2g"),
     BACKUP(BackupBenchmark.class, "-Xmx2g"),
     /** The options are the folder for the data, and the memory budgets in MiB. */
