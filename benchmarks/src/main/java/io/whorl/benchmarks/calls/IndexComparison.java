@@ -5,6 +5,7 @@ import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.api.Index;
 import io.whorl.api.IndexField;
+import io.whorl.api.ReadOptions;
 import io.whorl.benchmarks.many.PairedComparison;
 import io.whorl.benchmarks.many.PairedComparison.TimedRound;
 import java.time.Duration;
@@ -29,6 +30,8 @@ record IndexComparison(String name, int keys) implements CallComparison {
     static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final int KEYS_PER_CUSTOMER = 10;
     private static final int KEYS_PER_CALL = 1_000;
+    private static final int FINDS_PER_ROUND = 500;
+    private static final int PUTS_PER_ROUND = 15_000;
     private static final int CALLS_IN_FLIGHT = 32;
     private static final int NOTE_LENGTH = 950;
     private static final int VOCABULARY_SIZE = 100;
@@ -42,12 +45,13 @@ record IndexComparison(String name, int keys) implements CallComparison {
     @Override
     public void run(List<Whorl> nodes, PairedComparison comparison) throws InterruptedException {
         Bucket<Long, String> indexed = filled(nodes.get(0), "indexed", keys);
+        System.out.println("stored " + keys + " values");
         compareQueries(indexed, comparison);
         compareCount(filled(nodes.get(0), "small", KEYS_PER_CALL), comparison);
 
         Bucket<Long, String> plain = filled(nodes.get(0), "plain", keys);
         indexed.dropIndex(NUMBER);
-        int puts = keys / 20;
+        int puts = PUTS_PER_ROUND;
         comparison.compare(
                 "puts that change a term",
                 puts,
@@ -93,9 +97,12 @@ record IndexComparison(String name, int keys) implements CallComparison {
     private void compareQueries(Bucket<Long, String> bucket, PairedComparison comparison) throws InterruptedException {
         Index<String, Long, String> byCustomer = bucket.index(CUSTOMER);
         Index<Number, Long, String> byNumber = bucket.index(NUMBER);
-        byCustomer.awaitBuilt(TIMEOUT);
-        byNumber.awaitBuilt(TIMEOUT);
-        int finds = keys / 1_000;
+        // A build that the third replica has not finished would compete with the queries.
+        Bucket<Long, String> allReplicas = bucket.with(ReadOptions.quorum(3));
+        allReplicas.index(CUSTOMER).awaitBuilt(TIMEOUT);
+        allReplicas.index(NUMBER).awaitBuilt(TIMEOUT);
+        System.out.println("built two indexes");
+        int finds = FINDS_PER_ROUND;
         TimedRound gets = repeated(20 * finds, key -> bucket.get(key).orElseThrow());
         TimedRound findsOfOne =
                 repeated(finds, key -> require(1, byNumber.find(key).stream().count()));
@@ -116,7 +123,7 @@ record IndexComparison(String name, int keys) implements CallComparison {
         });
         comparison.compare("finds of ten", finds, findsOfTen, "filtered scans", 1, filteredScan);
 
-        int ranges = Math.max(1, finds / 20);
+        int ranges = finds / 50;
         TimedRound range = repeated(ranges, key -> {
             long first = key - key % KEYS_PER_CALL;
             require(
@@ -152,7 +159,7 @@ record IndexComparison(String name, int keys) implements CallComparison {
 
     private void compareDuringBuild(Bucket<Long, String> bucket, PairedComparison comparison)
             throws InterruptedException {
-        int puts = keys / 50;
+        int puts = PUTS_PER_ROUND;
         List<Double> progress = new ArrayList<>();
         TimedRound building = new TimedRound() {
             @Override

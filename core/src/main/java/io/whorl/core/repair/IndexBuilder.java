@@ -28,7 +28,8 @@ public final class IndexBuilder implements ReplicaRegistry.ReplicaObserver {
 
     /**
      * No data is at risk while an index is unbuilt, and all lanes of all nodes build at once. The part of a pause that
-     * shows a busy lane therefore lasts this many times as long as for repair.
+     * shows a busy lane therefore lasts this many times as long as for repair. A filter gets no such pause,
+     * because it relieves the lane.
      */
     private static final int BUSY_PAUSE_FACTOR = 4;
 
@@ -137,7 +138,7 @@ public final class IndexBuilder implements ReplicaRegistry.ReplicaObserver {
         if (!scheduled && !pending.isEmpty()) {
             scheduled = true;
             long pause = throttle.pauseNanos();
-            long whileBusy = Math.max(0, pause - lastStepNanos);
+            long whileBusy = needsBuild(pending.firstEntry().getValue()) ? Math.max(0, pause - lastStepNanos) : 0;
             Lane lane = shard.lane();
             lane.schedule(pause + (BUSY_PAUSE_FACTOR - 1) * whileBusy, () -> lane.execute(this::step));
         }
