@@ -29,6 +29,7 @@ public final class CallsBenchmark {
             new ImportComparison("importFewRows", 100_000, 7),
             new IndexComparison("index", 1_000_000),
             new IndexComparison("indexFewKeys", 200_000),
+            new IndexBuildComparison("indexBuild", 1_000_000),
             new IndexedJoinComparison("indexJoin", 1_000_000),
             new IndexedJoinComparison("indexJoinFewKeys", 50_000),
             new RateLimitComparison(),

@@ -9,7 +9,6 @@ import io.whorl.api.ReadOptions;
 import io.whorl.benchmarks.many.PairedComparison;
 import io.whorl.benchmarks.many.PairedComparison.TimedRound;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +30,7 @@ record IndexComparison(String name, int keys) implements CallComparison {
     private static final int KEYS_PER_CUSTOMER = 10;
     private static final int KEYS_PER_CALL = 1_000;
     private static final int FINDS_PER_ROUND = 500;
-    private static final int PUTS_PER_ROUND = 15_000;
+    static final int PUTS_PER_ROUND = 15_000;
     private static final int CALLS_IN_FLIGHT = 32;
     private static final int NOTE_LENGTH = 950;
     private static final int VOCABULARY_SIZE = 100;
@@ -55,11 +54,10 @@ record IndexComparison(String name, int keys) implements CallComparison {
         comparison.compare(
                 "puts that change a term",
                 puts,
-                () -> put(indexed, puts),
+                () -> put(indexed, keys),
                 "without an index",
                 puts,
-                () -> put(plain, puts));
-        compareDuringBuild(plain, comparison);
+                () -> put(plain, keys));
     }
 
     static Bucket<Long, String> filled(Whorl node, String bucketName, int keys) {
@@ -157,47 +155,16 @@ record IndexComparison(String name, int keys) implements CallComparison {
                         .forEach(round -> require(KEYS_PER_CALL, small.scan().count())));
     }
 
-    private void compareDuringBuild(Bucket<Long, String> bucket, PairedComparison comparison)
-            throws InterruptedException {
-        int puts = PUTS_PER_ROUND;
-        List<Double> progress = new ArrayList<>();
-        TimedRound building = new TimedRound() {
-            @Override
-            public void prepare() {
-                bucket.dropIndex(CUSTOMER);
-                bucket.index(CUSTOMER);
-            }
-
-            @Override
-            public void run() {
-                put(bucket, puts);
-                progress.add(bucket.index(CUSTOMER).progress());
-            }
-        };
-        TimedRound undisturbed = new TimedRound() {
-            @Override
-            public void prepare() {
-                bucket.dropIndex(CUSTOMER);
-            }
-
-            @Override
-            public void run() {
-                put(bucket, puts);
-            }
-        };
-        comparison.compare("puts during a build", puts, building, "without an index", puts, undisturbed);
-        System.out.println("progress of the build at the end of each round: " + progress);
-    }
-
     /** Returns a round that passes random keys to a call. */
     private TimedRound repeated(int calls, LongConsumer call) {
         return () -> ThreadLocalRandom.current().longs(calls, 0, keys).forEach(call);
     }
 
-    private void put(Bucket<Long, String> bucket, int puts) {
+    /** Makes one round of puts, each of which gives a random key another customer. */
+    static void put(Bucket<Long, String> bucket, int keys) {
         ThreadLocalRandom random = ThreadLocalRandom.current();
         CompletableFuture<?>[] inFlight = new CompletableFuture<?>[CALLS_IN_FLIGHT];
-        for (int i = 0; i < puts; i++) {
+        for (int i = 0; i < PUTS_PER_ROUND; i++) {
             if (i >= inFlight.length) {
                 inFlight[i % inFlight.length].join();
             }
