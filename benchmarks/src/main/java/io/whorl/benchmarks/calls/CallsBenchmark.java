@@ -31,7 +31,7 @@ public final class CallsBenchmark {
             new IndexComparison("indexFewKeys", 200_000),
             new IndexBuildComparison("indexBuild", 1_000_000),
             new IndexedJoinComparison("indexJoin", 1_000_000),
-            new IndexedJoinComparison("indexJoinFewKeys", 50_000),
+            new IndexedJoinComparison("indexJoinFewKeys", 150_000),
             new RateLimitComparison(),
             new TransferComparison("transfer", 16, false, 1_000),
             new TransferComparison("transferOneCaller", 1, false, 300),

@@ -42,7 +42,13 @@ record IndexBuildComparison(String name, int keys) implements CallComparison {
                 IndexComparison.put(bucket, keys);
             }
         };
-        comparison.compare("puts during a build", IndexComparison.PUTS_PER_ROUND, building, "without an index", IndexComparison.PUTS_PER_ROUND, undisturbed);
+        comparison.compare(
+                "puts during a build",
+                IndexComparison.PUTS_PER_ROUND,
+                building,
+                "without an index",
+                IndexComparison.PUTS_PER_ROUND,
+                undisturbed);
         System.out.println("progress of the build at the end of each round: " + progress);
     }
 }
