@@ -2,6 +2,7 @@ package io.whorl.testkit.simulation.world;
 
 import io.whorl.core.message.Envelope;
 import io.whorl.core.message.HintMessage;
+import io.whorl.core.message.Message;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.ring.Address;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.ToLongBiFunction;
 
 /**
  * The simulated network: links between hosts, connections between processes, and messages in flight, encoded with the
@@ -45,6 +47,7 @@ public final class SimulatedNetwork {
     private long messages;
     private long lastArrival;
     private MessageObserver observer;
+    private ToLongBiFunction<SimulatedHost, Message> holdNanos = (from, message) -> 0;
 
     /** @param maxLatency the maximum latency of a message without faults */
     public SimulatedNetwork(Kernel kernel, SplitMixRandom random, int hosts, long maxLatency) {
@@ -63,6 +66,11 @@ public final class SimulatedNetwork {
     /** Sets the observer of all messages. */
     public void setObserver(MessageObserver newObserver) {
         observer = newObserver;
+    }
+
+    /** Delays messages between nodes by a time that depends on their sender and content. Other messages overtake them. */
+    public void holdMessages(ToLongBiFunction<SimulatedHost, Message> nanos) {
+        holdNanos = nanos;
     }
 
     public NetworkConditions conditions() {
@@ -193,6 +201,12 @@ public final class SimulatedNetwork {
         if (overtakes) {
             countFault(FaultClass.REORDER);
             latency += random.between(0, SHORT_DELAY_NANOS);
+        }
+        long held = ordered ? 0 : holdNanos.applyAsLong(from.process().host(), envelope.message());
+        if (held > 0) {
+            countFault(FaultClass.DELAY);
+            latency += held;
+            overtakes = true;
         }
         InFlightPacket packet = new InFlightPacket(link, link.dropCount(), from, connection.peer(), bytes, mark);
         link.addBytesInFlight(traced.length);

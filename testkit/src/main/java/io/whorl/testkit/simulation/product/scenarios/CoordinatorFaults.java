@@ -1,40 +1,48 @@
 package io.whorl.testkit.simulation.product.scenarios;
 
 import io.whorl.core.message.Message;
-import io.whorl.core.message.RegisterMessage.RegisterOperationType;
-import io.whorl.core.message.RegisterMessage.RegisterWriterRequest;
+import io.whorl.testkit.simulation.product.SimulatedCluster;
 import io.whorl.testkit.simulation.product.World;
 import io.whorl.testkit.simulation.world.Kernel;
 import io.whorl.testkit.simulation.world.MessageObserver;
 import io.whorl.testkit.simulation.world.SimulatedHost;
 import io.whorl.testkit.simulation.world.SplitMixRandom;
+import java.util.Optional;
 
 /**
  * Crashes or pauses a node just when it sends a step of a transaction. A commit is so short that faults at random times
  * would hardly ever meet one.
  */
 final class CoordinatorFaults implements MessageObserver {
-    private static final double PROBABILITY_PER_STEP = 0.012;
+    private static final double PROBABILITY_PER_STEP = 0.005;
+
+    /** After this step, the caller cannot know the outcome of a coordinator that dies. */
+    private static final double PROBABILITY_PER_DECISION = 0.03;
+
     private static final long MIN_INTERVAL_NANOS = 4 * Kernel.SECOND;
 
     private final Kernel kernel;
+    private final SimulatedCluster cluster;
     private final SplitMixRandom random;
     private final long endsAt;
     private long nextAllowedAt;
 
-    /** Creates faults that last for the fault phase, if that begins now. */
-    CoordinatorFaults(World world) {
+    /** Creates faults that begin now, and last as long as a fault phase. */
+    CoordinatorFaults(World world, SimulatedCluster cluster) {
         this.kernel = world.kernel();
-        this.random = world.random("coordinator-faults");
+        this.cluster = cluster;
+        this.random = world.random("coordinator-faults-" + world.now());
         this.endsAt = world.now() + world.duration().toNanos() - MIN_INTERVAL_NANOS;
     }
 
     @Override
     public boolean onSend(SimulatedHost from, long incarnation, long toIncarnation, Message message) {
-        boolean isStep = message instanceof RegisterWriterRequest request
-                && (request.type() == RegisterOperationType.SWAP
-                        || request.type() == RegisterOperationType.SWAP_ABSENT);
-        if (isStep && kernel.now() >= nextAllowedAt && kernel.now() < endsAt && random.chance(PROBABILITY_PER_STEP)) {
+        if (kernel.now() < nextAllowedAt || kernel.now() >= endsAt) {
+            return false;
+        }
+        Optional<CommitStep> step = CommitStep.of(message, cluster);
+        if (step.isPresent()
+                && random.chance(step.get() == CommitStep.DECIDE ? PROBABILITY_PER_DECISION : PROBABILITY_PER_STEP)) {
             nextAllowedAt = kernel.now() + MIN_INTERVAL_NANOS;
             kernel.after(random.between(0, 2 * Kernel.MILLI), () -> strike(from));
         }

@@ -38,11 +38,17 @@ final class TransactionRound {
     private static final int SEATS = 2;
     private static final Duration SEAT_TIME_TO_LIVE = Duration.ofMillis(700);
 
+    private static final Duration SLOW_AUDIT = Duration.ofSeconds(12);
+
     /** The short timeout lets commits time out, and the long one outlasts a network partition. */
     private static final List<Duration> TIMEOUTS =
             List.of(Duration.ofMillis(300), Duration.ofSeconds(2), Duration.ofSeconds(5), Duration.ofSeconds(30));
 
+    /** How often a caller moves the token in one step, so that a slow reader sees it leave and come back. */
+    private static final int MOVES_PER_STEP = 4;
+
     private final World world;
+    private final Workload workload;
     private final String prefix;
     private final List<String> accounts = new ArrayList<>();
     private final List<String> seats = new ArrayList<>();
@@ -64,6 +70,18 @@ final class TransactionRound {
         }
     }
 
+    /** What the callers of a round do. A narrow workload makes its kind of conflict frequent. */
+    private enum Workload {
+        /** All kinds of calls. */
+        MIXED,
+        /** Transactions that read both seats and write one, and plain calls on the seats. */
+        WRITE_SKEW,
+        /** One value moves between the seats, so a reader must never find both empty. */
+        TOKEN,
+        /** Transfers, and reads behind the gate. */
+        BACKUP
+    }
+
     /** Ends a body on purpose. The caller may receive it only if the body's reads were valid. */
     private static final class BodyCancelledException extends RuntimeException {
         private static final long serialVersionUID = 1L;
@@ -71,6 +89,7 @@ final class TransactionRound {
 
     TransactionRound(World world, int number) {
         this.world = world;
+        this.workload = world.random("workload-" + number).pick(List.of(Workload.values()));
         this.prefix = number + "/";
         IntStream.range(0, ACCOUNTS).forEach(i -> accounts.add(prefix + "account-" + i));
         IntStream.range(0, SEATS).forEach(i -> seats.add(prefix + "seat-" + i));
@@ -81,11 +100,86 @@ final class TransactionRound {
     }
 
     void step(Caller caller, TransactionBuckets buckets) throws InterruptedException {
+        Duration timeout = caller.random().pick(TIMEOUTS);
+        switch (workload) {
+            case MIXED -> stepOnAll(caller, buckets, timeout);
+            case WRITE_SKEW -> stepOnSeats(caller, buckets, timeout);
+            case TOKEN -> stepOnToken(caller, buckets, timeout);
+            case BACKUP -> stepOnAccounts(caller, buckets, timeout);
+        }
+    }
+
+    /** Makes one transfer, whatever the workload is. */
+    void transferOnce(TransactionBuckets buckets, Duration timeout) {
+        transact(buckets, timeout, run -> transfer(run, accounts.get(0), accounts.get(1)));
+    }
+
+    private void stepOnSeats(Caller caller, TransactionBuckets buckets, Duration timeout) throws InterruptedException {
+        String seat = caller.random().pick(seats);
+        if (caller.random().chance(0.6)) {
+            transact(buckets, timeout, run -> toggleSeat(run, seat));
+            if (caller.random().chance(0.3)) {
+                listSeats(buckets); // the intent may still be there
+            }
+            return;
+        }
+        pause(caller);
+        if (caller.random().chance(0.5)) {
+            listSeats(buckets);
+        } else {
+            changeSeat(buckets, seat);
+            get(buckets, otherThan(seat, seats, caller.random()));
+        }
+    }
+
+    private void stepOnToken(Caller caller, TransactionBuckets buckets, Duration timeout) throws InterruptedException {
+        if (caller.index() < 2) {
+            for (int move = 0; move < MOVES_PER_STEP; move++) {
+                transact(buckets, timeout, this::moveToken);
+            }
+            return;
+        }
+        pause(caller);
+        transact(buckets, timeout, run -> {
+            for (String seat : seats) {
+                run.read(seat);
+                pauseInBody(caller);
+            }
+        });
+    }
+
+    private void stepOnAccounts(Caller caller, TransactionBuckets buckets, Duration timeout)
+            throws InterruptedException {
+        if (caller.index() == 0) {
+            pause(caller);
+            auditBehindGate(caller, buckets);
+            return;
+        }
+        String account = caller.random().pick(accounts);
+        String other = otherThan(account, accounts, caller.random());
+        transact(buckets, timeout, run -> transfer(run, account, other));
+    }
+
+    private static String otherThan(String key, List<String> keys, SplitMixRandom random) {
+        return random.pick(keys.stream().filter(other -> !other.equals(key)).toList());
+    }
+
+    private static void pause(Caller caller) throws InterruptedException {
+        caller.platform().sleep(StepDelays.jitterNanos(caller.random()));
+    }
+
+    private static void pauseInBody(Caller caller) {
+        try {
+            pause(caller);
+        } catch (InterruptedException e) {
+            throw new IllegalStateException("the caller was interrupted", e);
+        }
+    }
+
+    private void stepOnAll(Caller caller, TransactionBuckets buckets, Duration timeout) throws InterruptedException {
         SplitMixRandom random = caller.random();
-        Duration timeout = random.pick(TIMEOUTS);
         String account = random.pick(accounts);
-        String other = random.pick(
-                accounts.stream().filter(key -> !key.equals(account)).toList());
+        String other = otherThan(account, accounts, random);
         String seat = random.pick(seats);
         switch (random.below(14)) {
             case 0, 1, 2 -> transact(buckets, timeout, run -> transfer(run, account, other));
@@ -149,6 +243,13 @@ final class TransactionRound {
     private void toggleSeat(BodyRun run, String seat) {
         run.readAll(seats);
         run.write(seat, run.read(seat).equals(ABSENT) ? newValue(0) : ABSENT, false);
+    }
+
+    private void moveToken(BodyRun run) {
+        run.readAll(seats);
+        int from = run.read(seats.get(0)).equals(ABSENT) ? 1 : 0;
+        run.write(seats.get(from), ABSENT, false);
+        run.write(seats.get(1 - from), newValue(0), false);
     }
 
     private void transact(TransactionBuckets buckets, Duration timeout, Consumer<BodyRun> body) {
@@ -274,9 +375,10 @@ final class TransactionRound {
         }
         List<String> seen = new ArrayList<>();
         try {
-            Duration pause = caller.random().chance(0.1) ? Duration.ofSeconds(12) : Duration.ofMillis(10);
+            long pauseNanos =
+                    caller.random().chance(0.07) ? SLOW_AUDIT.toNanos() : 4 * StepDelays.jitterNanos(caller.random());
             seen.add(valueOf(get(buckets, accounts.get(0))));
-            caller.platform().sleep(pause.toNanos());
+            caller.platform().sleep(pauseNanos);
             accounts.stream().skip(1).forEach(account -> seen.add(valueOf(get(buckets, account))));
         } catch (WhorlException e) {
             gate.get().open();
