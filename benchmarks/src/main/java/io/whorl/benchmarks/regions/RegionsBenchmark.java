@@ -1,5 +1,6 @@
 package io.whorl.benchmarks.regions;
 
+import java.util.function.Function;
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
@@ -21,7 +22,7 @@ import java.util.stream.IntStream;
  * <p>The zones share the machine's cores, so the puts get more of them while the link is cut. The suite ends by healing the
  * links, and fails unless the replicas converge.
  *
- * <p>Arguments: the number of puts in a round (default 40,000).
+ * <p>Arguments: the number of puts in a round (default 15,000).
  */
 public final class RegionsBenchmark {
     private static final int NODES = 6;
@@ -29,12 +30,13 @@ public final class RegionsBenchmark {
     private static final int VALUE_BYTES = 100;
     private static final int CALLERS = 16;
     private static final int IN_FLIGHT = 1_024;
-    private static final int PAIRS = 7;
+    private static final int PAIRS = 5;
     private static final Duration ONE_WAY = Duration.ofMillis(50);
     private static final Duration CONVERGENCE_TIMEOUT = Duration.ofMinutes(2);
 
     private final int puts;
     private final byte[] value = new byte[VALUE_BYTES];
+    private TestCluster catchingUp;
 
     private RegionsBenchmark(int puts) {
         this.puts = puts;
@@ -42,7 +44,7 @@ public final class RegionsBenchmark {
     }
 
     public static void main(String[] arguments) throws InterruptedException {
-        new RegionsBenchmark(arguments.length == 0 ? 40_000 : Integer.parseInt(arguments[0])).run();
+        new RegionsBenchmark(arguments.length == 0 ? 15_000 : Integer.parseInt(arguments[0])).run();
     }
 
     private void run() throws InterruptedException {
@@ -51,36 +53,10 @@ public final class RegionsBenchmark {
                 TestCluster cut = start()) {
             slow.slowZones("near", "far", ONE_WAY);
             cut.splitZones("near", "far");
-            List<TestCluster> connected = List.of(fast, slow);
-            PairedComparison comparison = new PairedComparison(PAIRS);
-            comparison.compare(
-                    "16 callers, slow link",
-                    puts,
-                    afterCatchUp(connected, blockingPuts(slow)),
-                    "fast link",
-                    puts,
-                    afterCatchUp(connected, blockingPuts(fast)));
-            comparison.compare(
-                    "16 callers, cut link",
-                    puts,
-                    afterCatchUp(connected, blockingPuts(cut)),
-                    "fast link",
-                    puts,
-                    afterCatchUp(connected, blockingPuts(fast)));
-            comparison.compare(
-                    "1,024 in flight, slow link",
-                    puts,
-                    afterCatchUp(connected, flood(slow)),
-                    "fast link",
-                    puts,
-                    afterCatchUp(connected, flood(fast)));
-            comparison.compare(
-                    "1,024 in flight, cut link",
-                    puts,
-                    afterCatchUp(connected, flood(cut)),
-                    "fast link",
-                    puts,
-                    afterCatchUp(connected, flood(fast)));
+            compare("16 callers, slow link", slow, fast, this::blockingPuts, true);
+            compare("16 callers, cut link", cut, fast, this::blockingPuts, false);
+            compare("1,024 in flight, slow link", slow, fast, this::flood, true);
+            compare("1,024 in flight, cut link", cut, fast, this::flood, false);
             cut.heal();
             cut.awaitConvergence(CONVERGENCE_TIMEOUT);
         }
@@ -106,12 +82,27 @@ public final class RegionsBenchmark {
                 .toList();
     }
 
-    /** The work that an earlier round has left to a far zone must not slow down this one. */
-    private static TimedRound afterCatchUp(List<TestCluster> clusters, TimedRound round) {
+    private void compare(
+            String label, TestCluster other, TestCluster fast, Function<TestCluster, TimedRound> load, boolean isConnected)
+            throws InterruptedException {
+        new PairedComparison(PAIRS).compare(
+                label, puts, afterCatchUp(load.apply(other), isConnected ? other : null),
+                "fast link", puts, afterCatchUp(load.apply(fast), fast));
+    }
+
+    /**
+     * The work that the previous round has left to its far zone must not slow down this one.
+     *
+     * @param cluster the round's cluster; null if its far zone cannot catch up
+     */
+    private TimedRound afterCatchUp(TimedRound round, TestCluster cluster) {
         return new TimedRound() {
             @Override
             public void prepare() {
-                clusters.forEach(cluster -> cluster.awaitConvergence(CONVERGENCE_TIMEOUT));
+                if (catchingUp != null) {
+                    catchingUp.awaitConvergence(CONVERGENCE_TIMEOUT);
+                }
+                catchingUp = cluster;
             }
 
             @Override
