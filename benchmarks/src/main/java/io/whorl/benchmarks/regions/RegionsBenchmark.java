@@ -1,6 +1,5 @@
 package io.whorl.benchmarks.regions;
 
-import java.util.function.Function;
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
@@ -83,11 +83,20 @@ public final class RegionsBenchmark {
     }
 
     private void compare(
-            String label, TestCluster other, TestCluster fast, Function<TestCluster, TimedRound> load, boolean isConnected)
+            String label,
+            TestCluster other,
+            TestCluster fast,
+            Function<TestCluster, TimedRound> load,
+            boolean isConnected)
             throws InterruptedException {
-        new PairedComparison(PAIRS).compare(
-                label, puts, afterCatchUp(load.apply(other), isConnected ? other : null),
-                "fast link", puts, afterCatchUp(load.apply(fast), fast));
+        new PairedComparison(PAIRS)
+                .compare(
+                        label,
+                        puts,
+                        afterCatchUp(load.apply(other), isConnected ? other : null),
+                        "fast link",
+                        puts,
+                        afterCatchUp(load.apply(fast), fast));
     }
 
     /**
