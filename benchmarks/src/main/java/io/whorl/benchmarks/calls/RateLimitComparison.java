@@ -1,5 +1,6 @@
 package io.whorl.benchmarks.calls;
 
+import io.whorl.benchmarks.many.PairedComparison.TimedRound;
 import io.github.bucket4j.BucketConfiguration;
 import io.github.bucket4j.distributed.BucketProxy;
 import io.whorl.Whorl;
@@ -22,9 +23,17 @@ final class RateLimitComparison implements CallComparison {
     private static final int CALLS_PER_ROUND = 5_000;
     private static final long TOKENS = 1_000_000;
 
+    /** The rounds are short, and the compilers need about this many before they leave the cores to the callers. */
+    private static final int WARM_UP_PAIRS = 20;
+
     @Override
     public String name() {
         return "tryConsume";
+    }
+
+    @Override
+    public int pairs() {
+        return 15;
     }
 
     @Override
@@ -36,20 +45,18 @@ final class RateLimitComparison implements CallComparison {
                 .map(node -> node.bucket("numbers", Codec.utf8(), Codec.int64()))
                 .toList();
         List<Integer> calls = IntStream.range(0, CALLS_PER_ROUND).boxed().toList();
+        TimedRound consume = () -> ManyKeysBenchmark.runInThreads(
+                CALLERS, calls, call -> limits.get(call % nodes.size()).get(call % KEYS).tryConsume(1));
+        TimedRound update = () -> ManyKeysBenchmark.runInThreads(
+                CALLERS,
+                calls,
+                call -> numbers.get(call % nodes.size()).update(keys.get(call % KEYS), number -> number.orElse(0L) + 1));
+        for (int pair = 0; pair < WARM_UP_PAIRS; pair++) {
+            consume.run();
+            update.run();
+        }
         comparison.compare(
-                CALLERS + " callers, " + KEYS + " keys: tryConsume",
-                CALLS_PER_ROUND,
-                () -> ManyKeysBenchmark.runInThreads(
-                        CALLERS,
-                        calls,
-                        call -> limits.get(call % nodes.size()).get(call % KEYS).tryConsume(1)),
-                "update",
-                CALLS_PER_ROUND,
-                () -> ManyKeysBenchmark.runInThreads(
-                        CALLERS,
-                        calls,
-                        call -> numbers.get(call % nodes.size())
-                                .update(keys.get(call % KEYS), number -> number.orElse(0L) + 1)));
+                CALLERS + " callers, " + KEYS + " keys: tryConsume", CALLS_PER_ROUND, consume, "update", CALLS_PER_ROUND, update);
     }
 
     private static List<BucketProxy> limits(Whorl node, List<String> keys) {
