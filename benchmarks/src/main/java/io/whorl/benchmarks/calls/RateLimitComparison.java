@@ -1,6 +1,5 @@
 package io.whorl.benchmarks.calls;
 
-import io.whorl.benchmarks.many.PairedComparison.TimedRound;
 import io.github.bucket4j.BucketConfiguration;
 import io.github.bucket4j.distributed.BucketProxy;
 import io.whorl.Whorl;
@@ -8,6 +7,7 @@ import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.benchmarks.many.ManyKeysBenchmark;
 import io.whorl.benchmarks.many.PairedComparison;
+import io.whorl.benchmarks.many.PairedComparison.TimedRound;
 import io.whorl.bucket4j.WhorlProxyManager;
 import java.time.Duration;
 import java.util.List;
@@ -46,17 +46,25 @@ final class RateLimitComparison implements CallComparison {
                 .toList();
         List<Integer> calls = IntStream.range(0, CALLS_PER_ROUND).boxed().toList();
         TimedRound consume = () -> ManyKeysBenchmark.runInThreads(
-                CALLERS, calls, call -> limits.get(call % nodes.size()).get(call % KEYS).tryConsume(1));
+                CALLERS,
+                calls,
+                call -> limits.get(call % nodes.size()).get(call % KEYS).tryConsume(1));
         TimedRound update = () -> ManyKeysBenchmark.runInThreads(
                 CALLERS,
                 calls,
-                call -> numbers.get(call % nodes.size()).update(keys.get(call % KEYS), number -> number.orElse(0L) + 1));
+                call -> numbers.get(call % nodes.size())
+                        .update(keys.get(call % KEYS), number -> number.orElse(0L) + 1));
         for (int pair = 0; pair < WARM_UP_PAIRS; pair++) {
             consume.run();
             update.run();
         }
         comparison.compare(
-                CALLERS + " callers, " + KEYS + " keys: tryConsume", CALLS_PER_ROUND, consume, "update", CALLS_PER_ROUND, update);
+                CALLERS + " callers, " + KEYS + " keys: tryConsume",
+                CALLS_PER_ROUND,
+                consume,
+                "update",
+                CALLS_PER_ROUND,
+                update);
     }
 
     private static List<BucketProxy> limits(Whorl node, List<String> keys) {
