@@ -299,16 +299,39 @@ public class TestCluster implements AutoCloseable {
      * @throws IllegalStateException if the node is running, or no other node is
      */
     public void remove(int index) {
-        if (isRunning(index)) {
-            throw new IllegalStateException("node " + index + " is running; call crash() or lose() first");
-        }
-        TestClusterNode requester = nodes.stream()
-                .filter(TestClusterNode::isRunning)
-                .findFirst()
-                .orElseThrow(() -> new IllegalStateException("no other node is running; restart one first"));
+        requireDown(index);
+        TestClusterNode requester = anyRunningNode();
         NodeId lost = nodeAt(index).protocol().id();
         links.awaitSuspected(requester, lost);
         requester.whorl().remove(lost.toString());
+    }
+
+    /**
+     * Removes a permanently lost zone, as {@link #remove} does for a node.
+     *
+     * @throws IllegalStateException if a node of the zone is running, or no other node is
+     * @throws io.whorl.api.ChangeRefusedException if the zone has no member
+     */
+    public void removeZone(String zone) {
+        List<TestClusterNode> lost =
+                nodes.stream().filter(node -> node.zone().equals(zone)).toList();
+        lost.forEach(node -> requireDown(node.index()));
+        TestClusterNode requester = anyRunningNode();
+        lost.forEach(node -> links.awaitSuspected(requester, node.protocol().id()));
+        requester.whorl().removeZone(zone);
+    }
+
+    private void requireDown(int index) {
+        if (isRunning(index)) {
+            throw new IllegalStateException("node " + index + " is running; call crash() or lose() first");
+        }
+    }
+
+    private TestClusterNode anyRunningNode() {
+        return nodes.stream()
+                .filter(TestClusterNode::isRunning)
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException("no other node is running; restart one first"));
     }
 
     /**

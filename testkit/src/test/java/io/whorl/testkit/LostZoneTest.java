@@ -1,14 +1,66 @@
 package io.whorl.testkit;
 
+import static io.whorl.support.Waits.await;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whorl.api.ChangeRefusedException;
+import io.whorl.api.Codec;
+import io.whorl.api.Held;
+import io.whorl.api.Registers;
+import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The command line's {@code LostRegionDrillTest} covers the removal of a zone that is lost. */
+/** The command line's {@code LostRegionDrillTest} covers the loss of one of two zones. */
 @Tag("slow")
 class LostZoneTest {
+    @Test
+    void registers_outlive_one_of_three_zones_without_an_accepted_loss() {
+        try (TestCluster cluster = TestCluster.builder(3)
+                .zones("berlin", "paris", "milan")
+                .partitions(4)
+                .start()) {
+            Registers<String, String> owners = cluster.node(1).registers("owners", Codec.utf8(), Codec.utf8());
+            owners.putIfAbsent("shop", "alice");
+            cluster.crash(0);
+
+            cluster.removeZone("berlin");
+
+            cluster.awaitBalance();
+            assertThat(owners.get("shop").map(Held::value)).contains("alice");
+            assertThatExceptionOfType(ChangeRefusedException.class)
+                    .isThrownBy(() -> cluster.removeZone("berlin"))
+                    .withMessageContaining("removed already");
+        }
+    }
+
+    @Test
+    void names_the_zone_that_is_away_and_the_survivor_that_a_recovery_needs() {
+        try (TestCluster cluster =
+                TestCluster.builder(4).zones("berlin", "paris").partitions(4).start()) {
+            List<String> voters = cluster.node(0).status().voters();
+            int lost = voters.containsAll(
+                            List.of(cluster.node(0).nodeId(), cluster.node(2).nodeId()))
+                    ? 0
+                    : 1;
+            String zone = lost == 0 ? "berlin" : "paris";
+            cluster.stop(lost);
+            cluster.stop(lost + 2);
+            await().untilAsserted(() -> assertThatThrownBy(
+                            () -> cluster.node(1 - lost).awaitNextMayStop(Duration.ofMillis(100)))
+                    .hasMessageContaining("no member of zone " + zone + " responds"));
+
+            cluster.stop(3 - lost);
+
+            assertThatExceptionOfType(ChangeRefusedException.class)
+                    .isThrownBy(() -> cluster.removeZone(zone))
+                    .withMessageContaining("start it; if it is lost too, call recoverFrom");
+        }
+    }
+
     @Test
     void rejects_a_zone_that_responds_and_one_that_does_not_exist() {
         try (TestCluster cluster =

@@ -16,7 +16,6 @@ import io.whorl.core.state.ClusterState;
 import io.whorl.internal.request.RequestDispatcher;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -69,10 +68,21 @@ public final class ClusterAdmin {
         lost.members().forEach(this::requireLost);
         for (NodeId member : lost.members()) {
             if (lost.blocksAgreement(state)) {
+                requireRunning(lost.survivors(), state);
                 changes.recover(lost.survivors());
                 return;
             }
             state = changes.submit("removing member " + member, new ClusterChange.Remove(member));
+        }
+    }
+
+    private void requireRunning(List<NodeId> survivors, ClusterState state) {
+        for (NodeId survivor : survivors) {
+            if (!survivor.equals(node.id()) && !node.isReachable(survivor)) {
+                throw new ChangeRefusedException("the other zones lack a majority of the voters, so all their members"
+                        + " must take part, but " + state.describe(survivor) + " cannot be reached: start it; if it is"
+                        + " lost too, call recoverFrom on a surviving node");
+            }
         }
     }
 
@@ -139,21 +149,27 @@ public final class ClusterAdmin {
             throw new ChangeRefusedException(
                     "node " + lost + " is this node itself, which is not lost; call leave() instead");
         }
-        Optional<Member> member = state.member(lost);
-        if (member.filter(known -> known.status() != Member.MembershipStatus.REMOVED)
-                        .isPresent()
-                && isResponding(lost)) {
+        if (state.member(lost)
+                .filter(member -> member.status() != Member.MembershipStatus.REMOVED)
+                .isEmpty()) {
+            return;
+        }
+        if (node.isReachable(lost)) {
             throw new ChangeRefusedException("member " + state.describe(lost)
                     + " responds, so it is not lost: use leave() on it, or stop it first to remove it without"
                     + " transferring its data");
         }
+        if (isConsideredAlive(lost)) {
+            throw new ChangeRefusedException("member " + state.describe(lost)
+                    + " is not suspected yet, or responds to other members, so it is not lost for certain: if it has"
+                    + " just stopped, try again in a few seconds");
+        }
     }
 
-    private boolean isResponding(NodeId member) {
-        return node.isReachable(member)
-                || node.liveness().stream()
-                        .filter(snapshot -> snapshot.member().equals(member))
-                        .map(MemberSnapshot::status)
-                        .anyMatch(PeerStatus.ALIVE::equals);
+    private boolean isConsideredAlive(NodeId member) {
+        return node.liveness().stream()
+                .filter(snapshot -> snapshot.member().equals(member))
+                .map(MemberSnapshot::status)
+                .anyMatch(PeerStatus.ALIVE::equals);
     }
 }

@@ -32,7 +32,8 @@ record LostZone(List<NodeId> members, List<NodeId> survivors) {
             }
         }
         if (members.isEmpty()) {
-            throw new ChangeRefusedException("zone '" + zone + "' has no member; the zones are " + otherZones);
+            throw new ChangeRefusedException("zone '" + zone
+                    + "' has no member, so it has been removed already or is misspelled; the zones are " + otherZones);
         }
         if (otherZones.isEmpty()) {
             throw new ChangeRefusedException("zone '" + zone + "' cannot be removed: no other has an active member");

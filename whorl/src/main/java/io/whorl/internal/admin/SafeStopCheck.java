@@ -31,6 +31,9 @@ final class SafeStopCheck {
      */
     private static final int MAX_RETRIES = 5;
 
+    /** The check waits at least this many of a member's round trips for its report. */
+    private static final int MIN_ROUND_TRIPS = 4;
+
     private static final long LOG_INTERVAL_NANOS = 10_000_000_000L;
 
     private final NodeMonitor node;
@@ -39,6 +42,7 @@ final class SafeStopCheck {
     private final CompletableFuture<Void> done = new CompletableFuture<>();
     private volatile String reason = "the node does not belong to a cluster yet";
     private long requestId;
+    private long requestedAt;
     private int retries;
     private long loggedAt;
     private String loggedReason = "";
@@ -95,8 +99,7 @@ final class SafeStopCheck {
         }
         for (Member member : state.members()) {
             if (member.status() == Member.MembershipStatus.ACTIVE && !node.isReachable(member.id())) {
-                return blockedBy("member " + state.describe(member.id())
-                        + " does not respond: start it again, or remove it if it is permanently lost");
+                return blockedBy(describeAbsence(member, state));
             }
         }
         if (!RebalanceProgress.isStable(state)) {
@@ -104,6 +107,19 @@ final class SafeStopCheck {
                     + state.layout().formerReplicas().size() + " former replicas to drop");
         }
         return checkReports(state);
+    }
+
+    private String describeAbsence(Member absent, ClusterState state) {
+        List<Member> zone = state.members().stream()
+                .filter(member -> member.zone().equals(absent.zone()))
+                .toList();
+        return !absent.zone().isEmpty()
+                        && zone.size() > 1
+                        && zone.stream().noneMatch(member -> node.isReachable(member.id()))
+                ? "no member of zone " + absent.zone()
+                        + " responds: repair the link or start them again, or remove the zone if it is permanently lost"
+                : "member " + state.describe(absent.id())
+                        + " does not respond: start it again, or remove it if it is permanently lost";
     }
 
     /** Discards the members' earlier reports, so that they are requested again once this obstacle is gone. */
@@ -121,7 +137,7 @@ final class SafeStopCheck {
                 .map(Member::id)
                 .filter(member -> dataReports.response(member, requestId).isEmpty())
                 .toList();
-        if (!pending.isEmpty() && retries < MAX_RETRIES) {
+        if (!pending.isEmpty() && (retries < MAX_RETRIES || mayStillRespond(pending))) {
             retries++;
             pending.forEach(member -> dataReports.requestReport(member, requestId));
             return Optional.of(
@@ -145,8 +161,17 @@ final class SafeStopCheck {
         return checkInMemoryCopies(state);
     }
 
+    /** The first retries take less time than a round trip to a distant zone. */
+    private boolean mayStillRespond(List<NodeId> pending) {
+        long waitedNanos = lane.nanoTime() - requestedAt;
+        return node.liveness().stream()
+                .filter(member -> pending.contains(member.member()))
+                .anyMatch(member -> waitedNanos < MIN_ROUND_TRIPS * member.roundTripNanos());
+    }
+
     private Optional<String> requestReports(ClusterState state, String obstacle) {
         retries = 0;
+        requestedAt = lane.nanoTime();
         requestId = dataReports.nextRequestId();
         state.members().forEach(member -> dataReports.requestReport(member.id(), requestId));
         return Optional.of(obstacle);
