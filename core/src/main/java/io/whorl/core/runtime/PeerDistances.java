@@ -22,7 +22,7 @@ public final class PeerDistances {
     private final Map<NodeId, Deque<Long>> samples = new TreeMap<>();
 
     /** Never modified once it is published. */
-    private volatile Map<NodeId, Long> distant = Map.of();
+    private volatile Map<NodeId, Long> distant = Collections.emptyMap();
 
     /** Sets the members in other zones. No other member is ever distant. */
     public void setMembersInOtherZones(Set<NodeId> members) {
