@@ -99,7 +99,9 @@ final class RegisterGet {
     private void askWriter() {
         if (!ended) {
             ended = true;
-            RegisterChange.begin(context, command, callback);
+            // A caller needs a result, even if it has sent the number that marks a prefetch.
+            boolean isMarked = command.expected() == RegisterOperation.PREFETCH;
+            RegisterChange.begin(context, isMarked ? command.withExpected(0) : command, callback);
         }
     }
 }
