@@ -39,7 +39,7 @@ class ZoneCommandsTest {
                             .run("keys", "carts")
                             .err())
                     .contains("true or false, but was 'ture'");
-            assertThat(paris.run("plan", "remove").err()).contains("NODE is missing");
+            assertThat(paris.run("plan", "remove").err()).contains("NODE is missing", "or --zone ZONE");
             cluster.awaitConvergence();
 
             cluster.stop(0);
@@ -52,6 +52,10 @@ class ZoneCommandsTest {
             assertThat(paris.run("get", "carts", "bob", "--zone", "berlin").code())
                     .isEqualTo(5);
             assertThat(paris.run("get", "carts", "bob", "--local=false").code()).isEqualTo(5);
+            assertThat(whorl.run("status").out()).contains("Requests with local quorums need no other zone.");
+            assertThat(whorl.run("metrics", "--prefix", "gauge.zone").out())
+                    .contains("gauge.zone_berlin_events_behind");
+            assertThat(whorl.run("metrics", "--prefix", "zone").err()).contains("no metric starts with 'zone'");
         }
     }
 

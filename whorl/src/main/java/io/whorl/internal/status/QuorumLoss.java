@@ -76,7 +76,12 @@ public record QuorumLoss(boolean failsRequests, String description) {
         List<QuorumLoss> losses = new ArrayList<>();
         List<String> failures = failures(ring, buckets, unreachable);
         if (!failures.isEmpty()) {
-            losses.add(new QuorumLoss(true, "No quorum: " + cause + ". " + String.join(" ", failures)));
+            losses.add(new QuorumLoss(
+                    true,
+                    "No quorum: " + cause + ". " + String.join(" ", failures)
+                            + (isOwnZoneComplete(view, unreachable)
+                                    ? " Requests with local quorums need no other zone."
+                                    : "")));
         }
         long voters = view.voters().stream()
                 .filter(voter -> !unreachable.contains(voter))
@@ -88,6 +93,13 @@ public record QuorumLoss(boolean failsRequests, String description) {
                     "No quorum of voters: " + cause + ". Buckets and members cannot be added, changed or removed."));
         }
         return losses;
+    }
+
+    private static boolean isOwnZoneComplete(NodeStatus view, Set<String> unreachable) {
+        String zone = view.member(view.nodeId()).map(MemberStatus::zone).orElse("");
+        return !zone.isEmpty()
+                && view.members().stream()
+                        .noneMatch(member -> member.zone().equals(zone) && unreachable.contains(member.nodeId()));
     }
 
     private static List<String> failures(

@@ -46,6 +46,12 @@ public final class MetricsCommand extends ClusterCommand {
             print(table(reports), null);
             reports.stream().filter(MemberReport::isMissing).forEach(report -> remark(report.describeFailure()));
         }
+        if (reports.stream().anyMatch(report -> !report.isMissing())
+                && reports.stream()
+                        .flatMap(report -> report.response().stream())
+                        .allMatch(Map::isEmpty)) {
+            remark("no metric starts with '" + prefix + "'; names start with gauge., counter., requests. or latency.");
+        }
         return reports.stream().anyMatch(MemberReport::isMissing) ? ExitCodeHandler.UNAVAILABLE : 0;
     }
 

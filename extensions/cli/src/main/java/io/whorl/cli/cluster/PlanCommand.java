@@ -56,7 +56,8 @@ public final class PlanCommand extends ClusterCommand {
     @Override
     protected int run(WhorlClient client) {
         if (change != PlannedChange.JOIN && change != PlannedChange.REBALANCE && !removesZone() && node == null) {
-            throw new IllegalArgumentException("NODE is missing; add the member's id or address");
+            throw new IllegalArgumentException("NODE is missing; add the member's id or address"
+                    + (change == PlannedChange.REMOVE ? ", or --zone ZONE" : ""));
         }
         ClusterPlan plan = plan(client);
         print(plan, plan);
