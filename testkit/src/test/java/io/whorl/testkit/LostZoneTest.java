@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whorl.Whorl;
+import io.whorl.api.BucketOptions;
 import io.whorl.api.ChangeRefusedException;
 import io.whorl.api.Codec;
 import io.whorl.api.Held;
 import io.whorl.api.Registers;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -58,6 +61,29 @@ class LostZoneTest {
             assertThatExceptionOfType(ChangeRefusedException.class)
                     .isThrownBy(() -> cluster.removeZone(zone))
                     .withMessageContaining("start it; if it is lost too, call recoverFrom");
+        }
+    }
+
+    @Test
+    void a_change_behind_a_cut_link_names_only_the_voters_that_cannot_be_reached() {
+        try (TestCluster cluster =
+                TestCluster.builder(6).zones("berlin", "paris").partitions(4).start()) {
+            List<String> voters = cluster.node(0).status().voters();
+            int minority = IntStream.of(0, 2, 4)
+                            .allMatch(node -> voters.contains(cluster.node(node).nodeId()))
+                    ? 1
+                    : 0;
+            List<Whorl> zone = IntStream.of(0, 2, 4)
+                    .mapToObj(node -> cluster.node(node + minority))
+                    .toList();
+            cluster.splitZones("berlin", "paris");
+
+            for (Whorl node : zone) {
+                assertThatThrownBy(() -> node.createBucket("carts", BucketOptions.defaults()))
+                        .hasMessageContaining("cannot reach")
+                        .message()
+                        .doesNotContain(zone.stream().map(Whorl::address).toList());
+            }
         }
     }
 

@@ -200,8 +200,10 @@ public final class ChangeRequester {
                 return;
             }
         }
-        List<NodeId> missing =
-                known.voters().stream().filter(voter -> !voter.equals(self)).toList();
+        // A voter that has rejected the request is reachable.
+        List<NodeId> missing = known.voters().stream()
+                .filter(voter -> !voter.equals(self) && !pending.rejectedBy.contains(voter))
+                .toList();
         fail(
                 requestId,
                 new GeneralFailure(
