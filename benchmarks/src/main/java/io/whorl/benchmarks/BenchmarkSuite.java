@@ -117,7 +117,8 @@ enum BenchmarkSuite {
                         .orElse(GROWTH_DIMENSIONS));
                 arguments.add(String.valueOf(options.contains("quick")));
                 arguments.add(Path.of("target", "growth.txt").toString());
-                arguments.add(write ? docs.resolve("performance.md").toString() : "none");
+                arguments.add(
+                        write ? docs.resolveSibling("benchmarks/README.md").toString() : "none");
             }
             case STARTUP -> arguments.addAll(options.isEmpty() ? List.of("rocksdb") : options);
             case BURST -> arguments.addAll(options.isEmpty() ? List.of("50000", "10000") : options);

@@ -25,13 +25,13 @@ class BenchmarkSuiteTest {
     }
 
     @Test
-    void the_growth_suite_writes_into_the_manual_only_on_request() {
+    void the_growth_suite_writes_its_table_only_on_request() {
         assertThat(BenchmarkSuite.GROWTH.javaArguments(List.of("quick", "keys"), DOCS, false))
                 .containsSequence("keys", "true")
                 .endsWith("none");
         assertThat(BenchmarkSuite.GROWTH.javaArguments(List.of(), DOCS, true))
                 .contains("false")
-                .endsWith(DOCS.resolve("performance.md").toString());
+                .endsWith(DOCS.resolveSibling("benchmarks/README.md").toString());
     }
 
     @Test
