@@ -74,7 +74,7 @@ public final class RequestFailures {
                 1,
                 "local() needs a replica in the caller's zone, but zone '" + zone + "' has none of this key in bucket '"
                         + bucket.name() + "'; nothing was done. Give the bucket at least as many replicas as there are"
-                        + " zones, and wait until they have moved");
+                        + " zones, and wait until they have moved. If the zone is new, waiting is enough");
     }
 
     public static Failure replicasFailed(SlotTally tally, Outcome outcome, String subject, String reason) {
@@ -205,7 +205,11 @@ public final class RequestFailures {
                 subject + " needs, besides " + required
                         + " of the key's replicas, any replica that is being added or"
                         + " removed, and nodes in the requested number of zones. One of these is unreachable; nothing"
-                        + " was done. Bring the node back online, or abort its move"
+                        + " was done. "
+                        + (params.zones() > 1
+                                ? "The write asks for " + params.zones() + " zones: restore the link to a zone that"
+                                        + " is away, or write without zones(...)"
+                                : "Bring the node back online, or abort its move")
                         + (params.allowsSingleReplica() || params.isLocal() ? "" : ", or use a sloppy quorum"));
     }
 

@@ -51,7 +51,8 @@ final class ChangeFailures {
                 + requester
                 + " cannot reach " + missing.stream().map(state::describe).toList()
                 + ". Start them; if a majority of the voters is permanently lost, call recoverFrom on a surviving node"
-                + " to appoint new voters. Reads and writes need no voters, but they too fail while too few"
+                + " to appoint new voters. Never do so while they run behind a cut link, which would leave two clusters."
+                + " Reads and writes need no voters, but they too fail while too few"
                 + " nodes are reachable for their quorum";
     }
 
