@@ -26,14 +26,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests on virtual time when a lock becomes free, and how long a caller waits for it. */
 class LockLeasesTest {
     private static final Duration LEASE = Duration.ofSeconds(30);
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final Duration HOUR = Duration.ofHours(1);
+    private static final Duration WRITE_DELAY = Duration.ofSeconds(4);
     private static final String KEY = "job";
 
     @Test
@@ -188,34 +187,52 @@ class LockLeasesTest {
         return nanos;
     }
 
-    @ParameterizedTest(name = "the caller is interrupted: {0}")
-    @ValueSource(booleans = {false, true})
-    void a_write_that_arrives_after_the_release_leaves_no_lock(boolean isInterrupted) {
+    @Test
+    void a_write_that_arrives_after_its_caller_was_interrupted_leaves_no_lock() {
         LockCluster.run(cluster -> {
-            Machine machine = cluster.world().newMachine();
-            Locks locks = machine.connect(
-                            cluster.cluster(), options -> options.with(HostOptions.REQUEST_TIMEOUT, SECOND))
-                    .locks("jobs");
-            cluster.sleep(SECOND);
-            cluster.cluster().network().setObserver(new WriteDelay(cluster, Duration.ofSeconds(4)));
-            if (isInterrupted) {
-                cluster.world().kernel().after(Kernel.SECOND / 2, Thread.currentThread()::interrupt);
-                assertThatExceptionOfType(RequestInterruptedException.class)
-                        .isThrownBy(() -> locks.acquire(KEY, HOUR, HOUR))
-                        .matches(failure -> failure.outcome() == Outcome.UNKNOWN);
-                assertThat(Thread.interrupted()).isTrue();
-            } else {
-                locks.acquire(KEY, HOUR, HOUR).close();
-            }
+            Locks locks = locksWithDelayedWrite(cluster);
+            cluster.world().kernel().after(Kernel.SECOND / 2, Thread.currentThread()::interrupt);
+            assertThatExceptionOfType(RequestInterruptedException.class)
+                    .isThrownBy(() -> locks.acquire(KEY, HOUR, HOUR))
+                    .matches(failure -> failure.outcome() == Outcome.UNKNOWN);
+            assertThat(Thread.interrupted()).isTrue();
             assertThat(cluster.locks(0).isLocked(KEY)).isFalse();
 
-            assertThat(cluster.world()
-                            .holdsWithin(DETECTION, () -> cluster.locks(0).isLocked(KEY)))
+            assertThat(becomesLocked(cluster))
                     .as("the delayed write is applied")
                     .isTrue();
             cluster.sleep(DETECTION);
             assertThat(cluster.locks(0).isLocked(KEY)).isFalse();
         });
+    }
+
+    @Test
+    void a_write_that_arrives_after_the_release_is_not_applied() {
+        LockCluster.run(cluster -> {
+            Locks locks = locksWithDelayedWrite(cluster);
+            long start = cluster.world().now();
+            locks.acquire(KEY, HOUR, HOUR).close();
+            assertThat(Duration.ofNanos(cluster.world().now() - start))
+                    .as("the first write has timed out, and is still on its way")
+                    .isBetween(SECOND, WRITE_DELAY);
+
+            assertThat(becomesLocked(cluster)).isFalse();
+        });
+    }
+
+    /** Returns the locks of a client whose first write arrives after its request has timed out. */
+    private static Locks locksWithDelayedWrite(LockCluster cluster) throws InterruptedException {
+        Locks locks = cluster.world()
+                .newMachine()
+                .connect(cluster.cluster(), options -> options.with(HostOptions.REQUEST_TIMEOUT, SECOND))
+                .locks("jobs");
+        cluster.sleep(SECOND);
+        cluster.cluster().network().setObserver(new WriteDelay(cluster, WRITE_DELAY));
+        return locks;
+    }
+
+    private static boolean becomesLocked(LockCluster cluster) throws InterruptedException {
+        return cluster.world().holdsWithin(DETECTION, () -> cluster.locks(0).isLocked(KEY));
     }
 
     /** Delays the third call of a client. In {@code acquire}, that is the write, after the reads of queue and lock. */
