@@ -68,6 +68,11 @@ final class CountingTransport implements Transport {
     }
 
     @Override
+    public long receivedBytes(NodeId from) {
+        return transport.receivedBytes(from);
+    }
+
+    @Override
     public TransportMemory memory() {
         return transport.memory();
     }
