@@ -79,7 +79,6 @@
     <jackson.version>2.21.9</jackson.version>
     <jackson3.version>3.1.8</jackson3.version>
     <picocli.version>4.7.7</picocli.version>
-    <jmh.version>1.37</jmh.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
 
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
@@ -264,16 +263,6 @@
         <version>${bouncycastle.version}</version>
       </dependency>
 
-      <dependency>
-        <groupId>org.openjdk.jmh</groupId>
-        <artifactId>jmh-core</artifactId>
-        <version>${jmh.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.openjdk.jmh</groupId>
-        <artifactId>jmh-generator-annprocess</artifactId>
-        <version>${jmh.version}</version>
-      </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>
         <artifactId>HdrHistogram</artifactId>

@@ -13,7 +13,7 @@
   <artifactId>whorl-benchmarks</artifactId>
 
   <name>Whorl Benchmarks</name>
-  <description>The side-by-side suite and JMH benchmarks; never published</description>
+  <description>The benchmark suites; never published</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -55,10 +55,6 @@
       <artifactId>whorl-transport</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.openjdk.jmh</groupId>
-      <artifactId>jmh-core</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
     </dependency>
@@ -81,18 +77,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>org.openjdk.jmh</groupId>
-              <artifactId>jmh-generator-annprocess</artifactId>
-              <version>${jmh.version}</version>
-            </path>
-          </annotationProcessorPaths>
-        </configuration>
-      </plugin>
       <!-- Runs the suites that measure Whorl alone. The side-by-side suites and YCSB run in the module "peers". -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>

@@ -2,7 +2,6 @@ package io.whorl.benchmarks;
 
 import io.whorl.benchmarks.calls.CallsBenchmark;
 import io.whorl.benchmarks.changes.ChangesBenchmark;
-import io.whorl.benchmarks.footprint.Burst;
 import io.whorl.benchmarks.footprint.ConsoleCost;
 import io.whorl.benchmarks.footprint.DiskUse;
 import io.whorl.benchmarks.footprint.Idling;
@@ -23,7 +22,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import org.openjdk.jmh.Main;
 
 /**
  * The values of {@code -Dsuite}, each with its main class and its JVM flags. The Javadoc of a main class describes the
@@ -31,7 +29,6 @@ import org.openjdk.jmh.Main;
  */
 enum BenchmarkSuite {
     QUICK(SideBySide.class),
-    FULL(SideBySide.class),
     /** The option {@code check} selects the short variant that fails if a put or a get allocates too much. */
     COUNTS(CountsSuite.class),
     /** The main class is in the module {@code peers}, which depends on this one. */
@@ -43,7 +40,6 @@ enum BenchmarkSuite {
     IDLE(Idling.class, "-Xmx1g"),
     CONSOLE(ConsoleCost.class, "-Xmx1g"),
     DISK(DiskUse.class, "-Xmx1g"),
-    BURST(Burst.class, "-Xmx1g"),
     MANYKEYS(ManyKeysBenchmark.class, "-Xmx2g"),
     TOGETHER(TogetherBenchmark.class, "-Xmx1g"),
     /** The options name the comparisons to run; by default all run. */
@@ -54,8 +50,7 @@ enum BenchmarkSuite {
     /** The options are the folder for the data, and the memory budgets in MiB. */
     OUTGROWN(OutgrownBenchmark.class, "-Xmx1g"),
     GROW(GrowBenchmark.class, "-Xmx1g"),
-    NODES(ManyNodesBenchmark.class, "-Xms4g", "-Xmx4g"),
-    JMH(Main.class);
+    NODES(ManyNodesBenchmark.class, "-Xms4g", "-Xmx4g");
 
     private static final String GROWTH_DIMENSIONS = "keys,callers,nodes,values,buckets,partitions";
 
@@ -86,7 +81,7 @@ enum BenchmarkSuite {
 
     /** Returns true if the suite needs the libraries of the other stores on its class path. */
     boolean needsPeers() {
-        return this == QUICK || this == FULL || this == YCSB;
+        return this == QUICK || this == YCSB;
     }
 
     /**
@@ -100,7 +95,7 @@ enum BenchmarkSuite {
         List<String> arguments = new ArrayList<>(jvmFlags);
         arguments.add(mainClass);
         switch (this) {
-            case QUICK, FULL, COUNTS -> {
+            case QUICK, COUNTS -> {
                 boolean isCheck = this == COUNTS && options.indexOf("check") == 0;
                 arguments.addAll(List.of("--suite", isCheck ? "check" : toString()));
                 arguments.addAll(List.of("--write", String.valueOf(write), "--docs", docs.toString()));
@@ -121,7 +116,6 @@ enum BenchmarkSuite {
                         write ? docs.resolveSibling("benchmarks/README.md").toString() : "none");
             }
             case STARTUP -> arguments.addAll(options.isEmpty() ? List.of("rocksdb") : options);
-            case BURST -> arguments.addAll(options.isEmpty() ? List.of("50000", "10000") : options);
             default -> arguments.addAll(options);
         }
         return arguments;

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The options of the side-by-side suites and of the suite {@code counts}.
+ * The options of the side-by-side suite and of the suite {@code counts}.
  *
  * @param suite the name of the preset that supplies the defaults
  * @param engines the names of the engines; the first one is compared with the others, and with itself as the control
@@ -42,18 +42,13 @@ record SuiteOptions(
         Path docs) {
 
     private static final String DEFAULTS = "--suite quick --engines whorl --cells put100x16 --rounds 40 --seconds 0.3"
-            + " --ramp 0.05 --warmup 20 --keys 100000 --heap 2g --jvm none --output target/side-by-side --write false"
+            + " --ramp 0.05 --warmup 60 --keys 100000 --heap 2g --jvm none --output target/side-by-side --write false"
             + " --docs ../docs --baseline none";
 
     /** The options in which each suite differs from the defaults. */
     private static final Map<String, String> PRESETS = Map.of(
             "quick",
-            "--engines whorl,floor-batch,hazelcast --cells put100x16,get100x16,a100x16 --rounds 32",
-            "full",
-            "--engines whorl,whorl-r1,whorl-50buckets,floor,floor-batch,hazelcast,ignite-wal"
-                    + " --cells put100x1,get100x1,put100x16,get100x16,a100x16,put100async1024,"
-                    + "put100x16-5nodes,get100x16-5nodes,a100x16-5nodes,put100x16-client,get100x16-client,"
-                    + "put10000x16,get10000x16",
+            "--engines whorl,hazelcast --cells put100x16,get100x16,a100x16",
             "counts",
             "--cells put100x16,get100x16,put100x27-5nodes,get100x16-client,put10000x16,put100x64-16cpus"
                     + " --rounds 1 --seconds 2 --warmup 10 --output target/counts",
@@ -85,7 +80,7 @@ record SuiteOptions(
         NamedArguments values = NamedArguments.of(DEFAULTS);
         String suite = values.with(arguments).text("--suite");
         if (!PRESETS.containsKey(suite)) {
-            throw new IllegalArgumentException("--suite must be quick, full, counts or check, but was " + suite);
+            throw new IllegalArgumentException("--suite must be quick, counts or check, but was " + suite);
         }
         values = values.with(PRESETS.get(suite).split(" ")).with(arguments);
         return new SuiteOptions(

@@ -1,5 +1,5 @@
 /**
- * The side-by-side suite. It runs the same closed-loop workloads, called cells, on Whorl, on its underlying libraries
+ * The side-by-side suite. It runs the same closed-loop workloads, called cells, on Whorl
  * and on comparable stores. Each engine has its own warm JVM, and the JVMs take short turns, so that other activity on
  * the machine affects all of them equally. See benchmarks/README.md for the method.
  *

@@ -1,7 +1,9 @@
 package io.whorl.benchmarks.ycsb;
 
+import io.whorl.benchmarks.sidebyside.report.BarChart;
 import io.whorl.benchmarks.sidebyside.report.ReportNumberFormat;
 import io.whorl.benchmarks.sidebyside.report.ReportTable;
+import io.whorl.benchmarks.sidebyside.report.SideBySideResults;
 import io.whorl.benchmarks.sidebyside.report.Statistics;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -9,12 +11,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalDouble;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 
-/** Formats the results of the YCSB suite as Markdown tables. This class is not thread-safe. */
+/** Formats the results of the YCSB suite as Markdown tables and a chart. This class is not thread-safe. */
 public final class YcsbReport {
     /** The share of a store's CPU time above which its JIT compilers, or the other stores, distort its results. */
     public static final double MAX_DISTURBANCE = 0.05;
@@ -51,6 +54,51 @@ public final class YcsbReport {
         return text.toString();
     }
 
+    /** Returns the table for the manual: the ratio of each of Whorl's setups to each baseline, by workload. */
+    public String summary() {
+        StringBuilder text = new StringBuilder(ReportTable.machine());
+        List<String> header = new ArrayList<>(List.of("stores"));
+        turns.keySet().forEach(workload -> header.add(workload.name()));
+        ReportTable table = new ReportTable(text, "Throughput ratios: median of the rounds", header);
+        for (String baseline : baselines) {
+            // The control is a copy of the first store, and says nothing about the others.
+            List<String> compared = baseline.equals(SideBySideResults.CONTROL) ? stores.subList(0, 1) : stores;
+            compared.stream()
+                    .filter(store -> !baselines.contains(store))
+                    .forEach(store -> table.addRow(ratios(store, baseline)));
+        }
+        return text.toString();
+    }
+
+    private List<String> ratios(String store, String baseline) {
+        List<String> row = new ArrayList<>(List.of(store + " / " + baseline));
+        turns.values().forEach(byStore -> row.add(medianRatio(byStore.get(store), byStore.get(baseline))));
+        return row;
+    }
+
+    /** Returns an SVG chart of the throughput in every workload. */
+    public String chart() {
+        List<String> shown = stores.stream()
+                .filter(store -> !store.equals(SideBySideResults.CONTROL))
+                .toList();
+        BarChart chart = new BarChart("Operations per second; each group has its own scale", shown);
+        turns.forEach((workload, byStore) -> chart.addGroup(
+                title(workload),
+                shown.stream()
+                        .map(store -> OptionalDouble.of(throughput(byStore.get(store))))
+                        .toList()));
+        return chart.svg();
+    }
+
+    private static String title(YcsbWorkload workload) {
+        return workload + ": " + workload.description();
+    }
+
+    private static double throughput(List<YcsbTurn> turns) {
+        return turns.stream().mapToLong(YcsbTurn::operations).sum()
+                / turns.stream().mapToDouble(YcsbTurn::seconds).sum();
+    }
+
     private void appendWorkloads(StringBuilder text) {
         List<String> header = new ArrayList<>(List.of("workload", "store", "operations/s"));
         baselines.forEach(baseline -> header.add("relative to " + baseline));
@@ -64,10 +112,9 @@ public final class YcsbReport {
         TurnCost cost = costs.get(workload).get(store);
         long operations = own.stream().mapToLong(YcsbTurn::operations).sum();
         List<String> row = new ArrayList<>();
-        row.add(store.equals(stores.get(0)) ? workload + ": " + workload.description() : "");
+        row.add(store.equals(stores.get(0)) ? title(workload) : "");
         row.add(store);
-        row.add(ReportNumberFormat.format(
-                operations / own.stream().mapToDouble(YcsbTurn::seconds).sum()));
+        row.add(ReportNumberFormat.format(throughput(own)));
         baselines.forEach(
                 baseline -> row.add(medianRatio(own, turns.get(workload).get(baseline))));
         row.add(p99(own, YcsbTurn::readMicros));

@@ -13,9 +13,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ContenderTest {
     @Test
     void the_control_runs_the_first_engine() {
-        List<Contender> contenders = Contender.of(List.of("floor", "whorl"), true);
-        assertThat(contenders).extracting(Contender::label).containsExactly("floor", "whorl", "control");
-        assertThat(contenders.get(2).kind().name()).isEqualTo("floor");
+        List<Contender> contenders = Contender.of(List.of("map", "whorl"), true);
+        assertThat(contenders).extracting(Contender::label).containsExactly("map", "whorl", "control");
+        assertThat(contenders.get(2).kind().name()).isEqualTo("map");
     }
 
     @ParameterizedTest

@@ -10,12 +10,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class SuiteOptionsTest {
     @Test
-    void the_quick_suite_has_three_cells_and_the_full_suite_includes_it() {
+    void the_quick_suite_has_three_cells_and_writes_nothing() {
         SuiteOptions quick = SuiteOptions.parse();
-        SuiteOptions full = SuiteOptions.parse("--suite", "full");
         assertThat(quick.cells()).hasSize(3);
-        assertThat(full.cells()).containsAll(quick.cells()).hasSizeGreaterThan(6);
-        assertThat(full.engines()).containsAll(quick.engines());
         assertThat(quick.write()).isFalse();
     }
 

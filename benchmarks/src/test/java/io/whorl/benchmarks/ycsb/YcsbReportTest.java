@@ -23,6 +23,10 @@ class YcsbReportTest {
         assertThat(report.text())
                 .contains("| C: only reads | own | 200 | 2.00 | 120 | - | 500 / 500 | 3 |")
                 .contains("| own | 0.0 % | 0.0 % | reliable |");
+        assertThat(report.summary())
+                .contains("| stores | C |", "| own / other | 2.00 |")
+                .doesNotContain("other / other");
+        assertThat(report.chart()).contains(">C: only reads<", ">own<", ">200<");
     }
 
     @Test

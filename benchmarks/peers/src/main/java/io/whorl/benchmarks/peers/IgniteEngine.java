@@ -25,7 +25,7 @@ import org.apache.ignite.spi.communication.tcp.TcpCommunicationSpi;
 import org.apache.ignite.spi.discovery.tcp.TcpDiscoverySpi;
 import org.apache.ignite.spi.discovery.tcp.ipfinder.vm.TcpDiscoveryVmIpFinder;
 
-/** Three Ignite nodes with a cache that is replicated to all of them. */
+/** Three Ignite nodes with a transactional cache that is replicated to all of them, and a log that is synced. */
 final class IgniteEngine implements Engine {
     private static final int NODES = 3;
     private static final String HOST = "127.0.0.1";
@@ -37,29 +37,23 @@ final class IgniteEngine implements Engine {
     private final List<Ignite> nodes = new ArrayList<>();
     private final List<IgniteCache<byte[], byte[]>> caches = new ArrayList<>();
 
-    /**
-     * Starts the nodes.
-     *
-     * @param mode whether the cache is atomic or transactional
-     * @param wal whether the write-ahead log is synced on every change
-     */
-    IgniteEngine(Path directory, CacheAtomicityMode mode, WALMode wal) throws IOException {
+    IgniteEngine(Path directory) throws IOException {
         System.setProperty("IGNITE_QUIET", "true");
         System.setProperty("IGNITE_NO_ASCII", "true");
         System.setProperty("IGNITE_UPDATE_NOTIFIER", "false");
         System.setProperty("IGNITE_NO_SHUTDOWN_HOOK", "true");
         List<Integer> ports = PeerPortFinder.find(2 * NODES);
         for (int i = 0; i < NODES; i++) {
-            nodes.add(Ignition.start(configuration(i, directory, ports, wal)));
+            nodes.add(Ignition.start(configuration(i, directory, ports)));
         }
         nodes.get(0).cluster().state(ClusterState.ACTIVE);
-        nodes.get(0).createCache(cache(mode));
+        nodes.get(0).createCache(cache());
         for (Ignite node : nodes) {
             caches.add(node.cache(CACHE));
         }
     }
 
-    private static IgniteConfiguration configuration(int node, Path directory, List<Integer> ports, WALMode wal) {
+    private static IgniteConfiguration configuration(int node, Path directory, List<Integer> ports) {
         String home = directory.resolve("node-" + node).toString();
         TcpDiscoverySpi discovery = new TcpDiscoverySpi();
         discovery.setLocalAddress(HOST).setLocalPort(ports.get(node)).setLocalPortRange(0);
@@ -86,18 +80,18 @@ final class IgniteEngine implements Engine {
                 .setDiscoverySpi(discovery)
                 .setCommunicationSpi(communication)
                 .setDataStorageConfiguration(new DataStorageConfiguration()
-                        .setWalMode(wal)
+                        .setWalMode(WALMode.FSYNC)
                         .setDefaultDataRegionConfiguration(new DataRegionConfiguration()
                                 .setPersistenceEnabled(true)
                                 .setInitialSize(REGION_BYTES)
                                 .setMaxSize(REGION_BYTES)));
     }
 
-    private static CacheConfiguration<byte[], byte[]> cache(CacheAtomicityMode mode) {
+    private static CacheConfiguration<byte[], byte[]> cache() {
         return new CacheConfiguration<byte[], byte[]>(CACHE)
                 .setCacheMode(CacheMode.PARTITIONED)
                 .setBackups(NODES - 1)
-                .setAtomicityMode(mode)
+                .setAtomicityMode(CacheAtomicityMode.TRANSACTIONAL)
                 .setWriteSynchronizationMode(CacheWriteSynchronizationMode.FULL_SYNC)
                 .setReadFromBackup(true);
     }

@@ -5,8 +5,6 @@ import io.whorl.benchmarks.sidebyside.engine.ConditionalPutEngine;
 import io.whorl.benchmarks.sidebyside.engine.Engine;
 import io.whorl.benchmarks.sidebyside.engine.EngineKind;
 import java.nio.file.Path;
-import org.apache.ignite.cache.CacheAtomicityMode;
-import org.apache.ignite.configuration.WALMode;
 
 /** Ignite with a transactional cache and compare-and-set puts. */
 public final class IgniteReplaceKind implements EngineKind {
@@ -28,7 +26,7 @@ public final class IgniteReplaceKind implements EngineKind {
 
     @Override
     public Engine open(Path directory, ClusterShape shape) throws Exception {
-        IgniteEngine engine = new IgniteEngine(directory, CacheAtomicityMode.TRANSACTIONAL, WALMode.FSYNC);
+        IgniteEngine engine = new IgniteEngine(directory);
         return new ConditionalPutEngine<>(engine, engine::compareAndSet);
     }
 }

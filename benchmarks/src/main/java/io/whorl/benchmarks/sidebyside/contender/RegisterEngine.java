@@ -10,7 +10,6 @@ import io.whorl.benchmarks.sidebyside.engine.Engine;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /** Three Whorl nodes whose registers are updated with compare-and-set on their version. */
@@ -19,7 +18,7 @@ final class RegisterEngine implements Engine {
     private final List<Registers<byte[], byte[]>> registers = new ArrayList<>();
 
     private RegisterEngine(Path directory) {
-        nodes = WhorlEngine.startThree(Optional.of(directory), UnaryOperator.identity());
+        nodes = WhorlEngine.startThree(directory, UnaryOperator.identity());
         for (Whorl node : nodes) {
             registers.add(node.registers("benchmark-registers", Codec.bytes(), Codec.bytes()));
         }

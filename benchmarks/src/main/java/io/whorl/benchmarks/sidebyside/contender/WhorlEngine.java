@@ -10,7 +10,6 @@ import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
 import io.whorl.api.Durability;
-import io.whorl.api.ReadOptions;
 import io.whorl.benchmarks.sidebyside.engine.ClusterShape;
 import io.whorl.benchmarks.sidebyside.engine.Engine;
 import io.whorl.benchmarks.sidebyside.engine.EngineCallback;
@@ -20,7 +19,6 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -36,13 +34,14 @@ final class WhorlEngine implements Engine {
     static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(1);
 
     private static final int REPLICAS = 3;
+    private static final String BUCKET = "benchmark";
 
     private final List<Whorl> nodes;
     private final Optional<WhorlClient> client;
     private final Optional<CountingEnvironment> environment;
-    /** For each bucket, the handle of every node, or the single handle of the client. */
-    private final List<List<Bucket<byte[], byte[]>>> buckets = new ArrayList<>();
-    /** The asynchronous handles of the first bucket. */
+    /** The handle of every node, or the single handle of the client. */
+    private final List<Bucket<byte[], byte[]>> buckets = new ArrayList<>();
+
     private final List<AsyncBucket<byte[], byte[]>> asyncBuckets = new ArrayList<>();
 
     private WhorlEngine(List<Whorl> nodes, Optional<WhorlClient> client, Optional<CountingEnvironment> environment) {
@@ -51,13 +50,8 @@ final class WhorlEngine implements Engine {
         this.environment = environment;
     }
 
-    /**
-     * Starts nodes that use RocksDB and loopback TCP.
-     *
-     * @param bucketCount the number of buckets that the keys are spread over; must be 1 for asynchronous cells
-     */
-    static WhorlEngine cluster(
-            Path directory, ClusterShape shape, Durability durability, int readQuorum, int bucketCount) {
+    /** Starts nodes that use RocksDB and loopback TCP. */
+    static WhorlEngine cluster(Path directory, ClusterShape shape, Durability durability) {
         CountingEnvironment environment = new CountingEnvironment();
         List<Whorl> nodes = environment.startCluster(shape.nodes(), directory);
         Optional<WhorlClient> client = shape.client()
@@ -67,41 +61,21 @@ final class WhorlEngine implements Engine {
                         .connect())
                 : Optional.empty();
         WhorlEngine engine = new WhorlEngine(nodes, client, Optional.of(environment));
-        engine.openBuckets(options(REPLICAS).durability(durability).build(), readQuorum, bucketCount);
+        engine.openBucket(durability);
         return engine;
     }
 
     /** Starts three nodes that use RocksDB, and TLS over loopback TCP. */
     static WhorlEngine encrypted(Path directory) throws GeneralSecurityException, IOException, InterruptedException {
         SSLContext context = SelfSignedContext.create(directory.resolve("node.p12"));
-        return withDefaultBucket(
-                startThree(Optional.of(directory), builder -> builder.tls(Tls.context(() -> context))));
-    }
-
-    /** Starts three in-memory nodes that use loopback TCP. */
-    static WhorlEngine inMemory() {
-        return withDefaultBucket(startThree(Optional.empty(), UnaryOperator.identity()));
-    }
-
-    /** Starts one node that uses RocksDB and opens no socket. */
-    static WhorlEngine single(Path directory) {
-        return withDefaultBucket(List.of(
-                Whorl.builder().dataDirectory(directory.resolve("node-0")).start()));
-    }
-
-    private static WhorlEngine withDefaultBucket(List<Whorl> nodes) {
+        List<Whorl> nodes = startThree(directory, builder -> builder.tls(Tls.context(() -> context)));
         WhorlEngine engine = new WhorlEngine(nodes, Optional.empty(), Optional.empty());
-        BucketOptions options = options(nodes.size()).build();
-        engine.openBuckets(options, options.readQuorum(), 1);
+        engine.openBucket(Durability.ASYNC);
         return engine;
     }
 
-    private static BucketOptions.Builder options(int replicas) {
-        return BucketOptions.builder().replicas(replicas);
-    }
-
     /** Starts three nodes on loopback TCP, and waits until they have formed a cluster. */
-    static List<Whorl> startThree(Optional<Path> directory, UnaryOperator<WhorlBuilder> customizer) {
+    static List<Whorl> startThree(Path directory, UnaryOperator<WhorlBuilder> customizer) {
         List<Whorl> nodes = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             WhorlBuilder builder =
@@ -109,8 +83,7 @@ final class WhorlEngine implements Engine {
             if (i > 0) {
                 builder.contactPoints(nodes.get(0).address());
             }
-            String name = "node-" + i;
-            directory.ifPresent(root -> builder.dataDirectory(root.resolve(name)));
+            builder.dataDirectory(directory.resolve("node-" + i));
             nodes.add(customizer.apply(builder).startAsync());
         }
         for (Whorl node : nodes) {
@@ -119,34 +92,34 @@ final class WhorlEngine implements Engine {
         return nodes;
     }
 
-    private void openBuckets(BucketOptions options, int readQuorum, int bucketCount) {
+    private void openBucket(Durability durability) {
+        nodes.get(0)
+                .createBucket(
+                        BUCKET,
+                        BucketOptions.builder()
+                                .replicas(REPLICAS)
+                                .durability(durability)
+                                .build());
         List<? extends BucketOperations> entryPoints = client.isPresent() ? List.of(client.get()) : nodes;
-        for (int i = 0; i < bucketCount; i++) {
-            String name = "benchmark-" + i;
-            nodes.get(0).createBucket(name, options);
-            List<Bucket<byte[], byte[]>> handles = new ArrayList<>();
-            for (BucketOperations entryPoint : entryPoints) {
-                Bucket<byte[], byte[]> handle = entryPoint.bucket(name, Codec.bytes(), Codec.bytes());
-                handles.add(readQuorum == options.readQuorum() ? handle : handle.with(ReadOptions.quorum(readQuorum)));
-            }
-            buckets.add(handles);
+        for (BucketOperations entryPoint : entryPoints) {
+            Bucket<byte[], byte[]> handle = entryPoint.bucket(BUCKET, Codec.bytes(), Codec.bytes());
+            buckets.add(handle);
+            asyncBuckets.add(handle.async());
         }
-        buckets.get(0).forEach(handle -> asyncBuckets.add(handle.async()));
     }
 
-    private Bucket<byte[], byte[]> bucket(int caller, byte[] key) {
-        List<Bucket<byte[], byte[]>> handles = buckets.get(Math.floorMod(Arrays.hashCode(key), buckets.size()));
-        return handles.get(caller % handles.size());
+    private Bucket<byte[], byte[]> bucket(int caller) {
+        return buckets.get(caller % buckets.size());
     }
 
     @Override
     public void put(int caller, byte[] key, byte[] value) {
-        bucket(caller, key).put(key, value);
+        bucket(caller).put(key, value);
     }
 
     @Override
     public byte[] get(int caller, byte[] key) {
-        return bucket(caller, key).get(key).orElse(null);
+        return bucket(caller).get(key).orElse(null);
     }
 
     @Override
@@ -168,7 +141,7 @@ final class WhorlEngine implements Engine {
 
     @Override
     public int siblings(byte[] key) {
-        return bucket(0, key).fetch(key).values().size();
+        return bucket(0).fetch(key).values().size();
     }
 
     @Override

@@ -1,6 +1,6 @@
 /**
- * The interface that a store under measurement implements, and the plain RocksDB wrapper that several engines use.
+ * The interface that a store under measurement implements.
  *
- * <p>Entry class: {@link io.whorl.benchmarks.sidebyside.engine.Engine}. Imports RocksDB, but nothing from Whorl.
+ * <p>Entry class: {@link io.whorl.benchmarks.sidebyside.engine.Engine}. Imports nothing from Whorl.
  */
 package io.whorl.benchmarks.sidebyside.engine;

@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.OptionalDouble;
 
 /** Renders a horizontal bar chart as SVG. Each workload is a group with its own scale and one bar per engine. */
-final class BarChart {
+public final class BarChart {
     private static final int WIDTH = 860;
     private static final int LABEL_WIDTH = 130;
     private static final int VALUE_WIDTH = 90;
@@ -13,16 +13,14 @@ final class BarChart {
     private static final int GAP = 4;
     private static final int TITLE_HEIGHT = 30;
     private static final int MARGIN = 12;
-    private static final String[] COLOURS = {
-        "#1b6ca8", "#5fa8d3", "#9bc1bc", "#3a7d44", "#8cb369", "#f4a259", "#bc4b51", "#8d6a9f", "#6c757d", "#adb5bd"
-    };
+    private static final String[] COLOURS = {"#1b6ca8", "#5fa8d3", "#f4a259", "#8d6a9f", "#6c757d"};
 
     private final StringBuilder body = new StringBuilder();
     private final List<String> engines;
     private int y = MARGIN;
 
     /** Creates a chart for the given engines. An engine has the same colour in every group. */
-    BarChart(String title, List<String> engines) {
+    public BarChart(String title, List<String> engines) {
         this.engines = engines;
         y += BAR_HEIGHT;
         addText(MARGIN, y, "start", "bold", title);
@@ -30,7 +28,7 @@ final class BarChart {
     }
 
     /** Adds a group with one value per engine, in engine order. An engine whose value is empty gets no bar. */
-    void addGroup(String title, List<OptionalDouble> values) {
+    public void addGroup(String title, List<OptionalDouble> values) {
         y += TITLE_HEIGHT;
         addText(MARGIN, y, "start", "bold", title);
         y += GAP;
@@ -79,7 +77,7 @@ final class BarChart {
     }
 
     /** Returns the SVG document. */
-    String svg() {
+    public String svg() {
         int height = y + MARGIN;
         return String.format(
                         Locale.ROOT,

@@ -10,19 +10,11 @@ import java.util.Locale;
 import java.util.OptionalDouble;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Formats the results as Markdown tables with a row per cell. */
 public final class SideBySideReport {
     /** The largest deviation from 1 at which the control confirms the ratios of a cell. */
     private static final double CONTROL_TOLERANCE = 0.07;
-
-    /** The comparisons that are reported in addition to those of the first engine with all others. */
-    private static final List<EnginePair> EXTRA_PAIRS = List.of(
-            new EnginePair("whorl-r1", "ignite-wal"),
-            new EnginePair("whorl-view", "ignite-wal"),
-            new EnginePair("whorl-cached", "ignite-wal"),
-            new EnginePair("whorl-50buckets", "whorl"));
 
     private final SideBySideResults results;
     private final List<String> engines;
@@ -43,6 +35,7 @@ public final class SideBySideReport {
     /** Returns all tables. */
     public String text() {
         StringBuilder text = new StringBuilder(summary());
+        metricTable(text, "Requests per second", CellMetric.THROUGHPUT);
         metricTable(text, "Latency p99.9, us", CellMetric.P999);
         metricTable(text, "CPU time per request, us", CellMetric.CPU);
         metricTable(text, "Bytes allocated per request", CellMetric.ALLOCATED);
@@ -54,22 +47,24 @@ public final class SideBySideReport {
         return text.append('\n').append(controlVerdict()).toString();
     }
 
-    /** Returns the summary for the manual: the machine, the control, the ratios, the throughput and the latency. */
+    /** Returns the summary for the manual: the machine, the control, the ratios and the latency. */
     public String summary() {
         StringBuilder text = new StringBuilder(ReportTable.machine()).append(controlVerdict());
         cellTable(text, "Throughput ratios: median of the rounds (first to third quartile)", pairs(), this::ratio);
-        metricTable(text, "Requests per second", CellMetric.THROUGHPUT);
         metricTable(text, "Latency p50 / p99, us", CellMetric.P50, CellMetric.P99);
         return text.toString();
     }
 
     /** Returns an SVG chart of the throughput of every cell. */
     public String chart() {
-        BarChart chart = new BarChart("Requests per second; each group has its own scale", engines);
+        List<String> stores = engines.stream()
+                .filter(engine -> !engine.equals(SideBySideResults.CONTROL))
+                .toList();
+        BarChart chart = new BarChart("Requests per second; each group has its own scale", stores);
         for (Cell cell : results.cells()) {
             chart.addGroup(
                     cell.name(),
-                    engines.stream().map(engine -> throughput(engine, cell)).toList());
+                    stores.stream().map(engine -> throughput(engine, cell)).toList());
         }
         return chart.svg();
     }
@@ -96,10 +91,9 @@ public final class SideBySideReport {
     }
 
     private List<EnginePair> pairs() {
-        return Stream.concat(
-                        engines.stream().skip(1).map(other -> new EnginePair(engines.get(0), other)),
-                        EXTRA_PAIRS.stream())
-                .distinct()
+        return engines.stream()
+                .skip(1)
+                .map(other -> new EnginePair(engines.get(0), other))
                 .toList();
     }
 

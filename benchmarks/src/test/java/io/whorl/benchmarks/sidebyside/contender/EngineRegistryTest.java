@@ -1,6 +1,5 @@
 package io.whorl.benchmarks.sidebyside.contender;
 
-import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,14 +8,12 @@ import io.whorl.benchmarks.sidebyside.engine.Engine;
 import io.whorl.benchmarks.sidebyside.engine.EngineCounters;
 import io.whorl.support.Waits;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,8 +23,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class EngineRegistryTest {
     private static final int KEYS = 200;
-    private static final ConditionFactory WAIT =
-            await().pollInSameThread().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(2));
 
     @TempDir
     Path directory;
@@ -35,21 +30,7 @@ class EngineRegistryTest {
     private final SplittableRandom random = new SplittableRandom(5);
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "map",
-                "rocks",
-                "rocks-sync",
-                "floor",
-                "floor-batch",
-                "whorl",
-                "whorl-single",
-                "whorl-memory",
-                "whorl-fsync",
-                "whorl-50buckets",
-                "whorl-tls",
-                "whorl-register"
-            })
+    @ValueSource(strings = {"map", "whorl", "whorl-fsync", "whorl-tls", "whorl-register"})
     void a_get_returns_the_last_written_value(String name) throws Exception {
         try (Engine engine = EngineRegistry.named(name).open(directory, ClusterShape.DEFAULT)) {
             assertThat(engine.get(0, key(KEYS))).isNull();
@@ -59,14 +40,13 @@ class EngineRegistryTest {
                 engine.put(i, key(i % KEYS), values[i % KEYS]);
             }
             for (int i = 0; i < KEYS; i++) {
-                // Read through the node that coordinated the last write, because the floor returns its local value.
-                assertThat(engine.get(2 * KEYS + i, key(i))).isEqualTo(values[i]);
+                assertThat(engine.get(i, key(i))).isEqualTo(values[i]);
             }
         }
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"map", "floor", "floor-batch", "whorl"})
+    @ValueSource(strings = {"map", "whorl"})
     void an_asynchronous_get_returns_the_value_of_an_asynchronous_put(String name) throws Exception {
         try (Engine engine = EngineRegistry.named(name).open(directory, ClusterShape.DEFAULT)) {
             byte[][] values = new byte[KEYS][];
@@ -88,23 +68,6 @@ class EngineRegistryTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"floor", "floor-batch", "whorl", "whorl-r1", "whorl-view", "whorl-cached"})
-    void every_node_eventually_returns_every_value(String name) throws Exception {
-        try (Engine engine = EngineRegistry.named(name).open(directory, ClusterShape.DEFAULT)) {
-            for (int i = 0; i < KEYS; i++) {
-                byte[] value = value();
-                engine.put(i, key(i), value);
-                for (int member = 0; member < 3; member++) {
-                    int reader = member;
-                    int number = i;
-                    WAIT.untilAsserted(
-                            () -> assertThat(engine.get(reader, key(number))).isEqualTo(value));
-                }
-            }
-        }
-    }
-
     @Test
     void whorl_counts_the_messages_and_storage_entries_of_puts_through_a_client() throws Exception {
         try (Engine engine = EngineRegistry.named("whorl").open(directory, new ClusterShape(5, true))) {
@@ -122,9 +85,9 @@ class EngineRegistryTest {
 
     @Test
     void rejects_an_unavailable_engine_and_lists_the_available_ones() {
-        assertThatThrownBy(() -> EngineRegistry.named("ignite-wal"))
+        assertThatThrownBy(() -> EngineRegistry.named("hazelcast"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("floor-batch")
+                .hasMessageContaining("whorl-tls")
                 .hasMessageContaining("profile");
     }
 

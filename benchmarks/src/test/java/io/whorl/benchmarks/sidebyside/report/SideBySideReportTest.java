@@ -20,8 +20,7 @@ class SideBySideReportTest {
 
     SideBySideReportTest() {
         results.describe("whorl", "N=3 & R<3");
-        results.describe("floor", "the floor");
-        results.describe("floor-batch", "the other floor");
+        results.describe("other", "another store");
         results.describe(SideBySideResults.CONTROL, "N=3 & R<3");
     }
 
@@ -44,17 +43,17 @@ class SideBySideReportTest {
         double[][] rounds = {{10, 10}, {20, 5}, {90, 60}};
         for (int round = 0; round < rounds.length; round++) {
             round("whorl", PUT, round, rounds[round][0]);
-            round("floor", PUT, round, rounds[round][1]);
+            round("other", PUT, round, rounds[round][1]);
         }
-        assertThat(text()).contains("| cell | whorl / floor |", "| put100x16 | 1.50 (1.00 to 4.00) |");
+        assertThat(text()).contains("| cell | whorl / other |", "| put100x16 | 1.50 (1.00 to 4.00) |");
     }
 
     @Test
     void a_ratio_uses_only_rounds_that_both_engines_ran() {
         round("whorl", PUT, 0, 10);
         round("whorl", PUT, 1, 30);
-        round("floor", PUT, 1, 10);
-        assertThat(results.ratios("whorl", "floor", PUT)).containsExactly(3.0);
+        round("other", PUT, 1, 10);
+        assertThat(results.ratios("whorl", "other", PUT)).containsExactly(3.0);
     }
 
     @Test
@@ -62,9 +61,9 @@ class SideBySideReportTest {
         double[][] rounds = {{0, 10}, {10, 0}, {0, 0}};
         for (int round = 0; round < rounds.length; round++) {
             round("whorl", PUT, round, rounds[round][0]);
-            round("floor", PUT, round, rounds[round][1]);
+            round("other", PUT, round, rounds[round][1]);
         }
-        assertThat(results.ratios("whorl", "floor", PUT)).containsExactly(0.0, Double.POSITIVE_INFINITY);
+        assertThat(results.ratios("whorl", "other", PUT)).containsExactly(0.0, Double.POSITIVE_INFINITY);
     }
 
     @Test
@@ -79,15 +78,8 @@ class SideBySideReportTest {
 
     @Test
     void the_control_does_not_confirm_a_cell_that_it_did_not_run() {
-        round("floor", PUT, 0, 100);
+        round("other", PUT, 0, 100);
         assertThat(text()).contains("do not agree within 7 % in [put100x16]");
-    }
-
-    @Test
-    void local_reads_are_compared_with_those_of_ignite() {
-        round("whorl-r1", GET, 0, 50);
-        round("ignite-wal", GET, 0, 100);
-        assertThat(text()).contains("| cell | whorl-r1 / ignite-wal |", "| get100x16 | 0.50 (0.50 to 0.50) |");
     }
 
     @Test
@@ -109,8 +101,8 @@ class SideBySideReportTest {
     @Test
     void the_chart_has_a_bar_for_each_engine_that_ran_the_cell() throws Exception {
         round("whorl", PUT, 0, 100);
-        round("floor", PUT, 0, 50);
-        round("floor", GET, 0, 70);
+        round("other", PUT, 0, 50);
+        round("other", GET, 0, 70);
         Element svg = DocumentBuilderFactory.newInstance()
                 .newDocumentBuilder()
                 .parse(new ByteArrayInputStream(

@@ -35,9 +35,10 @@ record YcsbOptions(
         Path output,
         boolean write,
         Path docs) {
-    private static final String DEFAULTS = "--stores whorl,whorl-w3r1,hazelcast,cassandra --workloads a,b,c,d,e,f"
-            + " --records 100000 --threads 16 --rounds 20 --seconds 1 --warmup 400 --heap 1g"
-            + " --cassandra ../cassandra/target/classpath.txt --output target/ycsb --write false --docs ../../docs";
+    private static final String DEFAULTS =
+            "--stores whorl,whorl-w3r1,hazelcast,cassandra,control --workloads a,b,c,d,e,f"
+                    + " --records 100000 --threads 16 --rounds 16 --seconds 1 --warmup 400 --heap 1g"
+                    + " --cassandra ../cassandra/target/classpath.txt --output target/ycsb --write false --docs ../../docs";
 
     YcsbOptions {
         if (threads < 1 || rounds < 1 || !(seconds > 0) || records < threads || warmUp < 0) {

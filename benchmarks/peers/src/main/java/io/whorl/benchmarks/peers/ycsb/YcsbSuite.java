@@ -26,6 +26,8 @@ public final class YcsbSuite {
     /** In a longer turn the other stores are not suspended, because their failure detectors would react. */
     private static final double MAX_PAUSE_SECONDS = 2;
 
+    private static final String CHART_FILE = "ycsb.svg";
+
     private final YcsbOptions options;
     private final List<YcsbCluster> clusters;
 
@@ -132,18 +134,20 @@ public final class YcsbSuite {
     }
 
     private void publish(YcsbReport report) throws IOException {
-        String text = String.format(
-                        Locale.ROOT,
-                        "Measured with %,d records and %d threads, in %d rounds with turns of %.1f s.\n",
-                        options.records(),
-                        options.threads(),
-                        options.rounds(),
-                        options.seconds())
-                + report.text();
+        String method = String.format(
+                Locale.ROOT,
+                "Measured with %,d records and %d threads, in %d rounds with turns of %.1f s.\n",
+                options.records(),
+                options.threads(),
+                options.rounds(),
+                options.seconds());
+        String text = method + report.text();
         System.out.println(text);
         Files.writeString(options.output().resolve("report.md"), text);
         if (options.write()) {
-            new MarkedPage(options.docs().resolve("performance.md"), "ycsb").write(text);
+            Files.writeString(options.docs().resolve(CHART_FILE), report.chart());
+            new MarkedPage(options.docs().resolve("performance.md"), "ycsb")
+                    .write("![Operations per second](" + CHART_FILE + ")\n\n" + method + report.summary());
         }
     }
 }
