@@ -51,8 +51,11 @@ record ColumnFamilySettings(
     private static final int INDEX_RESTART_INTERVAL = 16;
 
     // The keys of a replica's records start with the replica id. The keys of its dots start with the replica id and an
-    // actor, and an actor's next dot is its largest so far. These prefixes serve as memtable insert hints: the search
-    // for the insert position starts where the last key with the same prefix was inserted.
+    // actor, and an actor's next dot is its largest so far. The keys of its registers and its indexes start with a tag
+    // and the replica id. These prefixes serve as memtable insert hints: the search for the insert position starts
+    // where
+    // the last key with the same prefix was inserted.
+    private static final int TAG_BYTES = 1;
     private static final int REPLICA_BYTES = 12;
     private static final int ACTOR_BYTES = 13;
 
@@ -68,7 +71,7 @@ record ColumnFamilySettings(
             // Dot logs need no Bloom filter: they are deleted soon, and only keys that exist are looked up.
             case DOTS -> of(3, false, REPLICA_BYTES + ACTOR_BYTES);
             case HINTS -> of(2, true, 0);
-            case META -> of(1, true, 0);
+            case META -> of(1, true, TAG_BYTES + REPLICA_BYTES);
         };
     }
 
