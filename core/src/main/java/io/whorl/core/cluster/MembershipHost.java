@@ -33,6 +33,7 @@ import io.whorl.core.state.ClusterState;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Consumer;
 
 /**
  * Connects {@link Membership} to the node: provides the services that it needs, and dispatches cluster messages to it
@@ -143,6 +144,10 @@ public final class MembershipHost implements MembershipContext {
 
     void findNewest(Callback<ClusterState> callback) {
         membership.findNewest(callback);
+    }
+
+    void reachVoters(Consumer<Boolean> listener) {
+        membership.reachVoters(listener);
     }
 
     void recover(List<NodeId> survivors, long timeoutNanos, Callback<ClusterState> callback) {

@@ -43,19 +43,24 @@ final class MoveWaves {
     }
 
     /**
-     * Forgets the moves that have ended, and begins a wave if one is due.
+     * Forgets the moves that have ended, and returns true if a wave is due.
      *
      * @param driven the moves that this node drives
      */
-    void update(Set<MoveId> driven, long now) {
+    boolean update(Set<MoveId> driven, long now) {
         waiting.keySet().retainAll(driven);
         Set<MoveId> ending = new LinkedHashSet<>(released);
         ending.retainAll(driven);
-        if (isDue(driven.size() - ending.size(), now)) {
-            ending.addAll(waiting.keySet());
-            waiting.clear();
-            releasedAt = now;
-        }
+        released = ending;
+        return isDue(driven.size() - ending.size(), now);
+    }
+
+    /** Begins a wave of all moves that are waiting. */
+    void begin(long now) {
+        Set<MoveId> ending = new LinkedHashSet<>(released);
+        ending.addAll(waiting.keySet());
+        waiting.clear();
+        releasedAt = now;
         released = ending;
     }
 

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -217,6 +218,21 @@ public final class Membership {
         if (checkMember(listener)) {
             stateRefresh.find(listener);
         }
+    }
+
+    /** Like {@link #findNewest}, but the listener learns whether a majority of the voters has responded. */
+    public void reachVoters(Consumer<Boolean> listener) {
+        findNewest(new Callback<>() {
+            @Override
+            public void onSuccess(ClusterState newest) {
+                listener.accept(stateRefresh.hasReachedMajority());
+            }
+
+            @Override
+            public void onFailure(Failure failure) {
+                listener.accept(false);
+            }
+        });
     }
 
     private boolean checkMember(Callback<ClusterState> listener) {

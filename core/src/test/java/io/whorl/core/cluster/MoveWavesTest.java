@@ -13,13 +13,14 @@ class MoveWavesTest {
     private final MoveWaves waves = new MoveWaves();
 
     @Test
-    void a_wave_begins_when_half_of_the_moves_are_copied() {
+    void a_wave_is_due_when_half_of_the_moves_are_copied() {
         waves.onCopied(move(0), 0);
-        waves.update(moves(0, 4), 0);
-        assertThat(moves(0, 4)).noneMatch(waves::isReleased);
+        assertThat(waves.update(moves(0, 4), 0)).isFalse();
 
         waves.onCopied(move(2), 0);
-        waves.update(moves(0, 4), 0);
+        assertThat(waves.update(moves(0, 4), 0)).isTrue();
+        assertThat(moves(0, 4)).noneMatch(waves::isReleased);
+        waves.begin(0);
         assertThat(moves(0, 4)).filteredOn(waves::isReleased).containsExactly(move(0), move(2));
     }
 
@@ -27,15 +28,14 @@ class MoveWavesTest {
     void stalled_moves_hold_up_the_others_only_for_seconds() {
         waves.onCopied(move(0), 0);
         waves.onCopied(move(0), 4 * SECOND);
-        waves.update(moves(0, 32), 5 * SECOND);
 
-        assertThat(moves(0, 32)).filteredOn(waves::isReleased).containsExactly(move(0));
+        assertThat(waves.update(moves(0, 32), 5 * SECOND)).isTrue();
     }
 
     @Test
     void a_move_that_begins_again_waits_for_a_wave_of_its_own() {
         waves.onCopied(move(0), 0);
-        waves.update(moves(0, 1), 0);
+        waves.begin(0);
         MoveId again = new MoveId(0, 9);
         waves.update(Set.of(again), 0);
 
@@ -46,7 +46,7 @@ class MoveWavesTest {
     @Test
     void finished_moves_wait_briefly_for_the_rest_of_their_wave() {
         moves(0, 2).forEach(move -> waves.onCopied(move, 0));
-        waves.update(moves(0, 2), 0);
+        waves.begin(0);
 
         assertThat(waves.hasStragglers(moves(0, 1), 0)).isTrue();
         assertThat(waves.hasStragglers(moves(0, 2), 0)).isFalse();

@@ -1,0 +1,55 @@
+package io.whorl.testkit.simulation.product.scenarios;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.api.Bucket;
+import io.whorl.api.Codec;
+import io.whorl.core.message.RepairMessage;
+import io.whorl.core.message.ReplicaMessage;
+import io.whorl.testkit.simulation.product.SimulatedCluster;
+import io.whorl.testkit.simulation.product.VirtualTime;
+import io.whorl.testkit.simulation.world.SimulatedHost;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Three zones have one replica each. A second node joins the first zone, which then loses the voters. */
+class JoinDuringCutTest {
+    private static final int JOINER = 3;
+    private static final List<String> KEYS =
+            IntStream.range(0, 200).mapToObj(i -> "key " + i).toList();
+
+    @Test
+    void local_reads_go_on_while_the_moves_cannot_end() {
+        VirtualTime.run(world -> {
+            Regions regions = new Regions(world, 3, 3);
+            SimulatedCluster cluster = regions.cluster();
+            Bucket<String, String> local =
+                    cluster.node(0).bucket("values", Codec.utf8(), Codec.utf8()).local();
+            KEYS.forEach(key -> local.put(key, key));
+            cluster.settle();
+
+            cluster.network().conditions().lostMessages = (to, message) -> message instanceof RepairMessage
+                    || message instanceof ReplicaMessage.PullResponse
+                    || message instanceof ReplicaMessage.StreamResponse;
+            SimulatedHost joiner = cluster.registry().all().get(JOINER);
+            joiner.putInService(cluster.joiningConfig(JOINER, cluster.hosts(), Optional.empty()));
+            joiner.startIfDown();
+            world.await("the node has joined", joiner::isReady);
+            world.sleep(Duration.ofSeconds(10));
+            regions.cutOff(0);
+            cluster.network().conditions().lostMessages = (to, message) -> false;
+            world.sleep(Duration.ofMinutes(1));
+
+            assertThat(cluster.node(JOINER).status().slotsLeft()).isPositive();
+            KEYS.forEach(key -> assertThat(local.get(key)).contains(key));
+
+            regions.reconnect(0);
+            cluster.settle();
+            assertThat(cluster.node(JOINER).status().slotsLeft()).isZero();
+            KEYS.forEach(key -> assertThat(local.get(key)).contains(key));
+        });
+    }
+}
