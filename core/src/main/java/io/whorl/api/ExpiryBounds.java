@@ -14,8 +14,11 @@ final class ExpiryBounds {
     static Duration requireValid(Duration timeToLive) {
         Objects.requireNonNull(timeToLive, "expireAfter");
         if (timeToLive.compareTo(MIN_TIME_TO_LIVE) < 0 || timeToLive.compareTo(MAX_TIME_TO_LIVE) > 0) {
-            throw new IllegalArgumentException("expireAfter must be from 1 millisecond to 100 years, but was "
-                    + DurationText.of(timeToLive) + "; to remove a value now, delete it");
+            throw new IllegalArgumentException(
+                    "expireAfter must be from 1 millisecond to 100 years, but was " + DurationText.of(timeToLive)
+                            + (timeToLive.compareTo(MIN_TIME_TO_LIVE) < 0
+                                    ? "; to end a value now, delete or remove its key"
+                                    : ""));
         }
         return timeToLive;
     }

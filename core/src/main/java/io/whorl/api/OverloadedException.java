@@ -3,8 +3,9 @@ package io.whorl.api;
 import java.time.Duration;
 
 /**
- * Thrown when a node or client has more requests in flight than can complete soon, or when a request was still queued at
- * its deadline. The request was not applied. Wait for {@link #retryAfter}, and then continue with fewer requests in flight.
+ * Thrown when a node or client has more requests in flight than can complete soon, when a request was still queued at
+ * its deadline, or when a key has too many siblings. The request was not applied. Wait for {@link #retryAfter}, and then
+ * continue with fewer requests in flight.
  */
 public final class OverloadedException extends WhorlException {
     private static final long serialVersionUID = 1L;

@@ -3,6 +3,9 @@ package io.whorl.api;
 /**
  * Thrown when a request can no longer reach its quorum, because too many nodes rejected it or became unreachable. The
  * message gives the most recent reason. The outcome of a write is unknown, unless no node accepted it.
+ *
+ * <p>It is also thrown if an update or a transaction conflicts with other callers until its deadline, and if a query's
+ * index is still being built.
  */
 public final class ReplicasFailedException extends WhorlException {
     private static final long serialVersionUID = 1L;

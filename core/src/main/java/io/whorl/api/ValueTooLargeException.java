@@ -1,8 +1,8 @@
 package io.whorl.api;
 
 /**
- * Thrown when an encoded value exceeds the size limit, either alone or together with the siblings of its key. The write
- * was not applied.
+ * Thrown when an encoded value exceeds the size limit, either alone or together with the siblings of its key, or when a
+ * transaction is too large. The write was not applied.
  */
 public final class ValueTooLargeException extends WhorlException {
     private static final long serialVersionUID = 1L;
