@@ -30,6 +30,7 @@ public final class CallsBenchmark {
             new IndexComparison("index", 1_000_000),
             new IndexComparison("indexFewKeys", 200_000),
             new IndexBuildComparison("indexBuild", 1_000_000),
+            new IndexedPutComparison("indexPuts", 1_000_000),
             new IndexedJoinComparison("indexJoin", 1_000_000),
             new IndexedJoinComparison("indexJoinFewKeys", 150_000),
             new RateLimitComparison(),

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /**
- * Compares queries of a stored index with scans and gets, and puts with and without an index. A value has about 1 KB,
+ * Compares queries of a stored index with scans and gets. A value has about 1 KB,
  * mostly of random words. Ten consecutive keys have the same customer, and each has its own number.
  */
 record IndexComparison(String name, int keys) implements CallComparison {
@@ -47,17 +47,6 @@ record IndexComparison(String name, int keys) implements CallComparison {
         System.out.println("stored " + keys + " values");
         compareQueries(indexed, comparison);
         compareCount(filled(nodes.get(0), "small", KEYS_PER_CALL), comparison);
-
-        Bucket<Long, String> plain = filled(nodes.get(0), "plain", keys);
-        indexed.dropIndex(NUMBER);
-        int puts = PUTS_PER_ROUND;
-        comparison.compare(
-                "puts that change a term",
-                puts,
-                () -> put(indexed, keys),
-                "without an index",
-                puts,
-                () -> put(plain, keys));
     }
 
     static Bucket<Long, String> filled(Whorl node, String bucketName, int keys) {
