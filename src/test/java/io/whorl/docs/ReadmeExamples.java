@@ -24,9 +24,11 @@ final class ReadmeExamples {
                 .dataDirectory(Path.of("data", args[0]))
                 .start()) { // the first time, waits for the other two
             Bucket<String, String> carts = node.bucket("carts", Codec.utf8(), Codec.utf8());
+            System.out.println("ready");
             for (Scanner input = new Scanner(System.in); input.hasNextLine(); ) {
-                System.out.println("was: " + carts.get("alice"));
+                String before = carts.get("alice").orElse("nothing");
                 carts.put("alice", input.nextLine());
+                System.out.println("replaced " + before);
             }
         }
     }
@@ -47,7 +49,7 @@ final class ReadmeExamples {
     }
 
     static Map<String, String> view(Bucket<String, String> flags) {
-        View<String, String> view = flags.view(); // view.asMap() stays current
+        View<String, String> view = flags.view(); // view.asMap() follows every change
         view.close();
         return view.asMap();
     }
