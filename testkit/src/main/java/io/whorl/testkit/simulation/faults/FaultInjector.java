@@ -77,7 +77,7 @@ public final class FaultInjector {
     }
 
     /** Returns the enabled fault classes. */
-    Set<FaultClass> enabled() {
+    public Set<FaultClass> enabled() {
         return enabled;
     }
 

@@ -186,6 +186,11 @@ public final class SimulatedCluster {
         machineFaults.add(machine);
     }
 
+    /** Returns true if the faults of this run include the class. */
+    public boolean injects(FaultClass fault) {
+        return injector.enabled().contains(fault);
+    }
+
     /** Begins to inject faults. {@link World#injectFaults} does that for all clusters. */
     public void beginFaults() {
         injector.begin();

@@ -19,6 +19,7 @@ import io.whorl.core.ring.KeyHash;
 import io.whorl.core.spi.Space;
 import io.whorl.core.state.ClusterState;
 import io.whorl.testkit.simulation.Checker;
+import io.whorl.testkit.simulation.FaultClass;
 import io.whorl.testkit.simulation.checks.IndexEntryCheck;
 import io.whorl.testkit.simulation.product.Caller;
 import io.whorl.testkit.simulation.product.Callers;
@@ -34,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -302,11 +304,24 @@ public final class IndexScenario implements Scenario {
             String key = own.size() < KEYS_PER_CALLER ? newKey(caller.index()) : choices.pick(own);
             Optional<IndexedDocument> value =
                     choices.chance(0.8) ? Optional.of(IndexedDocument.draw(choices)) : Optional.empty();
+            Consumer<IndexedDocument> put = replacingPut(key);
             settled.remove(key);
             failedWrites[caller.index()]++;
-            value.ifPresentOrElse(present -> bucket.put(key, present), () -> bucket.delete(key));
+            value.ifPresentOrElse(put, () -> bucket.delete(key));
             failedWrites[caller.index()]--;
             settled.put(key, new SettledKey(value));
+        }
+
+        /**
+         * Returns a put that replaces the key's acknowledged value. With wrong clocks that needs a context; see "What a
+         * write replaces" in docs/using/guarantees.md.
+         */
+        private Consumer<IndexedDocument> replacingPut(String key) {
+            if (!cluster.injects(FaultClass.CLOCK)) {
+                return value -> bucket.put(key, value);
+            }
+            CausalContext read = bucket.fetch(key).context();
+            return value -> bucket.put(key, value, read);
         }
 
         /** A plain count uses the messages of a query. The key of a failed write may exist or not. */
