@@ -19,6 +19,8 @@ import java.util.function.LongConsumer;
  * Repeats a request that finds too few nodes while one of its nodes is about to become reachable. That is a node to
  * which this node is making its first connection, or one that has just connected and is still marked dead. Both last
  * only a limited time, so a request to a cluster that lacks nodes still fails at once. Callable on any thread.
+ *
+ * <p>Each partition lane has an instance. On the cluster lane, a backlog could keep a request waiting past its deadline.
  */
 final class ConnectionWait {
     /** How long the failure detector may take to find that a node which has connected is alive. */
@@ -30,14 +32,14 @@ final class ConnectionWait {
     private final ConnectionTable connections;
     private final Outbox outbox;
     private final Lane lane;
-    /** Used on the cluster lane. */
+    /** Used on the lane. */
     private final List<Attempt<?>> waiting = new ArrayList<>();
 
-    ConnectionWait(NodeContext context, ConnectionTable connections, Outbox outbox) {
+    ConnectionWait(NodeContext context, ConnectionTable connections, Outbox outbox, Lane lane) {
         this.context = context;
         this.connections = connections;
         this.outbox = outbox;
-        this.lane = context.ports().cluster();
+        this.lane = lane;
         context.lifecycle()
                 .register((kind, detail, stopped) -> lane.execute(() -> {
                     retryAll();
@@ -101,6 +103,8 @@ final class ConnectionWait {
         /** One task repeats all waiting requests, so each has to keep its own trace context. */
         private final Lane.Trace trace = lane.trace();
 
+        private Failure lastFailure;
+
         Attempt(Callback<R> caller, long deadline, LongConsumer retry) {
             this.caller = caller;
             this.deadline = deadline;
@@ -108,7 +112,8 @@ final class ConnectionWait {
         }
 
         void repeat() {
-            trace.run(() -> retry.accept(Math.max(1, deadline - lane.nanoTime())));
+            long remaining = deadline - lane.nanoTime();
+            trace.run(remaining > 0 ? () -> retry.accept(remaining) : () -> caller.onFailure(lastFailure));
         }
 
         @Override
@@ -122,6 +127,7 @@ final class ConnectionWait {
                     && failure.outcome() == Outcome.NOT_APPLIED
                     && deadline - lane.nanoTime() > 2 * RETRY_DELAY_NANOS
                     && !context.hasEnded()) {
+                lastFailure = failure;
                 lane.execute(() -> enqueue(this));
             } else {
                 caller.onFailure(failure);

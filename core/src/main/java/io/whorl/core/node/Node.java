@@ -68,8 +68,7 @@ public final class Node implements Gateway, ShutdownControl {
         this.shards = new ShardGroup(context);
         this.cluster = new ClusterHost(context, connections, liveness, outbox, shards, hintBudget);
         this.changeSubmitter = new ChangeSubmitter(context, cluster);
-        this.router = new RequestRouter(
-                context, shards, changeSubmitter, connections, new ConnectionWait(context, connections, outbox));
+        this.router = new RequestRouter(context, shards, changeSubmitter, connections, outbox);
         this.monitor = new NodeMonitor(context, connections, liveness, outbox, shards, cluster, hintBudget);
     }
 

@@ -21,6 +21,7 @@ import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.TransactionBucket;
 import io.whorl.core.runtime.ConnectionTable;
 import io.whorl.core.runtime.NodeContext;
+import io.whorl.core.runtime.Outbox;
 import io.whorl.core.shard.Shard;
 import io.whorl.core.shard.ShardGroup;
 import io.whorl.core.state.ClusterState;
@@ -35,19 +36,22 @@ final class RequestRouter {
     private final ShardGroup shards;
     private final ChangeSubmitter changes;
     private final ConnectionTable connections;
-    private final ConnectionWait connectionWait;
+    /** By lane. */
+    private final List<ConnectionWait> connectionWaits;
 
     RequestRouter(
             NodeContext context,
             ShardGroup shards,
             ChangeSubmitter changes,
             ConnectionTable connections,
-            ConnectionWait connectionWait) {
+            Outbox outbox) {
         this.connections = connections;
         this.context = context;
         this.shards = shards;
         this.changes = changes;
-        this.connectionWait = connectionWait;
+        this.connectionWaits = context.ports().lanes().stream()
+                .map(lane -> new ConnectionWait(context, connections, outbox, lane))
+                .toList();
     }
 
     /** See {@link io.whorl.core.request.Gateway#submit}. */
@@ -166,6 +170,7 @@ final class RequestRouter {
             counted.onFailure(RequestFailures.closed(Outcome.NOT_APPLIED));
             return;
         }
+        ConnectionWait connectionWait = connectionWaits.get(partition % connectionWaits.size());
         if (connectionWait.isAnyArriving(state.ring().preferenceList(partition))) {
             counted = connectionWait.retrying(
                     counted,

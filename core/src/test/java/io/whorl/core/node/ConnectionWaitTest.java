@@ -55,6 +55,15 @@ class ConnectionWaitTest {
     }
 
     @Test
+    void a_backlog_of_the_cluster_lane_does_not_keep_a_request_past_its_deadline() {
+        restartWithoutTheThirdNode(true);
+        node.clusterTaskNanos = 2 * WorldNode.TIMEOUT;
+        RecordingCallback<ReadResult> read = node.read(bucket, "k", 3);
+        world.run(WorldNode.TIMEOUT / TestWorld.MILLISECOND);
+        assertThat(read.failure.kind()).isEqualTo(FailureType.QUORUM_UNAVAILABLE);
+    }
+
+    @Test
     void closing_the_node_fails_a_waiting_request() {
         restartWithoutTheThirdNode(true);
         RecordingCallback<ReadResult> read = node.read(bucket, "k", 3);

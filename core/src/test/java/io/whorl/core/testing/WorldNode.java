@@ -71,6 +71,8 @@ public final class WorldNode implements NodeListener {
     public int capacity = Integer.MAX_VALUE;
     /** How long each task takes on a partition lane. */
     public long taskNanos;
+    /** How long each task takes on the cluster lane. */
+    public long clusterTaskNanos;
     /** How late timers fire on a partition lane. */
     public long lateNanos;
     /** The number of timers that have fired on the partition lanes. */
@@ -314,7 +316,7 @@ public final class WorldNode implements NodeListener {
             beforeEnqueue.run();
             waiting++;
             // Tasks run one after the other, and each takes its configured time.
-            freeAt = Math.max(freeAt, world.now()) + (slow ? taskNanos : 0);
+            freeAt = Math.max(freeAt, world.now()) + (slow ? taskNanos : clusterTaskNanos);
             later(freeAt - world.now(), () -> {
                 waiting--;
                 task.run();
