@@ -22,7 +22,6 @@ public final class CallsBenchmark {
             new AddAndGetComparison("addAndGetOneKey", 16, 1, 3_000),
             new AddAndGetComparison("addAndGetOneCaller", 1, 1_000, 4_000),
             new BackupPauseComparison("backupPause", 1_000_000),
-            new BackupPauseComparison("backupPauseFewRegisters", 100_000),
             new BoundedPutComparison(),
             new GroupComparison(),
             new ImportComparison("import", 1_000_000, 3),
