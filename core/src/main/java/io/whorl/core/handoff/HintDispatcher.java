@@ -97,7 +97,7 @@ public final class HintDispatcher {
      * redirects hints whose target has lost its slot to the current owners, and removes the hints of dropped buckets.
      */
     public void onStateAdopted() {
-        hints.removeDropped(shard.state());
+        hints.stored().counts().targets().forEach(target -> hints.removeDropped(shard.state(), target));
         for (NodeId target : hints.stored().counts().targets()) {
             target(target).onStateAdopted();
         }
@@ -298,6 +298,10 @@ public final class HintDispatcher {
 
         private void step() {
             phase = HandoffPhase.IDLE;
+            if (!inPass) {
+                // The disk may have been full when the lane adopted the state in which a bucket was dropped.
+                hints.removeDropped(shard.state(), target);
+            }
             if (!hints.stored().counts().has(target)) {
                 failures = 0;
                 rewind();

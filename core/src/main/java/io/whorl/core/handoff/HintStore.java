@@ -280,17 +280,15 @@ public final class HintStore {
         return counters.getOrDefault(id, 0L);
     }
 
-    /** Removes the hints of dropped buckets. */
-    void removeDropped(ClusterState state) {
-        for (NodeId target : stored.counts().targets()) {
-            Optional<ReplicaId> next = stored.counts().next(target, null);
-            while (next.isPresent()) {
-                ReplicaId id = next.get();
-                if (id.bucket() <= state.epoch() && state.bucket(id.bucket()).isEmpty()) {
-                    stored.removeAll(target, id);
-                }
-                next = stored.counts().next(target, id);
+    /** Removes a target's hints of dropped buckets, unless the disk is full. */
+    void removeDropped(ClusterState state, NodeId target) {
+        Optional<ReplicaId> next = stored.counts().next(target, null);
+        while (next.isPresent()) {
+            ReplicaId id = next.get();
+            if (id.bucket() <= state.epoch() && state.bucket(id.bucket()).isEmpty()) {
+                stored.removeAll(target, id);
             }
+            next = stored.counts().next(target, id);
         }
     }
 

@@ -217,6 +217,33 @@ class ClusterStateChangeTest extends MovingSlotFixture {
     }
 
     @Test
+    void hints_of_a_bucket_that_is_dropped_while_the_disk_is_full_are_removed_later() {
+        startCluster(BucketOptions.defaults(), null);
+        outgoing.kill();
+        world.run(10);
+        assertThat(first.put(bucket, key, "v").failure).isNull();
+        world.run(50);
+        WorldNode fallback = nodes.stream()
+                .filter(node ->
+                        node.isAlive() && node.node.monitor().hintBudget().bytes() > 0)
+                .findAny()
+                .orElseThrow();
+        ClusterState state = first.node.state().orElseThrow();
+
+        fallback.storage.remainingBatches = 1; // for the new state
+        epochs.deliverState(
+                fallback,
+                state.after(new ClusterChange.DropBucket(bucket.number())).state());
+        world.run(50);
+        assertThat(fallback.node.state().orElseThrow().bucket(bucket.number())).isEmpty();
+        assertThat(fallback.node.monitor().hintBudget().bytes()).isPositive();
+        fallback.storage.remainingBatches = Integer.MAX_VALUE;
+        world.run(30_000);
+
+        assertThat(fallback.node.monitor().hintBudget().bytes()).isZero();
+    }
+
+    @Test
     void a_request_uses_the_current_quorums_of_a_bucket_even_if_it_was_opened_with_older_ones() {
         startCluster(BucketOptions.defaults(), null);
         ClusterState state = first.node.state().orElseThrow();
