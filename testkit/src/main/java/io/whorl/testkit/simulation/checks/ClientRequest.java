@@ -73,6 +73,8 @@ public final class ClientRequest {
     boolean siblingsReported;
     /** True if a replica has returned a record with its acknowledgement of a touch or a removal. */
     boolean recordReported;
+    /** The number of events when a node that relayed this touch to another zone acknowledged it; 0 if none has. */
+    int eventsAtRelayedAcknowledgement;
     /**
      * True if the quorum includes a replica that did not report its concurrent siblings, because it had already
      * received the write.
@@ -155,6 +157,14 @@ public final class ClientRequest {
             return slots.capped(quorum);
         }
         return kind == ClientRequestType.GET ? slots.readQuorum() : slots.writeQuorum();
+    }
+
+    /**
+     * Returns the events that the acknowledgement covers. A relay that has counted a quorum itself acknowledges a touch,
+     * and the coordinator may withdraw the touch while that response is on its way.
+     */
+    List<WriteEvent> acknowledgedEvents() {
+        return eventsAtRelayedAcknowledgement == 0 ? events : events.subList(0, eventsAtRelayedAcknowledgement);
     }
 
     @Override

@@ -136,7 +136,7 @@ public final class OutcomeCheck {
         complete(request);
         if (result instanceof WriteResult written) {
             requireHeld(request, written);
-            for (WriteEvent event : request.events) {
+            for (WriteEvent event : request.acknowledgedEvents()) {
                 regularity.onAcknowledged(key(request), event);
             }
         } else if (result instanceof ReadResult read) {
@@ -214,7 +214,7 @@ public final class OutcomeCheck {
             violations.add(Checker.FALSE_OUTCOME, request + " is acknowledged, but no replica has executed it");
             return;
         }
-        for (WriteEvent event : request.events) {
+        for (WriteEvent event : request.acknowledgedEvents()) {
             requireHeld(request, event, result);
         }
         requireContextNotWidened(request, request.events.get(0), result);

@@ -88,6 +88,13 @@ public final class SiblingReportTracker implements MessageObserver {
             siblingRequests.put(new SentRequestId(incarnation, batch.request()), request);
         } else if (message instanceof StoreHint keep) {
             onRecordSent(request, keep.record(), keep.bases(), keep.announced());
+        } else if (message instanceof ReplicaMessage.ForwardDone done && request.touches) {
+            Dot touch = request.events.get(0).dot;
+            if (incarnation != touch.actor().incarnation()
+                    && done.replica().equals(request.replica.id)
+                    && done.history().contains(touch)) {
+                request.eventsAtRelayedAcknowledgement = request.events.size();
+            }
         }
         return false;
     }
