@@ -33,7 +33,6 @@ import io.whorl.core.state.ClusterState;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.function.Consumer;
 
 /**
  * Connects {@link Membership} to the node: provides the services that it needs, and dispatches cluster messages to it
@@ -146,8 +145,8 @@ public final class MembershipHost implements MembershipContext {
         membership.findNewest(callback);
     }
 
-    void reachVoters(Consumer<Boolean> listener) {
-        membership.reachVoters(listener);
+    void ifVotersRespond(Runnable task) {
+        membership.ifVotersRespond(task);
     }
 
     void recover(List<NodeId> survivors, long timeoutNanos, Callback<ClusterState> callback) {

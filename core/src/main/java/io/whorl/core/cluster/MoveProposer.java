@@ -49,7 +49,6 @@ final class MoveProposer implements MoveReports {
     private static final long DROPPED_INTERVAL_NANOS = 10 * SECOND;
 
     private static final long LEAVING_POLL_NANOS = SECOND / 5;
-    private static final long VOTERS_RETRY_NANOS = SECOND;
     private static final long TIMEOUT_NANOS = 5 * SECOND;
     private static final int MIN_BACKOFF_MILLIS = 100;
 
@@ -68,7 +67,6 @@ final class MoveProposer implements MoveReports {
     private long nothingToBeginIn;
 
     private boolean inFlight;
-    private boolean askingVoters;
     private boolean scheduled;
     private int failures;
     private boolean leaving;
@@ -147,8 +145,9 @@ final class MoveProposer implements MoveReports {
         }
         Set<ClusterChange.MoveId> driven = drivenMoves(state);
         finished.retainAll(driven);
-        if (waves.update(driven, lane.nanoTime()) && !askingVoters) {
-            beginWave();
+        if (waves.update(driven, lane.nanoTime())) {
+            // Old owners stop serving reads until the voters have ended their moves, which a cut link would prevent.
+            cluster.membership().ifVotersRespond(() -> waves.begin(lane.nanoTime()));
         }
         if (!finished.isEmpty() && waves.hasStragglers(finished, lane.nanoTime())) {
             return; // The lanes repeat their reports.
@@ -178,22 +177,6 @@ final class MoveProposer implements MoveReports {
                     onProposalEnded(delay * (SECOND / 1_000) * (4 + random.nextInt(4)) / 4);
                 }
             });
-        });
-    }
-
-    /**
-     * Begins a wave if the voters respond. Its old owners stop serving reads until the voters have ended the moves, so
-     * without them those slots would be unreadable for as long as a link is cut.
-     */
-    private void beginWave() {
-        askingVoters = true;
-        cluster.membership().reachVoters(isMajority -> {
-            if (isMajority) {
-                waves.begin(lane.nanoTime());
-                askingVoters = false;
-            } else {
-                lane.schedule(VOTERS_RETRY_NANOS, () -> askingVoters = false);
-            }
         });
     }
 

@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,6 +52,7 @@ public final class Membership {
     private final ChangeQueue queue;
     private final ChangeRequester changes;
     private final StateRefresh stateRefresh;
+    private final VoterPoll voterPoll;
     private final JoinHandler joinHandler;
     private final StateDisseminator disseminator;
     private final ClusterRecovery recovery;
@@ -98,6 +98,7 @@ public final class Membership {
         this.changes =
                 new ChangeRequester(context, currentState, queue, self.id(), attemptTimeoutNanos, random.nextLong());
         this.stateRefresh = new StateRefresh(context, currentState, changes, self.id(), attemptTimeoutNanos);
+        this.voterPoll = new VoterPoll(context, changes, self.id());
         this.joinHandler =
                 new JoinHandler(context, currentState, changes, self.id(), OWN_CHANGE_ATTEMPTS * attemptTimeoutNanos);
         this.recovery = new ClusterRecovery(context, currentState, random, self.id());
@@ -176,9 +177,11 @@ public final class Membership {
             onState(from, applied.state());
             changes.onResponse(applied);
             stateRefresh.onResponse(from, applied.request());
+            voterPoll.onResponse(from, applied.request());
         } else if (message instanceof ChangeFailed failed) {
             changes.onResponse(from, failed);
             stateRefresh.onResponse(from, failed.request());
+            voterPoll.onResponse(from, failed.request());
         }
     }
 
@@ -220,19 +223,11 @@ public final class Membership {
         }
     }
 
-    /** Like {@link #findNewest}, but the listener learns whether a majority of the voters has responded. */
-    public void reachVoters(Consumer<Boolean> listener) {
-        findNewest(new Callback<>() {
-            @Override
-            public void onSuccess(ClusterState newest) {
-                listener.accept(stateRefresh.hasReachedMajority());
-            }
-
-            @Override
-            public void onFailure(Failure failure) {
-                listener.accept(false);
-            }
-        });
+    /** Runs the task if a majority of the voters responds within seconds. Does nothing while an earlier call waits. */
+    public void ifVotersRespond(Runnable task) {
+        if (!ended && currentState.known() != null) {
+            voterPoll.start(currentState.known().voters(), task);
+        }
     }
 
     private boolean checkMember(Callback<ClusterState> listener) {

@@ -21,7 +21,7 @@ import java.util.TreeSet;
  */
 final class StateRefresh {
     /** A no-op, because no bucket has this number. */
-    private static final ClusterChange NO_OP = new ClusterChange.DropBucket(0);
+    static final ClusterChange NO_OP = new ClusterChange.DropBucket(0);
 
     private final MembershipContext context;
     private final KnownClusterState currentState;
@@ -37,8 +37,6 @@ final class StateRefresh {
 
     private final TreeSet<NodeId> queriedVoters = new TreeSet<>();
     private final TreeSet<NodeId> awaitedVoters = new TreeSet<>();
-    private final TreeSet<NodeId> respondedVoters = new TreeSet<>();
-    private boolean reachedMajority;
     private long requestId;
     private Lane.Timer timer;
 
@@ -67,17 +65,11 @@ final class StateRefresh {
         }
     }
 
-    /** Returns true if a majority of the voters, which may include this node, responded in the last completed round. */
-    boolean hasReachedMajority() {
-        return reachedMajority;
-    }
-
     private void startRound() {
         waiting.addAll(nextRound);
         nextRound.clear();
         queriedVoters.clear();
         awaitedVoters.clear();
-        respondedVoters.clear();
         requestId = changes.nextRequestId();
         timer = context.schedule(timeoutNanos, this::complete);
         queryVoters();
@@ -112,7 +104,6 @@ final class StateRefresh {
      */
     void onResponse(NodeId voter, long responseId) {
         if (responseId == requestId && awaitedVoters.remove(voter)) {
-            respondedVoters.add(voter);
             completeIfAllResponded();
         }
     }
@@ -125,11 +116,6 @@ final class StateRefresh {
 
     private void complete() {
         timer.cancel();
-        List<NodeId> voters = currentState.known().voters();
-        long reached = voters.stream()
-                .filter(voter -> voter.equals(self) || respondedVoters.contains(voter))
-                .count();
-        reachedMajority = 2 * reached > voters.size();
         List<Callback<ClusterState>> callbacks = List.copyOf(waiting);
         waiting.clear();
         callbacks.forEach(listener -> listener.onSuccess(currentState.known()));

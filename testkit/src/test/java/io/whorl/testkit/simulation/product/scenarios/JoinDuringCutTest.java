@@ -15,11 +15,35 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Three zones have one replica each. A second node joins the first zone, which then loses the voters. */
+/** Three zones have one replica each. A second node joins the first zone, whose links to the others fail or are slow. */
 class JoinDuringCutTest {
     private static final int JOINER = 3;
     private static final List<String> KEYS =
             IntStream.range(0, 200).mapToObj(i -> "key " + i).toList();
+
+    @Test
+    void the_moves_end_although_a_round_trip_to_the_voters_takes_more_than_a_second() {
+        VirtualTime.run(world -> {
+            SimulatedCluster cluster = new Regions(world, 3, 3).cluster();
+            cluster.node(0).bucket("values", Codec.utf8(), Codec.utf8()).put("key", "value");
+            cluster.settle();
+            List<SimulatedHost> founders = cluster.hosts();
+            SimulatedHost joiner = cluster.registry().all().get(JOINER);
+            joiner.putInService(cluster.joiningConfig(JOINER, founders, Optional.empty()));
+            joiner.startIfDown();
+            world.await("the node has joined", joiner::isReady);
+            assertThat(cluster.node(JOINER).status().slotsLeft()).isPositive();
+
+            cluster.network()
+                    .slow(
+                            List.of(joiner),
+                            founders.subList(1, 3),
+                            Duration.ofMillis(1_200).toNanos());
+
+            world.await(
+                    "all slots have moved", () -> cluster.node(JOINER).status().slotsLeft() == 0);
+        });
+    }
 
     @Test
     void local_reads_go_on_while_the_moves_cannot_end() {
