@@ -1,9 +1,10 @@
 package io.whorl.api;
 
 /**
- * Thrown when a bucket exists with different options than the caller requested, when a bucket or index has been dropped, or when
- * the key of a lock holds an ordinary register. A client also throws it for every call while it finds another cluster in
- * place of the one that it has connected to. The request was not applied.
+ * Thrown when a bucket exists with different options than the caller requested, when a bucket or index has
+ * been dropped, or when the key of a lock holds an ordinary register. A client also throws it for every call while it
+ * finds another cluster in place of the one that it has connected to.
+ * The request was not applied.
  */
 public final class BucketMismatchException extends WhorlException {
     private static final long serialVersionUID = 1L;

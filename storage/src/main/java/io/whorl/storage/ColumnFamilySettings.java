@@ -53,8 +53,7 @@ record ColumnFamilySettings(
     // The keys of a replica's records start with the replica id. The keys of its dots start with the replica id and an
     // actor, and an actor's next dot is its largest so far. The keys of its registers and its indexes start with a tag
     // and the replica id. These prefixes serve as memtable insert hints: the search for the insert position starts
-    // where
-    // the last key with the same prefix was inserted.
+    // where the last key with the same prefix was inserted.
     private static final int TAG_BYTES = 1;
     private static final int REPLICA_BYTES = 12;
     private static final int ACTOR_BYTES = 13;
