@@ -247,6 +247,7 @@ public final class AntiEntropy {
                         maintenance.prune(local, exchanges.get(id).values())));
         for (LocalReplica local : replicas.values()) {
             sweeps.sweepIfOverdue(local);
+            busy |= sweeps.repeatIfRefused(local);
             busy |= maintenance.runRound(local);
         }
         for (PeerRepair peerRepair : peerRepairs.values()) {

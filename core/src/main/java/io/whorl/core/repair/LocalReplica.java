@@ -14,6 +14,7 @@ final class LocalReplica {
     private long pushableUpTo;
     private long latest;
     private boolean dropped;
+    private boolean sweepRefused;
 
     LocalReplica(Replica replica) {
         this.replica = replica;
@@ -31,6 +32,15 @@ final class LocalReplica {
     /** Marks the replica as dropped, so that scheduled steps do nothing. */
     void markDropped() {
         dropped = true;
+    }
+
+    /** Returns true if a sweep has failed because the storage was full, and has not been repeated yet. */
+    boolean isSweepRefused() {
+        return sweepRefused;
+    }
+
+    void setSweepRefused(boolean refused) {
+        sweepRefused = refused;
     }
 
     /** Returns the fingerprint of this replica's seen-set. */

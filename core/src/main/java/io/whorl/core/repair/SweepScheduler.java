@@ -126,6 +126,19 @@ final class SweepScheduler {
     }
 
     /**
+     * Repeats a sweep that a full disk has refused, if there is space again.
+     *
+     * @return true if the sweep is still waiting for space, so that the caller has to call again soon
+     */
+    boolean repeatIfRefused(LocalReplica local) {
+        if (local.isSweepRefused() && shard.hasSpace()) {
+            local.setSweepRefused(false);
+            sweep(local, MAX_WAITS);
+        }
+        return local.isSweepRefused();
+    }
+
+    /**
      * Begins an early sweep if memory is nearly full, unless one has just run. Counters are left to the regular sweeps,
      * which compare them with the peers first.
      *
@@ -184,7 +197,10 @@ final class SweepScheduler {
         long asOf = now;
         // A sweep is tried even if the storage is full, because it may be the only thing that frees space.
         boolean more = StorageFailure.getUnlessFull(
-                () -> replica.maintenance().sweep(asOf, MAX_KEYS_PER_STEP, complete), failure -> false);
+                () -> replica.maintenance().sweep(asOf, MAX_KEYS_PER_STEP, complete), failure -> {
+                    local.setSweepRefused(true);
+                    return false;
+                });
         throttle.recordStep(startedAt);
         if (more) {
             throttle.afterPause(() -> sweep(local, waits));

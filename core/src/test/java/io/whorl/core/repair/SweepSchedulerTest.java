@@ -70,6 +70,24 @@ class SweepSchedulerTest {
     }
 
     @Test
+    void a_sweep_that_a_full_disk_has_refused_is_repeated_as_soon_as_there_is_space() {
+        TestWorld world = new TestWorld(4);
+        WorldNode node = world.cluster(1).get(0);
+        BucketDefinition bucket = node.bucket("b", BucketOptions.defaults());
+        long expiry = node.node.clock().lower() + 10_000;
+        node.write(bucket, "expires", Mutation.put(WorldNode.bytes("v"), expiry), 0);
+        world.run(1_000);
+        node.storage.full = true;
+        world.run(305_000);
+        assertThat(node.storage.entries(Space.RECORDS)).hasSize(1);
+
+        node.storage.full = false;
+        world.run(15_000);
+
+        assertThat(node.storage.entries(Space.RECORDS)).isEmpty();
+    }
+
+    @Test
     void a_last_write_wins_value_that_arrives_long_after_its_expiry_is_swept_early() {
         TestWorld world = new TestWorld(4);
         List<WorldNode> nodes = world.cluster(3);
