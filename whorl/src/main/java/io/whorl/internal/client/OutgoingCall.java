@@ -1,5 +1,6 @@
 package io.whorl.internal.client;
 
+import java.util.Set;
 import io.whorl.api.Outcome;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
@@ -24,8 +25,8 @@ import java.util.Optional;
  * One call of a client, from sending until a member responds.
  *
  * <p>While no member is connected, the call waits. A call to one particular member waits only while a connection to that
- * member is being established. If a member rejects the call without executing it, because it is
- * closing or cannot reach a quorum, the call tries the next member. If the connection is lost after sending, the call
+ * member is being established. If a member rejects the call without executing it, because it is closing, is full or
+ * cannot reach a quorum, the call tries the next member. If the connection is lost after sending, the call
  * may have been executed, so it is {@linkplain ClientCall#retryCall retried} only if that is safe. A call stops
  * waiting once another cluster has {@linkplain MemberConnections#replacement replaced} the client's.
  */
@@ -36,6 +37,13 @@ final class OutgoingCall<R> {
      * failure to arrive, which is more informative than a timeout on the client.
      */
     private static final int RESPONSE_MARGIN_DIVISOR = 16;
+
+    /**
+     * The failures after which a call that was not applied may succeed on another member. An overload is not among
+     * them: the caller must slow down instead of moving its load to the other members.
+     */
+    private static final Set<FailureType> RETRIABLE_ELSEWHERE =
+            Set.of(FailureType.NODE_CLOSED, FailureType.QUORUM_UNAVAILABLE, FailureType.STORAGE_FULL);
 
     private final MemberConnections connections;
     private final long number;
@@ -339,7 +347,7 @@ final class OutgoingCall<R> {
     private boolean tryNextMember(NodeId from, Failure failure) {
         boolean closed = failure.kind() == FailureType.NODE_CLOSED;
         boolean failOver = failure.outcome() == Outcome.NOT_APPLIED
-                && (closed || failure.kind() == FailureType.QUORUM_UNAVAILABLE)
+                && RETRIABLE_ELSEWHERE.contains(failure.kind())
                 && !pinned;
         synchronized (this) {
             failOver |= closed && failure.outcome() == Outcome.UNKNOWN && prepareRetry();

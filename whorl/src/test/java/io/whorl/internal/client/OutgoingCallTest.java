@@ -129,6 +129,18 @@ class OutgoingCallTest {
     }
 
     @Test
+    void a_change_that_a_full_member_rejects_goes_to_the_next_member() {
+        long request = start(CHANGE);
+
+        reject(FIRST, request, FailureType.STORAGE_FULL);
+        assertThat(failures).isEmpty();
+        reject(SECOND, request, FailureType.STORAGE_FULL);
+
+        assertThat(recipients(request)).containsExactly(FIRST, SECOND);
+        assertFailed(FailureType.STORAGE_FULL, Outcome.NOT_APPLIED, "rejected by " + SECOND);
+    }
+
+    @Test
     void a_member_whose_disk_fails_counts_as_closed() {
         long read = start(READ);
         long change = start(CHANGE);
