@@ -219,6 +219,8 @@ final class CacheBucket {
      * Atomically stores an entry unless the bucket has a usable one.
      *
      * @return the usable entry, or empty if there was none
+     * @throws StorageFullException if the node has no space for the entry. Unlike a put, this write must not be skipped,
+     *     because every caller would conclude that it was the first.
      */
     Optional<byte[]> writeIfAbsent(String location, byte[] entry, Predicate<byte[]> usable) {
         onPut.run();
@@ -232,9 +234,6 @@ final class CacheBucket {
             return Optional.empty();
         } catch (EntryExistsException e) {
             return Optional.of(e.entry);
-        } catch (StorageFullException e) {
-            warnOnce(e);
-            return Optional.empty();
         }
     }
 

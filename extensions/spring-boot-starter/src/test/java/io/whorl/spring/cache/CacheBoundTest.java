@@ -96,6 +96,24 @@ class CacheBoundTest {
         });
     }
 
+    @Test
+    void put_if_absent_fails_on_a_full_node_unless_the_key_has_an_entry() {
+        application.withPropertyValues("whorl.max-in-memory-bytes=1MB").run(context -> {
+            Cache pages = context.getBean(CacheManager.class).getCache("pages");
+            Bucket<String, String> orders = context.getBean(Whorl.class).bucket("orders", Codec.utf8(), Codec.utf8());
+            for (int key = 0; key < 12; key++) {
+                orders.put("order-" + key, "x".repeat(50_000));
+            }
+            pages.put("home", "old");
+            String large = "x".repeat(400_000);
+
+            assertThat(pages.putIfAbsent("home", large).get()).isEqualTo("old");
+            assertThatThrownBy(() -> pages.putIfAbsent("about", large))
+                    .isInstanceOf(StorageFullException.class)
+                    .hasMessageContaining("maxInMemoryBytes");
+        });
+    }
+
     @ParameterizedTest
     @CsvSource({"whorl.cache.max-bytes, 0", "whorl.cache.max-bytes, 64", "whorl.buckets.cache-pages.max-bytes, 1000"})
     void a_size_of_zero_or_a_forgotten_unit_fails_the_start(String property, String size) {
