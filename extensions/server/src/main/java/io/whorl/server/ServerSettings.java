@@ -21,7 +21,7 @@ final class ServerSettings {
 
     /** The variables for the client's commands, and those that Kubernetes defines for a service named whorl. */
     private static final Pattern FOREIGN_VARIABLE =
-            Pattern.compile("WHORL_(AT|CONFIG|(\\w+_)?(SERVICE_HOST|SERVICE_PORT\\w*|PORT(_\\d+_\\w+)?))");
+            Pattern.compile("WHORL_(AT|LOCAL|CONFIG|(\\w+_)?(SERVICE_HOST|SERVICE_PORT\\w*|PORT(_\\d+_\\w+)?))");
 
     private static final Pattern PROPERTY_NAME = Pattern.compile("[a-zA-Z._-]{1,40}");
 

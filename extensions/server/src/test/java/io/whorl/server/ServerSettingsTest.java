@@ -148,6 +148,19 @@ class ServerSettingsTest {
     }
 
     @Test
+    void accepts_every_variable_of_the_other_commands() throws IOException {
+        Map<String, String> environment = Map.of(
+                "WHORL_AT", "x",
+                "WHORL_CLUSTER", "x",
+                "WHORL_ZONE", "x",
+                "WHORL_TLS", "x",
+                "WHORL_MEMBERS", "x",
+                "WHORL_LOCAL", "true");
+
+        assertThat(read("data=here", environment).unknownVariables()).isEmpty();
+    }
+
+    @Test
     void warns_of_a_port_that_other_machines_reach_without_tls() throws IOException {
         assertThat(new NodeConfiguration(read("data=here\nlisten=0.0.0.0:7701", Map.of())).warnings())
                 .containsExactly("without --tls, any process that can reach 0.0.0.0:7701 has all rights");
