@@ -101,7 +101,8 @@ public final class DeadlineWatcher {
         }
     }
 
-    /** Schedules a check if any request is waiting. The lane calls this method along with its other work. */
+    /** Schedules a check if any request is waiting. The lane calls this method along with every kind of task, because a
+     * request may be queued behind any of them. */
     public void watch() {
         takeAdded();
         while (!queue.isEmpty() && queue.peek().done) {

@@ -15,7 +15,7 @@ import java.util.Optional;
  *
  * @param cluster the lane that manages the cluster state
  * @param lanes the lanes of the partitions. Their number is a power of two up to 16, and partition p belongs to lane p
- *     modulo that number. The list may include the cluster lane.
+ *     modulo that number. The cluster lane is not among them.
  * @param storage the storage engine
  * @param transport the transport to other nodes; empty for a single node without a socket
  * @param random the source of identities and jitter
@@ -31,6 +31,10 @@ public record Ports(
         lanes = List.copyOf(lanes);
         if (lanes.isEmpty()) {
             throw new IllegalArgumentException("a node needs at least one lane");
+        }
+        if (lanes.contains(cluster)) {
+            // The cluster's tasks do not enforce the deadlines of the requests that are queued behind them.
+            throw new IllegalArgumentException("the cluster lane cannot also be a lane of the partitions");
         }
         if (Integer.bitCount(lanes.size()) != 1 || lanes.size() > RepairMessage.SECTIONS) {
             // This ensures that each section of an anti-entropy summary belongs to a single lane on both nodes.

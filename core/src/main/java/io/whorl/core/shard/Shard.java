@@ -270,6 +270,7 @@ public final class Shard {
 
     private void commitThen(Runnable task) {
         if (!requests.isStopped()) {
+            inbox.deadlines.watch();
             commits.flush();
             StorageFailure.runUnlessQuarantined(task, quarantineHandler);
         }

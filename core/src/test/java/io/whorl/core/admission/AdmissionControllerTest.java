@@ -95,6 +95,22 @@ class AdmissionControllerTest {
     }
 
     @Test
+    void a_request_behind_background_tasks_fails_at_its_deadline() {
+        start();
+        WorldNode slow = nodes.get(0);
+        slow.taskNanos = WorldNode.TIMEOUT / 2;
+        for (int i = 0; i < 10; i++) {
+            slow.node.monitor().collectStatus(status -> {});
+        }
+        long startedAt = world.now();
+        RecordingCallback<WriteResult> write = write(1, 10);
+        world.until(write::isDone);
+        assertThat(world.now() - startedAt)
+                .isBetween(WorldNode.TIMEOUT, WorldNode.TIMEOUT + 20 * TestWorld.MILLISECOND);
+        assertRejected(write);
+    }
+
+    @Test
     void time_that_a_read_waits_for_earlier_writes_counts_toward_the_timeout() {
         start();
         WorldNode slow = nodes.get(0);

@@ -286,10 +286,7 @@ public final class SimulatedHost {
         for (int i = 0; i < lanes; i++) {
             dataLanes.add(new SimulatedLane(kernel, ownProcess, clock, processRandom.fork("lane-" + i)));
         }
-        boolean shared = processRandom.chance(0.5);
-        Lane clusterLane = shared
-                ? dataLanes.get(0)
-                : new SimulatedLane(kernel, ownProcess, clock, processRandom.fork("lane-of-the-cluster"));
+        Lane clusterLane = new SimulatedLane(kernel, ownProcess, clock, processRandom.fork("lane-of-the-cluster"));
         Ports ports = new Ports(
                 clusterLane,
                 dataLanes,
