@@ -1,14 +1,18 @@
 package io.whorl.testkit.simulation.product;
 
 import io.whorl.api.Durability;
+import io.whorl.api.Quorums;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.ReplicaSlots;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.state.ClusterState;
 import io.whorl.testkit.simulation.world.HostObserver;
 import io.whorl.testkit.simulation.world.HostRegistry;
 import io.whorl.testkit.simulation.world.Kernel;
 import io.whorl.testkit.simulation.world.SimulatedHost;
+import java.util.IdentityHashMap;
+import java.util.Map;
 
 /**
  * Keeps power losses from undoing every copy of an acknowledged write, which a bucket with {@code ASYNC} durability
@@ -21,6 +25,9 @@ final class PowerLossLimit implements HostObserver {
     private final Kernel kernel;
     private final HostRegistry hosts;
     private final boolean permitsDataLoss;
+    /** The results of {@link #survivesOneLoss}, which is too slow to call for every batch. */
+    private final Map<ClusterState, Boolean> survivingStates = new IdentityHashMap<>();
+
     private long nextLossAt;
 
     PowerLossLimit(Kernel kernel, HostRegistry hosts, boolean permitsDataLoss) {
@@ -36,17 +43,25 @@ final class PowerLossLimit implements HostObserver {
         return permitsDataLoss || hasOtherCopies ? 0 : Long.MAX_VALUE;
     }
 
-    /** Looks at each partition's slots, because a leaving member may have given up some of its slots already. */
+    /**
+     * Returns true if every acknowledged write is synced or on two disks. Looks at each partition's slots, because a
+     * leaving member may have given up some of its slots already.
+     */
     private static boolean survivesOneLoss(ClusterState state) {
         for (BucketDefinition bucket : state.buckets()) {
             for (int partition = 0; partition < state.ring().partitions(); partition++) {
                 if (bucket.options().durability() == Durability.ASYNC
-                        && state.slots(bucket, partition).writeQuorum() < 2) {
+                        && mayAcknowledgeOneCopy(bucket, state.slots(bucket, partition))) {
                     return false;
                 }
             }
         }
         return true;
+    }
+
+    /** One of two replica nodes acknowledges a sloppy write alone, if it can reach no other node. */
+    private static boolean mayAcknowledgeOneCopy(BucketDefinition bucket, ReplicaSlots slots) {
+        return slots.writeQuorum() < 2 || bucket.options().quorums() == Quorums.SLOPPY && slots.readSlotCount() == 2;
     }
 
     @Override
@@ -66,6 +81,10 @@ final class PowerLossLimit implements HostObserver {
 
     @Override
     public void applying(SimulatedHost host, WriteBatch batch) {
-        // The limit does not depend on the contents of a batch.
+        // A host acknowledges by the state that it knows, and its only copy may stay unsynced beyond that state.
+        ClusterState known = host.isRunning() ? host.node().state().orElse(null) : null;
+        if (known != null && !survivingStates.computeIfAbsent(known, PowerLossLimit::survivesOneLoss)) {
+            nextLossAt = kernel.now() + MIN_INTERVAL_NANOS;
+        }
     }
 }
