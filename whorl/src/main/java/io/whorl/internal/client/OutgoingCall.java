@@ -1,6 +1,5 @@
 package io.whorl.internal.client;
 
-import java.util.Set;
 import io.whorl.api.Outcome;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
@@ -20,6 +19,7 @@ import io.whorl.internal.call.UnknownRetirementException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * One call of a client, from sending until a member responds.
@@ -151,10 +151,7 @@ final class OutgoingCall<R> {
     /** Fails the call and returns true if another cluster has replaced the client's. */
     private boolean failIfReplaced(long graceNanos) {
         Optional<String> reason = connections.replacement(graceNanos);
-        if (reason.isPresent() && finish()) {
-            callback.onFailure(
-                    adjustOutcome(Failure.of(FailureType.BUCKET_MISMATCH, Outcome.NOT_APPLIED, reason.get())));
-        }
+        reason.ifPresent(detail -> fail(Failure.of(FailureType.BUCKET_MISMATCH, Outcome.NOT_APPLIED, detail)));
         return reason.isPresent();
     }
 
@@ -298,27 +295,39 @@ final class OutgoingCall<R> {
 
                                 @Override
                                 public void onFailure(Failure failure) {
-                                    fail(failure.withOutcome(Outcome.UNKNOWN));
+                                    failUndecoded(failure);
                                 }
                             }));
             return;
         } catch (MalformedBytesException e) {
-            fail(
+            failUndecoded(Failure.of(
                     FailureType.CHANGE_REFUSED,
-                    Outcome.UNKNOWN,
+                    Outcome.NOT_APPLIED,
                     "this client cannot decode the response of node " + from
-                            + ", which runs a newer version: upgrade the client (" + e.getMessage() + ")");
+                            + ", which runs a newer version: upgrade the client (" + e.getMessage() + ")"));
             return;
         }
         if (result instanceof Failure reported) {
             Failure failure = asSeenByClient(reported);
-            if (!tryNextMember(from, failure) && finish()) {
-                callback.onFailure(adjustOutcome(failure));
+            if (!tryNextMember(from, failure)) {
+                fail(failure);
             }
         } else if (finish()) {
             @SuppressWarnings("unchecked")
             R value = (R) result;
             callback.onSuccess(value);
+        }
+    }
+
+    /**
+     * Fails a call whose response cannot be decoded. The member may have applied a change, so that fails with a kind
+     * whose exception has an unknown outcome.
+     */
+    private void failUndecoded(Failure cause) {
+        if (currentCall().isReadOnly()) {
+            fail(cause);
+        } else {
+            fail(FailureType.REPLICAS_FAILED, Outcome.UNKNOWN, cause.detail());
         }
     }
 
@@ -346,9 +355,8 @@ final class OutgoingCall<R> {
 
     private boolean tryNextMember(NodeId from, Failure failure) {
         boolean closed = failure.kind() == FailureType.NODE_CLOSED;
-        boolean failOver = failure.outcome() == Outcome.NOT_APPLIED
-                && RETRIABLE_ELSEWHERE.contains(failure.kind())
-                && !pinned;
+        boolean failOver =
+                failure.outcome() == Outcome.NOT_APPLIED && RETRIABLE_ELSEWHERE.contains(failure.kind()) && !pinned;
         synchronized (this) {
             failOver |= closed && failure.outcome() == Outcome.UNKNOWN && prepareRetry();
             tried = new ArrayList<>(tried);
@@ -388,7 +396,7 @@ final class OutgoingCall<R> {
 
     private void fail(Failure failure) {
         if (finish()) {
-            callback.onFailure(failure);
+            callback.onFailure(adjustOutcome(failure));
         }
     }
 

@@ -20,6 +20,7 @@ import io.whorl.internal.call.DataCall.CreateBucketCall;
 import io.whorl.internal.call.DataCall.ReadCall;
 import io.whorl.internal.call.NodeCall.ChangeBucketCall;
 import io.whorl.internal.host.SystemRandom;
+import io.whorl.internal.request.FailureTranslator;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -164,6 +165,14 @@ class OutgoingCallTest {
         reject(SECOND, request, FailureType.QUORUM_UNAVAILABLE);
 
         assertFailed(FailureType.NODE_CLOSED, Outcome.UNKNOWN, "the retry failed: rejected by " + SECOND);
+    }
+
+    @Test
+    void a_change_whose_response_cannot_be_decoded_may_have_been_applied() {
+        respond(FIRST, start(CHANGE), new byte[] {-1, -1, -1});
+
+        assertFailed(FailureType.REPLICAS_FAILED, Outcome.UNKNOWN, "upgrade the client");
+        assertThat(FailureTranslator.exception(failures.get(0)).outcome()).isEqualTo(Outcome.UNKNOWN);
     }
 
     @Test
