@@ -5,13 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whorl.Whorl;
+import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
 import io.whorl.api.Held;
 import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.Registers;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the registers of a cluster that has recovered with fewer members than they have replicas. */
@@ -93,6 +98,37 @@ class RecoveredRegistersTest {
             joined.forEach(node -> node.acceptLoss("tokens", OptionalInt.empty()));
 
             awaitOldValues(joined.get(0));
+        }
+    }
+
+    /** With seven members, a majority of the replicas can be lost while a majority of the voters remains. */
+    @Test
+    @Tag("slow")
+    void replicas_that_have_missed_every_change_of_a_later_bucket_do_not_report_its_registers_as_absent() {
+        try (TestCluster cluster = TestCluster.builder(3).partitions(8).start()) {
+            recoverWithFirstNode(cluster);
+            List<Integer> members = new ArrayList<>(List.of(0));
+            IntStream.range(0, 6).forEach(i -> members.add(cluster.join()));
+            cluster.awaitBalance();
+            List<String> voters = cluster.node(0).status().voters();
+            members.sort(
+                    Comparator.comparing(i -> !voters.contains(cluster.node(i).nodeId())));
+            Whorl survivor = cluster.node(members.get(0));
+            List<Integer> lost = members.subList(3, 7);
+            survivor.createBucket(
+                    "tokens", BucketOptions.builder().linearizable().replicas(7).build());
+            lost.forEach(i -> registers(cluster.node(i), "tokens"));
+            Registers<String, Long> tokens = registers(cluster.node(lost.get(0)), "tokens");
+            cluster.split(Set.copyOf(members.subList(0, 3)), Set.copyOf(lost));
+            await().ignoreExceptions()
+                    .until(() -> KEYS.stream()
+                            .allMatch(key -> tokens.update(key, old -> 1L).value() == 1));
+            lost.forEach(cluster::lose);
+            cluster.heal();
+            lost.forEach(cluster::remove);
+            cluster.awaitBalance();
+
+            assertRejected(survivor);
         }
     }
 

@@ -56,13 +56,14 @@ final class ChangeFailures {
                 + " nodes are reachable for their quorum";
     }
 
-    static Failure timedOut(ClusterChange change) {
-        return new GeneralFailure(
-                FailureType.TIMED_OUT,
-                Outcome.UNKNOWN,
-                0,
-                1,
-                "the voters did not confirm the cluster change " + change
-                        + " before the deadline; it may still be applied. Retrying is safe");
+    static Failure timedOut(ClusterState state, ClusterChange change) {
+        String detail = "the voters did not confirm the cluster change " + change
+                + " before the deadline; it may still be applied. Retrying is safe";
+        if (change instanceof ClusterChange.CreateBucket create && state.mustAwaitMoves(create)) {
+            detail = "bucket '" + create.name() + "' was not created before the deadline, because its registers need a"
+                    + " majority of complete replicas in every partition, and the slots of lost members are still being"
+                    + " rebuilt or removed. It may still be created. Retry when the moves have ended";
+        }
+        return new GeneralFailure(FailureType.TIMED_OUT, Outcome.UNKNOWN, 0, 1, detail);
     }
 }

@@ -259,7 +259,9 @@ public final class ChangeRequester {
     }
 
     private void onTimeout(long requestId) {
-        remove(requestId).ifPresent(pending -> pending.callback.onFailure(ChangeFailures.timedOut(pending.change)));
+        remove(requestId)
+                .ifPresent(pending ->
+                        pending.callback.onFailure(ChangeFailures.timedOut(currentState.known(), pending.change)));
     }
 
     /** Removes a pending request and cancels its timers. The caller must notify the request's callback. */

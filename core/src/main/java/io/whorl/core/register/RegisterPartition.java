@@ -111,8 +111,8 @@ final class RegisterPartition {
 
     /** Keeps the replica from serving old values once the slots no longer show that a majority was lost. */
     private void rememberLostMajority() {
-        // A bucket that was created after a recovery has no records, unless its majority was lost later.
-        if (replica != null && slots.abandonsMajority() && (!slots.isSinceRecovery() || replica.highestVersion() > 0)) {
+        // Even an empty replica, because it may have missed every change.
+        if (replica != null && slots.abandonsMajority()) {
             replica.markIncomplete();
         }
     }

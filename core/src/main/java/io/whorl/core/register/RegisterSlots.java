@@ -6,7 +6,6 @@ import io.whorl.core.ring.Move.MovePhase;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.Slot;
 import io.whorl.core.state.ClusterState;
-import io.whorl.core.state.NewLineage;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -26,7 +25,6 @@ public final class RegisterSlots {
     private final long slotsEpoch;
     private final List<RegisterSlot> slots;
     private final boolean shrinking;
-    private final boolean sinceRecovery;
 
     // Every request needs these, so they are computed once.
     private final Set<NodeId> replicaNodes;
@@ -38,18 +36,14 @@ public final class RegisterSlots {
      * @param slots the slots in order of preference
      */
     public RegisterSlots(long slotsEpoch, List<RegisterSlot> slots) {
-        this(slotsEpoch, slots, false, false);
+        this(slotsEpoch, slots, false);
     }
 
-    /**
-     * @param shrinking whether a member is giving up its slot without a successor
-     * @param sinceRecovery whether the bucket was created after the cluster's last recovery
-     */
-    private RegisterSlots(long slotsEpoch, List<RegisterSlot> slots, boolean shrinking, boolean sinceRecovery) {
+    /** @param shrinking whether a member is giving up its slot without a successor */
+    private RegisterSlots(long slotsEpoch, List<RegisterSlot> slots, boolean shrinking) {
         this.slotsEpoch = slotsEpoch;
         this.slots = List.copyOf(slots);
         this.shrinking = shrinking;
-        this.sinceRecovery = sinceRecovery;
         Set<NodeId> owners = new LinkedHashSet<>();
         slots.forEach(slot -> owners.addAll(slot.owners));
         this.replicaNodes = Collections.unmodifiableSet(owners);
@@ -105,10 +99,7 @@ public final class RegisterSlots {
             slots.add(new RegisterSlot(SlotStatus.ABANDONED, List.of()));
         }
         return new RegisterSlots(
-                state.layout().slotChangeEpoch(partition),
-                slots,
-                phase.equals(Optional.of(MovePhase.REMOVING)),
-                NewLineage.isSinceRecovery(bucket.number(), state)); // a bucket's number is the epoch of its creation
+                state.layout().slotChangeEpoch(partition), slots, phase.equals(Optional.of(MovePhase.REMOVING)));
     }
 
     /** Returns the epoch in which the slots last changed. */
@@ -158,11 +149,6 @@ public final class RegisterSlots {
      */
     boolean abandonsMajority() {
         return abandonsSlot() && 2 * completeNodes.size() < slots.size();
-    }
-
-    /** Returns true if the bucket was created after the cluster's last recovery, which has therefore cost it nothing. */
-    boolean isSinceRecovery() {
-        return sinceRecovery;
     }
 
     /** Returns all nodes that must store every record. */

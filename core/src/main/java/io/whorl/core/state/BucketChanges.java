@@ -51,6 +51,9 @@ final class BucketChanges {
             // A bucket's number is its epoch, so an epoch can create only one bucket.
             return ClusterChange.RETRY_LATER;
         }
+        if (draft.before.mustAwaitMoves(create)) {
+            return ClusterChange.RETRY_LATER;
+        }
         draft.buckets.add(new BucketDefinition(draft.epoch, create.name(), create.options()));
         return ClusterChange.APPLIED;
     }

@@ -17,7 +17,7 @@ public sealed interface ClusterChange {
     ChangeVerdict APPLIED = new Applied();
     /** The change has no effect, because another proposer has already applied it. */
     ChangeVerdict ALREADY_APPLIED = new AlreadyApplied();
-    /** The change cannot be applied in this epoch, but may succeed in the next. */
+    /** The change cannot be applied in this epoch, but may succeed in a later one. */
     ChangeVerdict RETRY_LATER = new RetryLater();
 
     /** The outcome of an attempt to apply a change. */

@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -311,6 +312,19 @@ public record ClusterState(
         return buckets.stream()
                 .filter(bucket -> bucket.name().equals(bucketName))
                 .findFirst();
+    }
+
+    /**
+     * Returns true if a bucket cannot be created until more moves have ended. That is so for registers that would start
+     * without a majority in some partition, because their replicas could not tell that from a loss of their values.
+     */
+    public boolean mustAwaitMoves(ClusterChange.CreateBucket create) {
+        if (!create.options().linearizable()) {
+            return false;
+        }
+        BucketDefinition bucket = new BucketDefinition(epoch() + 1, create.name(), create.options());
+        return IntStream.range(0, ring().partitions())
+                .anyMatch(partition -> !new SlotView(this, bucket, partition).hasCompleteMajority());
     }
 
     /** Returns the bucket of transaction records; empty before the first transaction. */

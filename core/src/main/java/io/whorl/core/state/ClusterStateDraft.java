@@ -28,7 +28,7 @@ import java.util.Optional;
  * drops the removed members that own nothing any more, and chooses the voters again if the membership has changed.
  */
 public final class ClusterStateDraft {
-    private final ClusterState before;
+    final ClusterState before;
     final PlantedBugs bugs;
     final long epoch;
     private final List<NodeId> removed;

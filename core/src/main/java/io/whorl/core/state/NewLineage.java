@@ -26,11 +26,6 @@ public final class NewLineage {
 
     private NewLineage() {}
 
-    /** Returns true if the cluster has been recovered, and the given epoch belongs to its current lineage. */
-    public static boolean isSinceRecovery(long epoch, ClusterState current) {
-        return epoch >= EPOCH_GAP && current.epoch() - epoch < EPOCH_GAP;
-    }
-
     /**
      * Returns the first state of a new lineage. All members other than the survivors are removed, and their slots will
      * be rebuilt on the survivors.

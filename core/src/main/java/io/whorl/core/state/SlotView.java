@@ -74,6 +74,11 @@ final class SlotView {
         }
     }
 
+    /** Returns true if more than half of the slots have an owner with a complete replica. */
+    boolean hasCompleteMajority() {
+        return 2 * slots().readers().size() > ownedSlots;
+    }
+
     /** Returns true if the partition's move changes the replica nodes of this bucket. */
     boolean isAffectedBy(Move move) {
         return isAffectedBy(move, bucket, slotCount, list);

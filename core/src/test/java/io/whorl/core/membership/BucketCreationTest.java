@@ -8,7 +8,10 @@ import io.whorl.core.message.AgreementMessage;
 import io.whorl.core.message.ChangeMessage.ChangeApplied;
 import io.whorl.core.message.ClusterMessage;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.MoveMessage;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.state.ClusterChange;
+import io.whorl.core.state.ClusterState;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.WorldNode;
@@ -106,6 +109,30 @@ class BucketCreationTest {
         RecordingCallback<BucketDefinition> learned = nodes.get(1).createBucket("learnt", TWO);
         world.run(4_000);
         assertThat(learned.result.name()).isEqualTo("learnt");
+    }
+
+    @Test
+    void registers_that_would_start_without_a_majority_are_created_when_the_lost_slots_are_rebuilt() {
+        BucketOptions registers =
+                BucketOptions.builder().linearizable().replicas(2).build();
+        nodes.get(0).bucket("b", TWO);
+        nodes.get(2).kill();
+        world.run(10);
+        world.loses = message -> message.is(MoveMessage.class);
+        RecordingCallback<ClusterState> removal =
+                nodes.get(0).change(new ClusterChange.Remove(nodes.get(2).id()));
+        world.until(removal::isDone);
+
+        RecordingCallback<BucketDefinition> early = nodes.get(1).createBucket("tokens", registers);
+        world.until(early::isDone);
+
+        assertThat(early.failure.kind()).isEqualTo(FailureType.TIMED_OUT);
+        assertThat(early.failure.detail()).contains("'tokens'", "majority", "Retry when the moves have ended");
+        assertThat(nodes.get(1).bucket("plain", TWO)).isNotNull();
+
+        world.loses = message -> false;
+        world.until(() -> nodes.get(1).node.state().orElseThrow().members().size() == 2);
+        assertThat(nodes.get(1).bucket("tokens", registers)).isNotNull();
     }
 
     @Test
