@@ -10,7 +10,9 @@ import java.util.List;
  *
  * <p>The client connects to all members, and sends each request to a replica node of the key. If that connection is
  * lost, a read is retried on another member, and a write fails with a {@link NodeClosedException} whose outcome is
- * unknown. A request for which the client's certificate lacks the right fails with an {@link AccessDeniedException}.
+ * unknown. A change of a register, however, is retried on another member, and is applied at most once.
+ *
+ * <p>A request for which the client's certificate lacks the right fails with an {@link AccessDeniedException}.
  */
 public interface WhorlClient extends BucketOperations, AutoCloseable {
 

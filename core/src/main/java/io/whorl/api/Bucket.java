@@ -88,7 +88,9 @@ public interface Bucket<K, V> {
     }
 
     /**
-     * Writes a value that replaces exactly the values that a context covers. Any other value remains as a sibling.
+     * Writes a value that replaces exactly the values that a context covers. Any other value remains as a sibling. In a
+     * {@linkplain Conflicts#LAST_WRITE_WINS last-write-wins} bucket, the write also replaces every other value that the
+     * coordinating replica has.
      *
      * @return the given context extended by this write. A follow-up write with it replaces this value too, but no
      *     sibling that the caller has not read
@@ -105,7 +107,9 @@ public interface Bucket<K, V> {
     CausalContext delete(K key);
 
     /**
-     * Deletes exactly the values that a context covers. A concurrent write survives.
+     * Deletes exactly the values that a context covers. A concurrent write survives, except in a
+     * {@linkplain Conflicts#LAST_WRITE_WINS last-write-wins} bucket: there, the delete also removes every other value
+     * that the coordinating replica has.
      *
      * @throws IllegalArgumentException if the context belongs to another cluster, bucket or key
      */

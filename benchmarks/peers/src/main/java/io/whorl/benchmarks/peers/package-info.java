@@ -1,9 +1,10 @@
 /**
- * Other embeddable stores for the side-by-side comparison. They have their own module and profile, so that building or
- * trying Whorl does not download them. Two candidates are omitted because they would add no information: Cassandra runs
- * as a separate process with its own JVM flags, and Infinispan reads only its local copy, as Ignite does.
+ * Hazelcast and Ignite as embedded stores, for the side-by-side comparison. They have their own module and profile, so
+ * that building Whorl does not download them. Cassandra runs in separate processes, so the package {@code ycsb} compares
+ * it. Infinispan is omitted because it reads only its local copy, as Ignite does.
  *
- * <p>Entry classes: {@link io.whorl.benchmarks.peers.HazelcastKind}, {@link io.whorl.benchmarks.peers.IgniteReplaceKind} and
- * their compare-and-set variants, all loaded as services. May import the suite's {@code engine} package.
+ * <p>Entry classes, loaded as services: {@link io.whorl.benchmarks.peers.HazelcastKind} and, with compare-and-set puts,
+ * {@link io.whorl.benchmarks.peers.HazelcastReplaceKind} and {@link io.whorl.benchmarks.peers.IgniteReplaceKind}. May
+ * import the suite's {@code engine} package.
  */
 package io.whorl.benchmarks.peers;
