@@ -372,8 +372,8 @@ public interface Bucket<K, V> {
      * therefore miss a write that has not arrived from another zone, and {@link #update} is atomic only within a zone.
      *
      * <p>A request throws {@link QuorumUnavailableException} if its zone has no replica of the key, or if a majority of
-     * them is known to be down. The first local write raises the cluster's level, which needs a majority of the voters
-     * and fails while a member runs an older version.
+     * them is known to be down. In a cluster that was bootstrapped without zones or by an older version, the first
+     * local write raises the cluster's level, for which every member must be upgraded and connected.
      *
      * @throws IllegalStateException if the node or client has no zone
      * @throws IllegalArgumentException if this handle's writes require several {@linkplain WriteOptions#zones(int) zones}

@@ -67,7 +67,6 @@ public final class RegionsBenchmark {
                 TestCluster.builder(NODES).zones("near", "far").onRocksDb().start();
         cluster.node(0)
                 .createBucket("values", BucketOptions.builder().replicas(NODES).build());
-        // The first local write needs the voters of both zones.
         handles(cluster).get(0).put(0L, value);
         cluster.awaitConvergence();
         return cluster;

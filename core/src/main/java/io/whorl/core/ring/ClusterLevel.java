@@ -48,8 +48,8 @@ public final class ClusterLevel {
     public static final int LATEST = TRANSACTIONS;
 
     /**
-     * A cluster is bootstrapped at this level if all its initial members support it. The levels above it change nothing
-     * until their features are used, so a new cluster leaves them out and can still be rolled back.
+     * A cluster without zones is bootstrapped at this level if all its initial members support it. The levels above it
+     * change nothing until their features are used, so a new cluster leaves them out and can still be rolled back.
      */
     static final int BOOTSTRAP_MAX = CHANGES;
 
@@ -75,11 +75,13 @@ public final class ClusterLevel {
     }
 
     /**
-     * Returns the level at which a new cluster starts.
+     * Returns the level at which a new cluster starts. A cluster with zones starts with local writes, because the first
+     * one may come while a link between zones is cut, when the level cannot be raised.
      *
      * @param supported the highest level that all initial members support
+     * @param hasZones true if any initial member has a zone
      */
-    public static int forBootstrap(int supported) {
-        return Math.min(BOOTSTRAP_MAX, supported);
+    public static int forBootstrap(int supported, boolean hasZones) {
+        return Math.min(hasZones ? Math.max(BOOTSTRAP_MAX, LOCAL_WRITES) : BOOTSTRAP_MAX, supported);
     }
 }

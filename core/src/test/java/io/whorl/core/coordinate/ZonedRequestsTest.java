@@ -3,7 +3,6 @@ package io.whorl.core.coordinate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
-import io.whorl.api.Outcome;
 import io.whorl.api.Quorums;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.Failure.FailureType;
@@ -12,8 +11,6 @@ import io.whorl.core.message.Mutation;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.request.KeyRequest.WriteRequest;
 import io.whorl.core.ring.BucketDefinition;
-import io.whorl.core.ring.ClusterLevel;
-import io.whorl.core.ring.ReplicaSlots;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.TestWorld.SentMessage;
@@ -128,37 +125,6 @@ class ZonedRequestsTest {
         assertThat(receivers(StoreHint.class))
                 .singleElement()
                 .isIn(fallbackInZoneOf(replicaNodes.get(0)), fallbackInZoneOf(replicaNodes.get(1)));
-    }
-
-    @Test
-    void a_local_write_is_rejected_with_the_reason_until_the_last_member_is_upgraded() {
-        WorldNode older = fallbacks.get(0);
-        restart(older, ClusterLevel.CHANGES);
-
-        RecordingCallback<WriteResult> rejected = writeLocally();
-
-        assertThat(rejected.failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
-        assertThat(rejected.failure.detail())
-                .contains("cluster level 8", older.id().toString());
-        assertThat(replicaNodes.get(0).values(bucket, "k", ReplicaSlots.LOCAL_QUORUM))
-                .isEmpty();
-        restart(older, ClusterLevel.LATEST);
-        assertThat(writeLocally().failure).isNull();
-    }
-
-    private void restart(WorldNode node, int level) {
-        node.kill();
-        node.options = config -> config.with(NodeOptions.ZONE, "z" + zone(node)).with(NodeOptions.LEVEL, level);
-        node.start();
-        world.run(5_000);
-    }
-
-    private RecordingCallback<WriteResult> writeLocally() {
-        RecordingCallback<WriteResult> write = replicaNodes
-                .get(0)
-                .write(bucket, "k", Mutation.put(WorldNode.bytes("v"), 0), ReplicaSlots.LOCAL_QUORUM);
-        world.until(write::isDone);
-        return write;
     }
 
     private List<WorldNode> receivers(Class<?> kind) {

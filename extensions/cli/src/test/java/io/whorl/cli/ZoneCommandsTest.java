@@ -74,7 +74,7 @@ class ZoneCommandsTest {
             whorl.run("bucket", "create", "carts");
             assertThat(whorl.run("plan", "rebalance").out()).contains("0 moves");
             assertThat(whorl.run("rebalance").code()).isZero();
-            assertThat(whorl.run("status").out()).contains("cluster level 7", "zone berlin: 2 of 2 members respond");
+            assertThat(whorl.run("status").out()).contains("cluster level 8", "zone berlin: 2 of 2 members respond");
 
             cluster.stop(0);
             cluster.stop(2);

@@ -44,12 +44,17 @@ class CrossZoneWritesTest {
     private void start(long roundTripNanos, int levelOfLastNode) {
         for (int i = 0; i < 3; i++) {
             String zone = "z" + i;
-            int level = i == 2 ? levelOfLastNode : ClusterLevel.LATEST;
+            int level = i == 2 ? ClusterLevel.CHANGES : ClusterLevel.LATEST;
             world.node(i).options =
                     config -> config.with(NodeOptions.ZONE, zone).with(NodeOptions.LEVEL, level);
         }
         world.delays = message -> roundTripNanos / 2;
         List<WorldNode> nodes = world.cluster(3);
+        WorldNode last = nodes.get(2);
+        last.kill();
+        last.options = config -> config.with(NodeOptions.ZONE, "z2").with(NodeOptions.LEVEL, levelOfLastNode);
+        last.start();
+        world.until(() -> last.ready);
         values = nodes.get(0).bucket("values", BucketOptions.defaults());
         counters = nodes.get(0)
                 .bucket("counters", BucketOptions.builder().counters().build());

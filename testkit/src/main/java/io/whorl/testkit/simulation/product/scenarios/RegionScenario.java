@@ -68,8 +68,6 @@ public final class RegionScenario implements Scenario {
         CrossingCheck.createBuckets(first, layout.replicas);
         first.createBucket(VALUES, options(layout.replicas).build());
         first.createBucket(COUNTERS, options(layout.replicas).counters().build());
-        // The first local write raises the cluster's level, which takes the voters of all zones.
-        values(first).local().put("first", "first");
         regions.separate();
         world.sleep(DISTANCE_MEASUREMENT);
         cluster.settle();
