@@ -159,7 +159,8 @@ public interface BucketOperations {
 
     /**
      * Returns the time to compare an expiry with, without blocking. A node {@linkplain Whorl#clusterTime knows the
-     * members' clocks}. A client does not, and returns the time of its own clock, including what a test has skipped.
+     * members' clocks}. A client asks a member when it connects and every ten seconds, and is accurate to within that
+     * round trip. Until a member has responded, which those of an older release do not, a client uses its own clock.
      */
     default Instant clusterTime() {
         return Instant.ofEpochMilli(Platform.of(this).currentTimeMillis());

@@ -43,8 +43,16 @@ public interface Gateway {
      */
     void findNewest(long timeoutNanos, Callback<ClusterState> callback);
 
-    /** Returns the cluster's clock, by which values expire. */
+    /**
+     * Returns the clock that turns a time to live into an expiry. In a client this is the client's own clock, because the
+     * expiry becomes a time to live again when it is sent.
+     */
     ClusterClock clock();
+
+    /** Returns the cluster's time, with which expiries are compared, in wall milliseconds. */
+    default long clusterMillis() {
+        return clock().lower();
+    }
 
     /** Returns this gateway's meters. */
     Meters meters();

@@ -28,7 +28,7 @@ import net.javacrumbs.shedlock.core.SimpleLock;
  * One caller has a lock until it unlocks, or until {@code lockAtMostFor} has passed. An unlocked lock stays taken until
  * {@code lockAtLeastFor} has passed, even if its node stops. Thread-safe.
  *
- * <p>Times are those of {@link BucketOperations#clusterTime}: the cluster's on a node, and the local clock's in a client.
+ * <p>Times are those of {@link BucketOperations#clusterTime}, so one wrong clock does not shorten a lock.
  * While a majority of the register's replicas is unreachable, the methods throw a {@link WhorlException}, and ShedLock does
  * not run the job. Only {@code unlock} first keeps trying for a minute.
  *

@@ -167,6 +167,29 @@ public sealed interface DataCall<R> extends ClientCall<R> {
         }
     }
 
+    /** Fetches the cluster's time. */
+    @WireName("AskTime")
+    record TimeCall() implements DataCall<MemberTime> {
+        @Override
+        public Set<Right> rights() {
+            return Set.of();
+        }
+
+        @Override
+        public void submit(
+                Gateway member, BucketDefinition definition, long timeoutNanos, Callback<MemberTime> callback) {
+            boolean isKnown = member.clock().isKnown();
+            callback.onSuccess(new MemberTime(member.clusterMillis(), isKnown));
+        }
+    }
+
+    /**
+     * The cluster's time on a member.
+     *
+     * @param isKnown see {@link ClusterClock#isKnown}
+     */
+    record MemberTime(long millis, boolean isKnown) {}
+
     /**
      * See {@link ReadRequest}. A member of an older release ignores {@code presenceOnly} and returns the values, which
      * gives the same answer. It also ignores {@code replicaOnly}, and reads a quorum.

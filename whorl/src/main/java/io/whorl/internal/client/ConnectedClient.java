@@ -67,6 +67,7 @@ public final class ConnectedClient implements WhorlClient, OnPlatform, IndexDire
     private final LaneGroup lanes;
     private final Transport transport;
     private final MemberConnections connections;
+    private final ClientClock clock;
     private final CallbackExecutor callbacks;
     private final InFlightCounter inFlight;
     private final RequestDispatcher requests;
@@ -91,6 +92,7 @@ public final class ConnectedClient implements WhorlClient, OnPlatform, IndexDire
                 lanes.cluster(),
                 environment.random(),
                 bugs);
+        this.clock = new ClientClock(connections, lanes.cluster(), config.get(NodeOptions.SKIPPED_TIME));
         this.callbacks = new CallbackExecutor(
                 platform,
                 config.find(HostOptions.CALLBACK_EXECUTOR),
@@ -101,7 +103,7 @@ public final class ConnectedClient implements WhorlClient, OnPlatform, IndexDire
         this.requests = new RequestDispatcher(
                 platform,
                 bugs,
-                new RemoteGateway(connections, lanes.cluster(), config.get(NodeOptions.SKIPPED_TIME)),
+                new RemoteGateway(connections, lanes.cluster(), config.get(NodeOptions.SKIPPED_TIME), clock),
                 lanes,
                 callbacks,
                 inFlight,
@@ -132,7 +134,7 @@ public final class ConnectedClient implements WhorlClient, OnPlatform, IndexDire
 
     /**
      * Connects, waits until a member has sent the cluster state, and then waits up to a second for connections to the
-     * other members.
+     * other members. Finally it asks for the cluster's time.
      *
      * @throws StartFailedException if no member responds within the start timeout; nothing is left open
      */
@@ -159,6 +161,8 @@ public final class ConnectedClient implements WhorlClient, OnPlatform, IndexDire
             ClusterState state = awaitState();
             discovered.complete(state);
             awaitConnections(state);
+            clock.start(() -> requests.wake(caller));
+            awaitTime();
         } finally {
             connections.onProgress(() -> {});
         }
@@ -188,6 +192,13 @@ public final class ConnectedClient implements WhorlClient, OnPlatform, IndexDire
                 && !Thread.currentThread().isInterrupted()
                 && !state.members().stream().map(Member::id).allMatch(connections::isConnected)) {
             platform.parkNanos(this, deadline - platform.nanoTime());
+        }
+    }
+
+    /** The call ends by its timeout at the latest, and wakes this thread. */
+    private void awaitTime() {
+        while (!clock.hasAsked() && !Thread.currentThread().isInterrupted()) {
+            platform.parkNanos(this, ClientClock.TIMEOUT_NANOS);
         }
     }
 
@@ -288,7 +299,7 @@ public final class ConnectedClient implements WhorlClient, OnPlatform, IndexDire
 
     @Override
     public Instant clusterTime() {
-        return Instant.ofEpochMilli(requests.node().clock().lower());
+        return Instant.ofEpochMilli(clock.millis());
     }
 
     @Override

@@ -45,10 +45,12 @@ final class RemoteGateway implements Gateway {
     private final ReplicaReads replicaReads;
     private final Lane timer;
     private final ClusterClock clock;
+    private final ClientClock clusterTime;
     private final Meters meters = new Meters();
     private final AtomicLong newestTimestamp = new AtomicLong();
 
-    RemoteGateway(MemberConnections connections, Lane timer, SkippedTime skipped) {
+    RemoteGateway(MemberConnections connections, Lane timer, SkippedTime skipped, ClientClock clusterTime) {
+        this.clusterTime = clusterTime;
         this.connections = connections;
         this.replicaReads = new ReplicaReads(connections);
         this.timer = timer;
@@ -78,6 +80,11 @@ final class RemoteGateway implements Gateway {
     @Override
     public ClusterClock clock() {
         return clock;
+    }
+
+    @Override
+    public long clusterMillis() {
+        return clusterTime.millis();
     }
 
     @Override

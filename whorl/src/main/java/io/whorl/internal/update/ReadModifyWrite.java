@@ -245,8 +245,8 @@ abstract class ReadModifyWrite<R> implements KeyUpdate<R> {
         conflicts++;
         retryPolicy.onConflict();
         requireTimeForRetry();
-        Optional<ReadResult> joined = seen.merge(
-                current, view.definition().options(), view.requests().node().clock()::lower);
+        Optional<ReadResult> joined =
+                seen.merge(current, view.definition().options(), view.requests().node()::clusterMillis);
         return joined.isPresent() ? afterRead(joined.get()) : new KeyReadStep();
     }
 

@@ -81,6 +81,7 @@ class AccessGateTest {
     static List<ClientCall<?>> calls() {
         return List.of(
                 new StateCall(),
+                new DataCall.TimeCall(),
                 new ReadCall(1, KEY, REQUEST_OPTIONS),
                 new ScanCall(1, 0, new ScanRange(KEY, null, 1, true), REQUEST_OPTIONS),
                 new DescendingScanCall(1, 0, new ScanRange(KEY, null, 1, true, List.of(), true), REQUEST_OPTIONS),

@@ -1,0 +1,123 @@
+package io.whorl.internal.client;
+
+import io.whorl.core.message.Callback;
+import io.whorl.core.message.Failure;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.spi.Lane;
+import io.whorl.core.spi.SkippedTime;
+import io.whorl.internal.call.DataCall.MemberTime;
+import io.whorl.internal.call.DataCall.TimeCall;
+import java.util.List;
+
+/**
+ * The cluster's time as a client knows it. The client asks a member when it connects, and then every ten seconds.
+ *
+ * <p>The member reads its clock at some instant of the round trip, so a response bounds the cluster's time from both sides
+ * (Cristian, "Probabilistic clock synchronization", 1989). The bounds advance with the client's monotonic clock. The
+ * result is the client's wall clock, moved into those bounds: a correct clock is therefore not disturbed by the latency.
+ * Members of an older release reject the call, and without a response the wall clock counts as it is. Thread-safe.
+ */
+final class ClientClock {
+    private static final long NANOS_PER_MILLI = 1_000_000L;
+    private static final long REFRESH_NANOS = 10_000_000_000L;
+    static final long TIMEOUT_NANOS = 5_000_000_000L;
+    private static final long MAX_RELIABLE_ROUND_TRIP_MILLIS = 1_000;
+
+    /** For this long, a reliable sample is preferred to newer ones that are not. */
+    private static final long MAX_SAMPLE_AGE_MILLIS = 600_000;
+
+    private final MemberConnections connections;
+    private final Lane timer;
+    private final SkippedTime skipped;
+
+    /** Null until a member has responded. */
+    private volatile TimeBounds bounds;
+
+    private volatile boolean hasAsked;
+
+    /**
+     * Bounds of the cluster's time without skipped time, as offsets from the monotonic clock. All are in milliseconds.
+     *
+     * @param isReliable false if the round trip was slow, or if the member knew too few of the other members' clocks
+     */
+    private record TimeBounds(long minOffset, long maxOffset, long sampledAt, boolean isReliable) {}
+
+    ClientClock(MemberConnections connections, Lane timer, SkippedTime skipped) {
+        this.connections = connections;
+        this.timer = timer;
+        this.skipped = skipped;
+    }
+
+    /** Returns the cluster's time in wall milliseconds. */
+    long millis() {
+        TimeBounds known = bounds;
+        long time = timer.wallMillis();
+        if (known != null) {
+            long now = monotonicMillis();
+            time = Math.max(now + known.minOffset(), Math.min(now + known.maxOffset(), time));
+        }
+        return time + skipped.totalMillis();
+    }
+
+    /** Returns true once the first call has succeeded or failed. */
+    boolean hasAsked() {
+        return hasAsked;
+    }
+
+    /**
+     * Asks for the time until the timer is closed.
+     *
+     * @param onAsked runs, on any thread, when {@link #hasAsked} has become true
+     */
+    void start(Runnable onAsked) {
+        ask(() -> {
+            hasAsked = true;
+            onAsked.run();
+        });
+        timer.schedule(REFRESH_NANOS, this::refresh);
+    }
+
+    private void refresh() {
+        // An idle client does not search for members only to learn the time.
+        if (!connections.candidates(List.of()).isEmpty()) {
+            ask(() -> {});
+        }
+        timer.schedule(REFRESH_NANOS, this::refresh);
+    }
+
+    private void ask(Runnable onEnded) {
+        // The release that executes local requests is also the first that knows this call.
+        List<NodeId> upgraded = connections.candidates(List.of()).stream()
+                .filter(connections::supportsLocalRequests)
+                .toList();
+        long sentAt = monotonicMillis();
+        long skippedAtSend = skipped.totalMillis();
+        connections.call(new TimeCall(), upgraded, TIMEOUT_NANOS, new Callback<>() {
+            @Override
+            public void onSuccess(MemberTime time) {
+                // If a test has skipped time meanwhile, it is unknown whether the response includes that.
+                if (skipped.totalMillis() == skippedAtSend) {
+                    record(time.millis() - skippedAtSend, time.isKnown(), sentAt);
+                }
+                onEnded.run();
+            }
+
+            @Override
+            public void onFailure(Failure failure) {
+                onEnded.run();
+            }
+        });
+    }
+
+    private synchronized void record(long memberMillis, boolean isKnown, long sentAt) {
+        long now = monotonicMillis();
+        boolean isReliable = isKnown && now - sentAt <= MAX_RELIABLE_ROUND_TRIP_MILLIS;
+        if (isReliable || bounds == null || !bounds.isReliable() || now - bounds.sampledAt() > MAX_SAMPLE_AGE_MILLIS) {
+            bounds = new TimeBounds(memberMillis - now, memberMillis - sentAt, now, isReliable);
+        }
+    }
+
+    private long monotonicMillis() {
+        return Math.floorDiv(timer.nanoTime(), NANOS_PER_MILLI);
+    }
+}
