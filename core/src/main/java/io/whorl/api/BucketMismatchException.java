@@ -2,7 +2,7 @@ package io.whorl.api;
 
 /**
  * Thrown when a bucket exists with different options than the caller requested, when a bucket or index has
- * been dropped, or when the key of a lock holds an ordinary register. A client also throws it for every call while it
+ * been dropped, or when a lock and an ordinary register have the same key. A client also throws it for every call while it
  * finds another cluster in place of the one that it has connected to.
  * The request was not applied.
  */

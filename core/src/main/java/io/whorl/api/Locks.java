@@ -16,7 +16,9 @@ import java.util.Optional;
  * threads of each of them. A waiter that has died delays the next caller once, normally by less than a second.
  *
  * <p>Keep locks in a bucket of their own. If a key holds an ordinary register, every method throws
- * {@link BucketMismatchException} and leaves the register unchanged.
+ * {@link BucketMismatchException} and leaves the register unchanged. So does a transaction, an update or a map of
+ * {@link Registers} that would change a lock. {@link Registers#replace} and {@link Registers#remove} do not check the
+ * value: given the version of a lock, they take it from its owner without notice.
  */
 public interface Locks {
 

@@ -1,5 +1,6 @@
 package io.whorl.core.transaction;
 
+import io.whorl.core.register.LockMarker;
 import io.whorl.api.Outcome;
 import io.whorl.api.Transaction;
 import io.whorl.core.bugs.PlantedBug;
@@ -173,6 +174,8 @@ public final class TransactionCoordinator {
         long bytes = totalBytes();
         if (bytes > Transaction.MAX_BYTES) {
             fail(tooLarge(bytes));
+        } else if (contents.stream().anyMatch(content -> LockMarker.isIn(content.value()))) {
+            fail(LockMarker.rejection("nothing was written, because one of the keys to be changed"));
         } else {
             createRecord();
         }

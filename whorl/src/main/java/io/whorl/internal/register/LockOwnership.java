@@ -1,5 +1,8 @@
 package io.whorl.internal.register;
 
+import io.whorl.internal.request.FailureTranslator;
+import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.register.LockMarker;
 import io.whorl.api.Codec;
 import io.whorl.internal.platform.Platform;
 import java.nio.ByteBuffer;
@@ -16,14 +19,6 @@ import java.util.UUID;
 public record LockOwnership(long leaseNanos, UUID id, long process) {
     static final Duration MIN_LEASE = Duration.ofMillis(100);
     static final Duration MAX_LEASE = Duration.ofDays(1);
-
-    private static final int BYTES = 5 * Long.BYTES;
-
-    /**
-     * Ends every value, so that a backup can tell locks from an application's registers. The bytes are 0xff,
-     * "whlock" and 0xfe. {@code RegisterReader} in the module whorl-backup has the same number.
-     */
-    private static final long MARKER = 0xff77686c6f636bfeL;
 
     /** How long a revocation waits for the owner to notice it. An owner normally checks four times in this period. */
     private static final long MAX_NOTICE_NANOS = 2_000_000_000L;
@@ -64,12 +59,12 @@ public record LockOwnership(long leaseNanos, UUID id, long process) {
         return new Codec<>() {
             @Override
             public byte[] encode(LockOwnership owner) {
-                return ByteBuffer.allocate(BYTES)
+                return ByteBuffer.allocate(LockMarker.LOCK_BYTES)
                         .putLong(owner.leaseNanos)
                         .putLong(owner.id.getMostSignificantBits())
                         .putLong(owner.id.getLeastSignificantBits())
                         .putLong(owner.process)
-                        .putLong(MARKER)
+                        .putLong(LockMarker.VALUE)
                         .array();
             }
 
@@ -88,13 +83,24 @@ public record LockOwnership(long leaseNanos, UUID id, long process) {
 
     /** A value without the marker is recognized by its length, and by a lease that {@code acquire} accepts. */
     private static boolean isLock(byte[] bytes) {
-        ByteBuffer in = ByteBuffer.wrap(bytes);
-        if (bytes.length >= BYTES) {
-            return in.getLong(bytes.length - Long.BYTES) == MARKER;
+        if (LockMarker.isIn(bytes)) {
+            return true;
         }
+        ByteBuffer in = ByteBuffer.wrap(bytes);
         return (bytes.length == 3 * Long.BYTES || bytes.length == 4 * Long.BYTES)
                 && in.getLong(0) >= MIN_LEASE.toNanos()
                 && in.getLong(0) <= MAX_LEASE.toNanos();
+    }
+
+    /**
+     * Rejects the change of an application's register that turns out to be a lock.
+     *
+     * @param stored the value that would be replaced; null for none
+     */
+    static void requireNoLock(BucketDefinition bucket, byte[] stored) {
+        if (LockMarker.isIn(stored)) {
+            throw FailureTranslator.exception(LockMarker.rejection("a key of bucket '" + bucket.name() + "'"));
+        }
     }
 
     /** Reports that a register holds an application's value instead of a lock. */

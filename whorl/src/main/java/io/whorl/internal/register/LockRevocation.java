@@ -33,7 +33,12 @@ final class LockRevocation {
 
     /** Frees the lock, and returns true if it was held. */
     boolean run() {
-        Optional<Held<LockOwnership>> current = LockState.read(ops, locks, key).owner();
+        LockState state = LockState.read(ops, locks, key);
+        if (state.expired()) {
+            // The lock is free, but its value would keep rejecting the calls of Registers.
+            ops.changeAsStep(key, state.version(), null);
+        }
+        Optional<Held<LockOwnership>> current = state.owner();
         while (current.isPresent() && !current.get().value().isRevoked()) {
             LockOwnership owner = current.get().value();
             // The change fails if the lock was renewed, or passed on, since it was read.

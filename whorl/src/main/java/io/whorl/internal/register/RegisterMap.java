@@ -1,5 +1,6 @@
 package io.whorl.internal.register;
 
+import java.util.function.LongPredicate;
 import io.whorl.api.Change;
 import io.whorl.api.CodecException;
 import io.whorl.api.Held;
@@ -161,17 +162,19 @@ final class RegisterMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap
     @Override
     public void clear() {
         requireNoToken();
-        scan().keys().forEach(this::removeUnread);
+        scan().keys().forEach(key -> removeUnread(key, version -> true));
     }
 
-    private void removeUnread(K key) {
+    /** Removes a value without decoding it, if its version matches. Returns true if it was removed. */
+    private boolean removeUnread(K key, LongPredicate hasVersion) {
         RegisterOperation read = ops.readRequest(key);
         RegisterResult current = Op.counted(ops.requests(), RequestKind.GET, () -> ops.prepare(read))
                 .await();
-        if (current.value() != null) {
-            // If the removal fails, another caller has put a value since the call began, which may stay.
-            ops.changeAsStep(key, current.version(), null);
-        }
+        LockOwnership.requireNoLock(ops.bucket(), current.value());
+        // If the removal fails, another caller has put a value since the call began, which may stay.
+        return current.value() != null
+                && hasVersion.test(current.version())
+                && ops.changeAsStep(key, current.version(), null).applied();
     }
 
     /** Removes the entries that match, except for those that have changed since the filter saw them. */
@@ -182,7 +185,7 @@ final class RegisterMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap
             Map.Entry<K, Held<V>> entry = entries.next();
             Held<V> held = entry.getValue();
             removed |= filter.test(Map.entry(entry.getKey(), held.value()))
-                    && ops.changeAsStep(entry.getKey(), held.version(), null).applied();
+                    && removeUnread(entry.getKey(), version -> version == held.version());
         }
         return removed;
     }

@@ -90,12 +90,9 @@ final class RegisterUpdate<K, V, R> implements KeyUpdate<R> {
 
     /** Returns the request that follows a response, or empty if the update is complete. */
     private Optional<RegisterOperation> next(RegisterOperation request, RegisterResult result) {
-        current = ops.toHeld(request, result);
-        if (applied) {
-            return Optional.empty();
-        }
-        if (result.applied()) {
+        if (applied || result.applied()) {
             applied = true;
+            current = ops.toHeld(request, result);
             return request == inquiry ? Optional.of(read) : Optional.empty();
         }
         if (request == read) {
@@ -104,6 +101,8 @@ final class RegisterUpdate<K, V, R> implements KeyUpdate<R> {
                 return Optional.of(inquiry);
             }
         }
+        LockOwnership.requireNoLock(ops.bucket(), result.value());
+        current = ops.toHeld(request, result);
         contended |= request != read && request != inquiry;
         return turn.callFunction(() -> callFunction(result.value()));
     }

@@ -201,7 +201,7 @@ final class TransactionRequests {
             return send(last.bucket(), new CommitRequest(entries, isRetry, oldValues))
                     .committed();
         } catch (BucketMismatchException e) {
-            // The coordinator knows only the number of a dropped bucket.
+            // The coordinator knows only the number of a bucket that was dropped or holds a lock.
             List<String> names = used.stream()
                     .map(register -> register.bucket().name())
                     .distinct()
@@ -230,6 +230,7 @@ final class TransactionRequests {
         if (!register.isChanged()) {
             return true;
         }
+        LockOwnership.requireNoLock(register.bucket(), register.readContent().value());
         RegisterOperation change = register.toChange(platform.randomUuid().getMostSignificantBits());
         return send(register.bucket(), new RegisterRequest(change)).applied();
     }

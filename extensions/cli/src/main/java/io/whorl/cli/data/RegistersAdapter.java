@@ -1,5 +1,6 @@
 package io.whorl.cli.data;
 
+import io.whorl.api.BucketMismatchException;
 import io.whorl.WhorlClient;
 import io.whorl.api.Change;
 import io.whorl.api.Held;
@@ -55,10 +56,16 @@ record RegistersAdapter(WhorlClient client, Registers<RawKey, byte[]> registers)
 
     @Override
     public void put(RawKey key, byte[] value) {
-        registers.update(key, current -> {
-            current.ifPresent(this::requireNoLock);
-            return value;
-        });
+        try {
+            registers.update(key, current -> {
+                current.ifPresent(this::requireNoLock);
+                return value;
+            });
+        } catch (BucketMismatchException e) {
+            // If the reason is a lock, the message should name a command instead of a method.
+            registers.get(key).map(Held::value).ifPresent(this::requireNoLock);
+            throw e;
+        }
     }
 
     /** @param version the version that the register must have; empty if it must have no value */
