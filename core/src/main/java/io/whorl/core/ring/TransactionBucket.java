@@ -27,7 +27,7 @@ public final class TransactionBucket {
 
     /**
      * Returns true if the bucket holds transaction records. An application may have used the name with an older version,
-     * and keeps that bucket unless it holds registers and the cluster has reached the level of transactions.
+     * and keeps that bucket: while it holds registers, the cluster cannot reach the level of transactions.
      */
     public static boolean is(BucketDefinition bucket, int clusterLevel) {
         return clusterLevel >= ClusterLevel.TRANSACTIONS

@@ -11,6 +11,7 @@ import io.whorl.core.ring.Move;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.RetirementState;
 import io.whorl.core.ring.Ring;
+import io.whorl.core.ring.TransactionBucket;
 import io.whorl.core.ring.VoterSelection;
 import io.whorl.core.state.ClusterChange.ChangeBucket;
 import io.whorl.core.state.ClusterChange.ChangeRejected;
@@ -162,6 +163,15 @@ public final class ClusterStateDraft {
         }
         if (newLevel <= level) {
             return ClusterChange.ALREADY_APPLIED;
+        }
+        if (buckets.stream()
+                .anyMatch(bucket -> TransactionBucket.is(bucket, newLevel) && !TransactionBucket.is(bucket, level))) {
+            return rejected(
+                    ClusterChange.RejectionCategory.NOT_POSSIBLE,
+                    "this needs cluster level " + newLevel + ", which reserves the bucket name '"
+                            + TransactionBucket.NAME
+                            + "', but an application has registers or locks in a bucket of that name; copy its data to"
+                            + " another bucket, and then drop it");
         }
         level = newLevel;
         return ClusterChange.APPLIED;

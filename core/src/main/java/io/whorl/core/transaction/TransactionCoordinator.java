@@ -1,6 +1,5 @@
 package io.whorl.core.transaction;
 
-import io.whorl.core.register.LockMarker;
 import io.whorl.api.Outcome;
 import io.whorl.api.Transaction;
 import io.whorl.core.bugs.PlantedBug;
@@ -12,6 +11,7 @@ import io.whorl.core.message.Failure.GeneralFailure;
 import io.whorl.core.message.Failure.SizeFailure;
 import io.whorl.core.message.consensus.RegisterAttributes;
 import io.whorl.core.meter.Counter;
+import io.whorl.core.register.LockMarker;
 import io.whorl.core.register.RegisterResult;
 import io.whorl.core.ring.TransactionBucket;
 import io.whorl.core.transaction.TransactionContext.ReadMode;

@@ -15,6 +15,7 @@ import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.request.KeyRequest.ScanRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterLevel;
+import io.whorl.core.ring.TransactionBucket;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.state.ClusterChange;
@@ -172,6 +173,25 @@ class ClusterLevelCheckTest {
 
     private static byte[] key(String name) {
         return name.getBytes(StandardCharsets.US_ASCII);
+    }
+
+    @Test
+    void the_level_of_transactions_waits_until_an_application_has_dropped_its_registers_with_the_reserved_name() {
+        WorldNode node = upgraded(2).get(0);
+        BucketDefinition own = node.bucket(
+                TransactionBucket.NAME, BucketOptions.builder().linearizable().build());
+
+        RecordingCallback<ClusterState> rejected = node.change(RAISE);
+        world.until(rejected::isDone);
+        assertThat(rejected.failure.kind()).isEqualTo(FailureType.CHANGE_REFUSED);
+        assertThat(rejected.failure.detail()).contains(TransactionBucket.NAME, "drop it");
+        world.until(node.change(new ClusterChange.RaiseLevel(ClusterLevel.CHANGES))::isDone);
+        assertThat(level(node)).isEqualTo(ClusterLevel.CHANGES);
+        assertThat(node.node.state().orElseThrow().applicationBuckets()).contains(own);
+
+        world.until(node.change(new ClusterChange.DropBucket(own.number()))::isDone);
+        world.until(node.change(RAISE)::isDone);
+        assertThat(level(node)).isEqualTo(ClusterLevel.LATEST);
     }
 
     @Test

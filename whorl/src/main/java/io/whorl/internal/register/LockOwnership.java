@@ -1,10 +1,10 @@
 package io.whorl.internal.register;
 
-import io.whorl.internal.request.FailureTranslator;
-import io.whorl.core.ring.BucketDefinition;
-import io.whorl.core.register.LockMarker;
 import io.whorl.api.Codec;
+import io.whorl.core.register.LockMarker;
+import io.whorl.core.ring.BucketDefinition;
 import io.whorl.internal.platform.Platform;
+import io.whorl.internal.request.FailureTranslator;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.UUID;

@@ -1,6 +1,5 @@
 package io.whorl.internal.register;
 
-import java.util.function.LongPredicate;
 import io.whorl.api.Change;
 import io.whorl.api.CodecException;
 import io.whorl.api.Held;
@@ -22,6 +21,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
 /**

@@ -1,7 +1,7 @@
 package io.whorl.cli.data;
 
-import io.whorl.api.BucketMismatchException;
 import io.whorl.WhorlClient;
+import io.whorl.api.BucketMismatchException;
 import io.whorl.api.Change;
 import io.whorl.api.Held;
 import io.whorl.api.Holder;
