@@ -1,5 +1,8 @@
 package io.whorl.testkit;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -385,6 +388,57 @@ class TransactionFaultsTest {
                     .isInstanceOf(QuorumUnavailableException.class)
                     .hasMessageContaining("in bucket 'accounts', a register needs a majority");
         });
+    }
+
+    @ParameterizedTest(name = "nodes {0}")
+    @ValueSource(strings = {"0", "1 2", "0 1 2"})
+    void a_transfer_takes_effect_as_reported_whenever_disks_fill_up_during_its_commit(String nodes) {
+        run(() -> {
+            List<SimulatedHost> full = Stream.of(nodes.split(" "))
+                    .map(index -> cluster.hosts().get(Integer.parseInt(index)))
+                    .toList();
+            // The record, two intents, the decision, two values, and the removal of the record.
+            for (int change = 0; change <= 7; change++) {
+                long before = balance(cluster.node(2), "bob");
+                Optional<WhorlException> failure = transferAndFill(full, change);
+                if (full.size() == 1) {
+                    assertThat(balance(cluster.node(2), "alice") + balance(cluster.node(2), "bob")).isZero();
+                }
+
+                world.sleep(Duration.ofMinutes(4));
+
+                assertThat(cluster.hosts()).allMatch(SimulatedHost::isRunning);
+                assertThat(TransactionLeftovers.find(world, cluster)).isEmpty();
+                long amount = balance(cluster.node(2), "bob") - before;
+                assertThat(balance(cluster.node(2), "alice")).isEqualTo(-before - amount);
+                boolean notApplied = failure.filter(e -> e.outcome() == Outcome.NOT_APPLIED).isPresent();
+                assertThat(amount).isBetween(failure.isEmpty() ? 1L : 0L, notApplied ? 0L : 1L);
+            }
+        });
+    }
+
+    /** Fills disks for a minute when the given number of the commit's changes is on its way to the replicas. */
+    private Optional<WhorlException> transferAndFill(List<SimulatedHost> hosts, int changes) {
+        Runnable fill = () -> hosts.forEach(host -> host.disk().faults().fullUntil(world.now() + MINUTE.toNanos()));
+        Set<Long> stored = new HashSet<>();
+        onSend((sender, message) -> {
+            if (message instanceof RegisterReplicaRequest request
+                    && request.record() != null
+                    && stored.add(request.record().operation())
+                    && stored.size() == changes) {
+                fill.run();
+                cluster.network().setObserver(null);
+            }
+        });
+        if (changes == 0) {
+            fill.run();
+        }
+        try {
+            transfer(cluster.node(0), "alice", "bob", 1);
+            return Optional.empty();
+        } catch (WhorlException e) {
+            return Optional.of(e);
+        }
     }
 
     @Test
