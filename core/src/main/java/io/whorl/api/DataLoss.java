@@ -16,8 +16,17 @@ import java.util.OptionalLong;
  *     other partitions of the bucket. Empty if unknown; never 0
  * @param copies how many copies remain
  * @param holders the ids of the members that have, or had, the copies in question
+ * @param registers true if the bucket has registers that have lost a majority of their replicas, so that no remaining
+ *     copy is known to be current. The one member in {@code holders} rejects requests for the affected partitions until
+ *     the loss is accepted on that member
  */
-public record DataLoss(String bucket, int partitions, OptionalLong keys, CopiesLeft copies, List<String> holders) {
+public record DataLoss(
+        String bucket, int partitions, OptionalLong keys, CopiesLeft copies, List<String> holders, boolean registers) {
+
+    /** Creates a loss that is not one of a majority of register replicas. */
+    public DataLoss(String bucket, int partitions, OptionalLong keys, CopiesLeft copies, List<String> holders) {
+        this(bucket, partitions, keys, copies, holders, false);
+    }
 
     /** Rejects null components and copies the list. */
     public DataLoss {
@@ -30,6 +39,10 @@ public record DataLoss(String bucket, int partitions, OptionalLong keys, CopiesL
     /** Returns a one-line description for a log. */
     @Override
     public String toString() {
+        if (registers) {
+            return "bucket '" + bucket + "': the registers in " + Plural.of(partitions, "partition") + " on node "
+                    + String.join(", ", holders) + " have lost a majority of their replicas";
+        }
         String subject = "bucket '" + bucket + "': "
                 + (keys.isPresent() ? "about " + Plural.of(keys.getAsLong(), "key") : "an unknown number of keys")
                 + " in " + Plural.of(partitions, "partition") + " ";

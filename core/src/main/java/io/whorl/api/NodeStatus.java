@@ -28,7 +28,8 @@ import java.util.OptionalLong;
  * @param storageFull whether the last disk write was rejected for lack of space
  * @param silentLanes the lanes that did not respond in time because a disk or CPU is stalled. Their replicas are
  *     missing from this snapshot
- * @param lost the data of which no copy remains. It is listed until an operator accepts the loss
+ * @param lost the data of which no copy remains, and the registers on this node that have lost a majority of their
+ *     replicas. It is listed until an operator accepts the loss
  * @param incoming the progress of the moves to this node; empty if the current cluster change has none. See also
  *     {@link MoveProgress#ofCluster}
  * @param moveBandwidth the bytes per second to which this node's moves and repair are limited
@@ -226,7 +227,7 @@ public record NodeStatus(
                 + (lost.isEmpty()
                         ? ""
                         : ", DATA IS LOST in "
-                                + lost.stream().map(DataLoss::bucket).toList())
+                                + lost.stream().map(DataLoss::bucket).distinct().toList())
                 + (silentLanes.isEmpty() ? "" : ", unresponsive lanes: " + silentLanes));
         members.forEach(member -> lines.add("member " + member));
         incoming.ifPresent(progress -> lines.add("moves to this node: " + progress));

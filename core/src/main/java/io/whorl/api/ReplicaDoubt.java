@@ -9,8 +9,15 @@ import java.util.Objects;
  * @param bucket the name of the bucket
  * @param partition the partition
  * @param reason what is unreadable, and why
+ * @param registers true if the unreadable data is that of registers. Such a replica is not rebuilt, so the node has to be
+ *     replaced. It still serves the registers that it can read
  */
-public record ReplicaDoubt(String bucket, int partition, String reason) {
+public record ReplicaDoubt(String bucket, int partition, String reason, boolean registers) {
+
+    /** Creates the description of a replica whose unreadable data is not that of registers. */
+    public ReplicaDoubt(String bucket, int partition, String reason) {
+        this(bucket, partition, reason, false);
+    }
 
     /** Rejects null components. */
     public ReplicaDoubt {

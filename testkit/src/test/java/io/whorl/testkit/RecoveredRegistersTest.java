@@ -7,13 +7,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.whorl.Whorl;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
+import io.whorl.api.CopiesLeft;
+import io.whorl.api.DataLoss;
 import io.whorl.api.Held;
+import io.whorl.api.NodeStatus;
 import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.Registers;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -80,11 +84,19 @@ class RecoveredRegistersTest {
             cluster.crash(0);
             cluster.restart(0);
             assertRejected(cluster.node(0));
+            String id = cluster.node(0).nodeId();
+            NodeStatus status = cluster.client().node(id).status();
+            assertThat(status.isHealthy()).isFalse();
+            assertThat(status.lost())
+                    .containsExactly(
+                            new DataLoss("tokens", 8, OptionalLong.empty(), CopiesLeft.NONE, List.of(id), true));
+            assertThat(status.toString()).contains("8 partitions on node " + id + " have lost a majority");
 
             assertThat(cluster.node(0).acceptLoss("tokens", OptionalInt.empty()))
                     .isPositive();
 
             awaitOldValues(cluster.node(0));
+            await().until(() -> cluster.node(0).status().isHealthy());
         }
     }
 

@@ -1,8 +1,5 @@
 package io.whorl.testkit;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -52,8 +49,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests on virtual time what transactions do when coordinators die and backups close the gate. */
 @Tag("slow")
@@ -402,7 +402,8 @@ class TransactionFaultsTest {
                 long before = balance(cluster.node(2), "bob");
                 Optional<WhorlException> failure = transferAndFill(full, change);
                 if (full.size() == 1) {
-                    assertThat(balance(cluster.node(2), "alice") + balance(cluster.node(2), "bob")).isZero();
+                    assertThat(balance(cluster.node(2), "alice") + balance(cluster.node(2), "bob"))
+                            .isZero();
                 }
 
                 world.sleep(Duration.ofMinutes(4));
@@ -411,7 +412,8 @@ class TransactionFaultsTest {
                 assertThat(TransactionLeftovers.find(world, cluster)).isEmpty();
                 long amount = balance(cluster.node(2), "bob") - before;
                 assertThat(balance(cluster.node(2), "alice")).isEqualTo(-before - amount);
-                boolean notApplied = failure.filter(e -> e.outcome() == Outcome.NOT_APPLIED).isPresent();
+                boolean notApplied =
+                        failure.filter(e -> e.outcome() == Outcome.NOT_APPLIED).isPresent();
                 assertThat(amount).isBetween(failure.isEmpty() ? 1L : 0L, notApplied ? 0L : 1L);
             }
         });

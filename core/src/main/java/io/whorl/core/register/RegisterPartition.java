@@ -16,6 +16,7 @@ import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.StorageFailure;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,6 +69,9 @@ final class RegisterPartition {
 
     /** True from the end of a term that reached no majority until this node hears from a majority again. */
     private boolean cutOff;
+
+    /** Why stored registers could not be read; null if all could, since the replica was opened. */
+    private String unreadableReason;
 
     private boolean warnedOfKeptSlot;
     private long highestRound;
@@ -136,23 +140,39 @@ final class RegisterPartition {
     }
 
     private void open(long ownerSince) {
-        replica = RegisterReplica.open(
-                context, id, slots.slotsEpoch(), slots.incomingNodes().contains(context.self()), ownerSince);
+        // If the bucket was created during the move, this node has been a replica node from the start. It must not wait
+        // for a copy, because the end of the move may have been proposed before the bucket existed.
+        boolean isFirstOwner = ownerSince > 0 && ownerSince <= id.bucket(); // a bucket's number is its first epoch
+        boolean needsCopy = !isFirstOwner && slots.incomingNodes().contains(context.self());
+        replica = RegisterReplica.open(context, id, slots.slotsEpoch(), needsCopy, ownerSince);
+        unreadableReason = null;
     }
 
     private void onOpenFailed(StorageFailure failure, long ownerSince) {
         if (failure.isQuarantine()) {
+            onUnreadable(failure);
+            rejectAwaitingTerm("the replica cannot be read");
+        } else {
+            rejectAwaitingTerm("the disk of node " + context.self() + " is full");
+            openLater(slots, ownerSince);
+        }
+    }
+
+    private void onUnreadable(StorageFailure failure) {
+        if (unreadableReason == null) {
+            unreadableReason = failure.message();
             LOG.warn(
                     "Node {} cannot read its replica of the registers of partition {}, and does not serve them;"
                             + " replace the node",
                     context.self(),
                     id.partition(),
                     failure.cause());
-            rejectAwaitingTerm("the replica cannot be read");
-        } else {
-            rejectAwaitingTerm("the disk of node " + context.self() + " is full");
-            openLater(slots, ownerSince);
         }
+    }
+
+    /** Returns why stored registers could not be read; empty if all could. */
+    Optional<String> unreadableReason() {
+        return Optional.ofNullable(unreadableReason);
     }
 
     /**
@@ -194,14 +214,19 @@ final class RegisterPartition {
             return;
         }
         if (!isUsable()) {
-            RegisterReplicaResponse lacking = StorageFailure.getUnlessQuarantined(
-                    () -> replica.handleAsLacking(request),
-                    failure -> rejection(request, RegisterReplicaStatus.LACKING));
+            RegisterReplicaResponse lacking =
+                    StorageFailure.getUnlessQuarantined(() -> replica.handleAsLacking(request), failure -> {
+                        onUnreadable(failure);
+                        return rejection(request, RegisterReplicaStatus.LACKING);
+                    });
             context.respond(from, incarnation, lacking);
             return;
         }
         RegisterReplicaResponse response =
-                StorageFailure.getUnlessQuarantined(() -> replica.handle(request), failure -> null);
+                StorageFailure.getUnlessQuarantined(() -> replica.handle(request), failure -> {
+                    onUnreadable(failure);
+                    return null;
+                });
         if (response == null) {
             context.respond(from, incarnation, rejection(request, RegisterReplicaStatus.UNABLE));
             return;

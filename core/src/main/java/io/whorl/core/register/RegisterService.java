@@ -23,6 +23,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -208,6 +209,19 @@ public final class RegisterService {
                     lacking);
         }
         return lacking.size();
+    }
+
+    /** Returns the replicas that need an operator. */
+    public RegisterHealth health() {
+        List<ReplicaId> lost = new ArrayList<>();
+        SortedMap<ReplicaId, String> unreadable = new TreeMap<>();
+        partitions.forEach((id, partition) -> {
+            if (partition.hasLostData()) {
+                lost.add(id);
+            }
+            partition.unreadableReason().ifPresent(reason -> unreadable.put(id, reason));
+        });
+        return new RegisterHealth(lost, unreadable);
     }
 
     /** Fails all operations in flight with the outcome that is known, because the node stops. */

@@ -11,6 +11,7 @@ import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.message.consensus.RegisterAttributes;
 import io.whorl.core.register.RegisterCommand;
 import io.whorl.core.register.RegisterContext;
+import io.whorl.core.register.RegisterHealth;
 import io.whorl.core.register.RegisterPage;
 import io.whorl.core.register.RegisterRange;
 import io.whorl.core.register.RegisterRequestTable;
@@ -219,6 +220,11 @@ public final class RegisterHost implements RegisterContext {
                     self());
         }
         return replicas;
+    }
+
+    /** Returns the replicas that need an operator. */
+    public RegisterHealth health() {
+        return registers.health();
     }
 
     /** Fails all requests in flight, because the node stops. */

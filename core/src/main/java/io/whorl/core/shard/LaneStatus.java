@@ -1,5 +1,6 @@
 package io.whorl.core.shard;
 
+import io.whorl.core.register.RegisterHealth;
 import io.whorl.core.repair.RepairStatus;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
@@ -20,6 +21,7 @@ import java.util.TreeSet;
  * @param repair how far each replica differs from each of its peers
  * @param moves the slot moves that this lane drives
  * @param nanosSinceContact for each peer, the nanoseconds since anti-entropy last received a message from it
+ * @param registers the replicas of registers that need an operator
  */
 public record LaneStatus(
         int lane,
@@ -28,7 +30,8 @@ public record LaneStatus(
         SortedMap<ReplicaId, String> quarantined,
         List<RepairStatus> repair,
         List<DrivenMoveStatus> moves,
-        SortedMap<NodeId, Long> nanosSinceContact) {
+        SortedMap<NodeId, Long> nanosSinceContact,
+        RegisterHealth registers) {
 
     public LaneStatus {
         quarantined = Collections.unmodifiableSortedMap(new TreeMap<>(quarantined));

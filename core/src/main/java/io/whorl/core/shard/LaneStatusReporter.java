@@ -5,6 +5,7 @@ import io.whorl.core.meter.Gauges;
 import io.whorl.core.repair.AntiEntropy;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaRegistry;
+import io.whorl.core.request.RegisterHost;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.store.layout.ReplicaHealth;
 import io.whorl.core.transfer.DrivenMoveStatus;
@@ -20,13 +21,16 @@ final class LaneStatusReporter {
     private final int lane;
     private final ReplicaRegistry replicas;
     private final AntiEntropy antiEntropy;
+    private final RegisterHost registers;
     private final Gauges gauges;
     private int rounds;
 
-    LaneStatusReporter(int lane, ReplicaRegistry replicas, AntiEntropy antiEntropy, Gauges gauges) {
+    LaneStatusReporter(
+            int lane, ReplicaRegistry replicas, AntiEntropy antiEntropy, RegisterHost registers, Gauges gauges) {
         this.lane = lane;
         this.replicas = replicas;
         this.antiEntropy = antiEntropy;
+        this.registers = registers;
         this.gauges = gauges;
     }
 
@@ -47,7 +51,8 @@ final class LaneStatusReporter {
                 quarantined,
                 antiEntropy.status(),
                 moves,
-                new TreeMap<>(antiEntropy.nanosSinceLastMessage()));
+                new TreeMap<>(antiEntropy.nanosSinceLastMessage()),
+                registers.health());
     }
 
     private int catchingUp() {
@@ -58,7 +63,7 @@ final class LaneStatusReporter {
 
     /** Updates the lane's gauges. Called in every anti-entropy round. */
     void publish() {
-        long quarantined = 0;
+        long quarantined = registers.health().unreadable().size();
         long logged = 0;
         long owed = 0;
         for (Replica replica : replicas.openReplicas()) {

@@ -216,9 +216,9 @@ public final class Shard {
                 gauges,
                 this::onQuarantine);
         replicas.observe(indexBuilder);
-        statusReporter = new LaneStatusReporter(index, replicas, antiEntropy, gauges);
         registers = new RegisterHost(
                 nodeContext, outbox, context, ownsPartition, registersOfPartition, random.fork("registers"));
+        statusReporter = new LaneStatusReporter(index, replicas, antiEntropy, registers, gauges);
         SlotMover.TransferServices transferServices = new SlotMover.TransferServices(
                 replicas, antiEntropy, stops, roster::erase, registers::areSettled, cluster.moves());
         transfers = new SlotMover(context, transferServices, ownsPartition, options.nanos(NodeOptions.EXCLUDE_AFTER));

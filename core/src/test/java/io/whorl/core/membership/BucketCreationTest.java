@@ -6,10 +6,13 @@ import io.whorl.api.BucketOptions;
 import io.whorl.api.Outcome;
 import io.whorl.core.message.AgreementMessage;
 import io.whorl.core.message.ChangeMessage.ChangeApplied;
+import io.whorl.core.message.ChangeMessage.ChangeRequest;
 import io.whorl.core.message.ClusterMessage;
 import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.MoveMessage;
+import io.whorl.core.register.RegisterHealth;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.shard.LaneStatus;
 import io.whorl.core.state.ClusterChange;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.testing.RecordingCallback;
@@ -133,6 +136,27 @@ class BucketCreationTest {
         world.loses = message -> false;
         world.until(() -> nodes.get(1).node.state().orElseThrow().members().size() == 2);
         assertThat(nodes.get(1).bucket("tokens", registers)).isNotNull();
+    }
+
+    @Test
+    void registers_that_are_created_while_the_end_of_a_move_is_proposed_are_complete_on_the_new_owner() {
+        nodes.get(0).bucket("b", BucketOptions.defaults());
+        world.holds = message -> message.envelope().message() instanceof ChangeRequest request
+                && request.change() instanceof ClusterChange.FinishMoves;
+        WorldNode joiner = world.node(3).contacts(nodes.get(0));
+        joiner.start();
+        world.until(() -> !world.held.isEmpty());
+
+        nodes.get(0).bucket("tokens", BucketOptions.builder().linearizable().build());
+        world.until(() -> joiner.node.state().orElseThrow().bucket("tokens").isPresent());
+        world.holds = message -> false;
+        world.release();
+        world.until(() -> joiner.node.state().orElseThrow().layout().target().isEmpty());
+
+        List<LaneStatus> lanes = new ArrayList<>();
+        joiner.node.monitor().collectStatus(lanes::add);
+        world.until(() -> lanes.size() == joiner.lanes);
+        assertThat(lanes).extracting(LaneStatus::registers).containsOnly(RegisterHealth.HEALTHY);
     }
 
     @Test

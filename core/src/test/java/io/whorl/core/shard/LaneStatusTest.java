@@ -2,6 +2,7 @@ package io.whorl.core.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.core.register.RegisterHealth;
 import io.whorl.core.repair.RepairStatus;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
@@ -25,6 +26,14 @@ class LaneStatusTest {
 
     private static LaneStatus afterContact(boolean peerReported) {
         RepairStatus repair = new RepairStatus(new ReplicaId(1, 0), PEER, 0, 5, peerReported, -1, false, false, 0, 0);
-        return new LaneStatus(0, 1, 0, new TreeMap<>(), List.of(repair), List.of(), new TreeMap<>(Map.of(PEER, 0L)));
+        return new LaneStatus(
+                0,
+                1,
+                0,
+                new TreeMap<>(),
+                List.of(repair),
+                List.of(),
+                new TreeMap<>(Map.of(PEER, 0L)),
+                RegisterHealth.HEALTHY);
     }
 }

@@ -247,6 +247,7 @@ final class BackupPlanner {
      */
     void recordLostData(BackupManifest plan) throws IOException {
         List<DataLoss> losses = RequestRetrier.retry(this::reportedLosses).stream()
+                .filter(loss -> !loss.registers()) // those are read from a majority, or the backup fails
                 .filter(loss -> names(plan).contains(loss.bucket()))
                 .toList();
         for (DataLoss loss : losses) {

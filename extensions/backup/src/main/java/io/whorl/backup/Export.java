@@ -132,7 +132,7 @@ public final class Export {
         Map<List<String>, DataLoss> lossesByHolders = new LinkedHashMap<>();
         for (NodeOperations node : listOrEmpty(() -> ClusterNodes.of(cluster))) {
             listOrEmpty(() -> node.status().lost()).stream()
-                    .filter(loss -> loss.bucket().equals(name))
+                    .filter(loss -> loss.bucket().equals(name) && !loss.registers())
                     .forEach(loss -> lossesByHolders.putIfAbsent(loss.holders(), loss));
         }
         for (DataLoss loss : lossesByHolders.values()) {

@@ -4,6 +4,7 @@ import io.whorl.api.DataLoss;
 import io.whorl.api.Liveness;
 import io.whorl.api.Metrics;
 import io.whorl.api.NodeStatus;
+import io.whorl.api.ReplicaDoubt;
 import io.whorl.api.Standing;
 import io.whorl.internal.CountedNoun;
 import io.whorl.internal.status.QuorumLoss;
@@ -102,19 +103,22 @@ record ClusterWarning(boolean critical, String problem, String remedy) {
     }
 
     private static void addDataProblems(NodeStatus status, List<ClusterWarning> warnings) {
-        for (DataLoss loss : status.lost()) {
+        status.lost().forEach(loss -> warnings.add(ofLoss(status, loss)));
+        long ofRegisters =
+                status.inDoubt().stream().filter(ReplicaDoubt::registers).count();
+        long others = status.inDoubt().size() - ofRegisters;
+        if (others > 0) {
             warnings.add(new ClusterWarning(
                     true,
-                    "Data is lost in " + CountedNoun.of(loss.partitions(), "partition") + " of bucket " + loss.bucket()
-                            + ".",
-                    "Restore a backup, and acknowledge the loss with: whorl accept-loss"));
-        }
-        if (!status.inDoubt().isEmpty()) {
-            warnings.add(new ClusterWarning(
-                    true,
-                    status.address() + " has quarantined "
-                            + CountedNoun.of(status.inDoubt().size(), "replica") + " with unreadable data.",
+                    status.address() + " has quarantined " + CountedNoun.of(others, "replica")
+                            + " with unreadable data.",
                     "It rebuilds the data from other replicas. Check its disk."));
+        }
+        if (ofRegisters > 0) {
+            warnings.add(new ClusterWarning(
+                    true,
+                    status.address() + " has unreadable registers in " + CountedNoun.of(ofRegisters, "replica") + ".",
+                    "They are not rebuilt. Check its disk, and replace the node."));
         }
         if (status.catchingUp() > 0) {
             warnings.add(new ClusterWarning(
@@ -122,6 +126,22 @@ record ClusterWarning(boolean critical, String problem, String remedy) {
                     status.address() + " is catching up after a possible power loss.",
                     "Wait. Its replicas serve strict reads again once they have heard from their peers."));
         }
+    }
+
+    private static ClusterWarning ofLoss(NodeStatus status, DataLoss loss) {
+        String partitions = CountedNoun.of(loss.partitions(), "partition") + " of bucket " + loss.bucket();
+        if (loss.registers()) {
+            return new ClusterWarning(
+                    true,
+                    status.address() + " rejects requests for " + partitions
+                            + ", whose registers have lost a majority of their replicas.",
+                    "To continue with the remaining values, which may be outdated, run: whorl accept-loss "
+                            + status.address() + " " + loss.bucket());
+        }
+        return new ClusterWarning(
+                true,
+                "Data is lost in " + partitions + ".",
+                "Restore a backup, and acknowledge the loss with: whorl accept-loss");
     }
 
     private static void addNodeProblems(NodeStatus status, List<ClusterWarning> warnings) {

@@ -1,5 +1,7 @@
 package io.whorl.internal.status;
 
+import io.whorl.api.CopiesLeft;
+import io.whorl.api.DataLoss;
 import io.whorl.api.HintsHeld;
 import io.whorl.api.Lag;
 import io.whorl.api.LastEnd;
@@ -27,10 +29,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -60,6 +64,10 @@ record StatusAssembler(
             report.quarantined()
                     .forEach((replica, reason) -> quarantined.add(
                             new ReplicaDoubt(bucket(state, replica.bucket()), replica.partition(), reason)));
+            report.registers()
+                    .unreadable()
+                    .forEach((replica, reason) -> quarantined.add(
+                            new ReplicaDoubt(bucket(state, replica.bucket()), replica.partition(), reason, true)));
         }
         List<UpcomingMove> remaining =
                 state.map(RebalanceProgress::remainingMoves).orElse(List.of());
@@ -81,7 +89,7 @@ record StatusAssembler(
                 quarantined,
                 node.isStorageFull(),
                 stopped.isPresent() ? List.of() : List.copyOf(unresponsive),
-                node.dataLosses(),
+                losses(state, reports),
                 moveMeter.progress(
                         remaining,
                         reports.stream()
@@ -90,6 +98,18 @@ record StatusAssembler(
                 OptionalLong.of(node.moveBandwidth()),
                 state.stream().mapToInt(ClusterState::level).findFirst(),
                 OptionalInt.of(node.supportedLevel()));
+    }
+
+    private List<DataLoss> losses(Optional<ClusterState> state, Collection<LaneStatus> reports) {
+        Map<Long, Integer> partitionsByBucket = new TreeMap<>();
+        reports.forEach(report -> report.registers()
+                .lost()
+                .forEach(replica -> partitionsByBucket.merge(replica.bucket(), 1, Integer::sum)));
+        List<DataLoss> losses = new ArrayList<>(node.dataLosses());
+        List<String> self = List.of(node.id().toString());
+        partitionsByBucket.forEach((number, partitions) -> losses.add(
+                new DataLoss(bucket(state, number), partitions, OptionalLong.empty(), CopiesLeft.NONE, self, true)));
+        return losses;
     }
 
     private MemberStatus member(Member member, ClusterState state, Collection<LaneStatus> reports) {

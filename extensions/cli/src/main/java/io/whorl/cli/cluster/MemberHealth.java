@@ -5,6 +5,7 @@ import io.whorl.api.DataLoss;
 import io.whorl.api.MemberStatus;
 import io.whorl.api.Metrics;
 import io.whorl.api.NodeStatus;
+import io.whorl.api.ReplicaDoubt;
 import io.whorl.api.Standing;
 import io.whorl.internal.CountedNoun;
 import java.util.ArrayList;
@@ -57,7 +58,7 @@ record MemberHealth(NodeStatus status, Metrics metrics) {
         }
         if (!status.lost().isEmpty()) {
             words.add("DATA IS LOST in "
-                    + status.lost().stream().map(DataLoss::bucket).toList());
+                    + status.lost().stream().map(DataLoss::bucket).distinct().toList());
         }
         return String.join(", ", words);
     }
@@ -69,13 +70,14 @@ record MemberHealth(NodeStatus status, Metrics metrics) {
     List<String> problems() {
         List<String> problems = new ArrayList<>();
         String address = status.address();
-        status.lost()
-                .forEach(loss -> problems.add("lost: " + loss + ". Restore the keys from a backup, then run"
-                        + " 'whorl accept-loss NODE " + loss.bucket() + "'."));
+        status.lost().forEach(loss -> problems.add("lost: " + loss + ". " + remedy(loss)));
         if (!status.inDoubt().isEmpty()) {
             problems.add("quarantined: " + address + " has "
                     + CountedNoun.of(status.inDoubt().size(), "replica")
-                    + " with unreadable data. Check its disk; 'whorl status " + address + "' shows which.");
+                    + " with unreadable data. Check its disk; 'whorl status " + address + "' shows which."
+                    + (status.inDoubt().stream().anyMatch(ReplicaDoubt::registers)
+                            ? " Unreadable registers are not rebuilt, so replace the node."
+                            : ""));
         }
         if (status.storageFull()) {
             problems.add("disk full: " + address + " rejects writes. Free some space, or add a node.");
@@ -89,5 +91,12 @@ record MemberHealth(NodeStatus status, Metrics metrics) {
                     + ". Replace its file; no restart is needed.");
         }
         return problems;
+    }
+
+    private String remedy(DataLoss loss) {
+        return loss.registers()
+                ? "To continue with the remaining values, which may be outdated, run 'whorl accept-loss "
+                        + status.address() + " " + loss.bucket() + "'."
+                : "Restore the keys from a backup, then run 'whorl accept-loss NODE " + loss.bucket() + "'.";
     }
 }
