@@ -15,6 +15,8 @@ import io.whorl.api.Registers;
 import io.whorl.api.Transaction;
 import io.whorl.api.ValueTooLargeException;
 import io.whorl.core.ring.TransactionBucket;
+import io.whorl.core.state.ClusterState;
+import io.whorl.internal.client.ConnectedClient;
 import io.whorl.support.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -283,6 +285,22 @@ class TransactionRunnerTest {
         assertThatThrownBy(() -> node.dropBucket(TransactionBucket.NAME))
                 .isInstanceOf(ChangeRefusedException.class)
                 .hasMessageContaining("decides the transactions in flight");
+    }
+
+    @Test
+    void the_bucket_of_records_can_be_given_more_replicas() {
+        Registers<String, String> registers = newRegisters(node);
+        run(node, tx -> List.of("a", "b").forEach(key -> tx.put(registers, key, "1")));
+
+        node.changeBucket(
+                TransactionBucket.NAME,
+                BucketOptions.builder().linearizable().replicas(5).build());
+        run(client, tx -> List.of("a", "b").forEach(key -> tx.put(registers, key, "2")));
+
+        client.members(); // fetches the cluster state
+        ClusterState state = ((ConnectedClient) client).connections().state().orElseThrow();
+        assertThat(state.transactionBucket().orElseThrow().options().replicas()).isEqualTo(5);
+        assertThat(registers.get("b").orElseThrow().value()).isEqualTo("2");
     }
 
     @Test
