@@ -126,6 +126,8 @@ public enum PlantedBug {
     REMOTE_COUNTS_AS_LOCAL,
     /** A local read asks the incoming owner of a moving slot, as if the move had ended. */
     LOCAL_READ_IGNORES_MOVE,
+    /** A wave of moves stops the reads of its old owners although no majority of the voters has responded. */
+    STOPPED_WITHOUT_VOTERS,
     /** A query returns a candidate whose key has a value, although that value lacks the term. */
     CANDIDATE_UNCHECKED,
     /** The candidates of a partition extend to the latest end of any replica's page. */

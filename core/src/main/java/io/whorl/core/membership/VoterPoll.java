@@ -1,5 +1,7 @@
 package io.whorl.core.membership;
 
+import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.message.ChangeMessage.ChangeRequest;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Lane;
@@ -53,7 +55,12 @@ final class VoterPoll {
             return;
         }
         responded.add(from);
-        if (2 * responded.size() > voters.size()) {
+        boolean isMajority = 2 * responded.size() > voters.size();
+        PlantedBugs bugs = context.bugs();
+        if (bugs.has(PlantedBug.STOPPED_WITHOUT_VOTERS)) {
+            isMajority = true;
+        }
+        if (isMajority) {
             Runnable task = onMajority;
             onMajority = null;
             timer.cancel();

@@ -1,5 +1,6 @@
 package io.whorl.testkit.simulation.product.scenarios;
 
+import java.util.stream.IntStream;
 import io.whorl.BucketOperations;
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
@@ -24,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * A cluster spans regions that are far apart. Without faults, the scenario counts the crossings of each kind of call, cuts
- * a region off, stops a local majority, and stalls moves. Then callers in all regions make local requests under faults, while regions
+ * a region off, stops a local majority, stalls moves, and adds a node behind a cut link. Then callers in all regions make local requests under faults, while regions
  * are cut off and the number of replicas changes.
  */
 public final class RegionScenario implements Scenario {
@@ -84,6 +85,7 @@ public final class RegionScenario implements Scenario {
         checkCut(callers);
         checkLostMajority();
         checkDuringMoves(layout);
+        checkJoinBehindCut();
         checkUnderFaults(layout);
     }
 
@@ -190,9 +192,7 @@ public final class RegionScenario implements Scenario {
         for (int key = 0; key < MOVED_KEYS; key++) {
             handles.get(key % layout.zones).put("moved " + key, "value");
         }
-        cluster.network().conditions().lostMessages = (to, message) -> message instanceof RepairMessage
-                || message instanceof ReplicaMessage.PullResponse
-                || message instanceof ReplicaMessage.StreamResponse;
+        regions.stallCopies();
         int replicas = layout.replicas < layout.nodes ? layout.nodes : layout.zones;
         while (!tryChangeReplicas(cluster.node(0), replicas)) {
             world.sleep(Duration.ofSeconds(1));
@@ -208,6 +208,34 @@ public final class RegionScenario implements Scenario {
             }
         }
         cluster.network().heal();
+    }
+
+    /** A node finishes its copies in a zone that cannot reach the voters. Its moves cannot end, but local reads go on. */
+    private void checkJoinBehindCut() throws InterruptedException {
+        int zone = regions.zoneWithFewestVoters();
+        Bucket<String, String> local = values(cluster.node(zone)).local();
+        cluster.settle();
+        List<String> keys =
+                IntStream.range(0, MOVED_KEYS).mapToObj(key -> "joined " + key).toList();
+        keys.forEach(key -> local.put(key, key));
+        cluster.settle();
+
+        regions.stallCopies();
+        regions.join(world, zone);
+        world.sleep(DETECTION);
+        regions.cutOff(zone);
+        regions.resumeCopies();
+        world.sleep(DETECTION.multipliedBy(3));
+        for (String key : keys) {
+            try {
+                if (local.get(key).isEmpty()) {
+                    world.fail(Checker.STALE_READ, "while a node joins, a local read misses the key '" + key + "'");
+                }
+            } catch (WhorlException e) {
+                world.fail(Checker.CROSSED_ZONES, "a local read fails while a node joins behind a cut link: " + e);
+            }
+        }
+        regions.reconnect(zone);
     }
 
     /** A read may fail while it waits for the epoch that ends a move. */

@@ -1,5 +1,10 @@
 package io.whorl.testkit.simulation.product.scenarios;
 
+import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.RepairMessage;
+import java.util.Optional;
+import java.util.Comparator;
+import java.util.Collections;
 import io.whorl.BucketOperations;
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
@@ -108,6 +113,39 @@ final class Regions {
         return state.slots(definition, partition).readers().stream()
                 .map(cluster.registry()::hostOf)
                 .toList();
+    }
+
+    /** Returns a zone that lacks a majority of the voters. */
+    int zoneWithFewestVoters() {
+        ClusterState state = cluster.registry().newestState().orElseThrow();
+        List<String> zonesOfVoters = state.voters().stream().map(state::zoneOf).toList();
+        return IntStream.range(0, zones)
+                .boxed()
+                .min(Comparator.comparingInt(zone -> Collections.frequency(zonesOfVoters, name(zone))))
+                .orElseThrow();
+    }
+
+    /** Starts a new node in a zone, and returns its host when the node has joined. */
+    SimulatedHost join(World world, int zone) throws InterruptedException {
+        SimulatedHost joiner = cluster.registry().unused().stream()
+                .filter(host -> host.index() % zones == zone)
+                .findFirst()
+                .orElseThrow();
+        joiner.putInService(cluster.joiningConfig(joiner.index(), cluster.hosts(), Optional.empty()));
+        joiner.startIfDown();
+        world.await("the node has joined", joiner::isReady);
+        return joiner;
+    }
+
+    /** Loses the messages that copy replicas, so that no slot with data can finish its move. */
+    void stallCopies() {
+        cluster.network().conditions().lostMessages = (to, message) -> message instanceof RepairMessage
+                || message instanceof ReplicaMessage.PullResponse
+                || message instanceof ReplicaMessage.StreamResponse;
+    }
+
+    void resumeCopies() {
+        cluster.network().conditions().lostMessages = (to, message) -> false;
     }
 
     /** Cuts a zone off from all others. Its connections stay open until their ends notice. */

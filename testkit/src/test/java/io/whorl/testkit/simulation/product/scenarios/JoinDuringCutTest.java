@@ -24,14 +24,12 @@ class JoinDuringCutTest {
     @Test
     void the_moves_end_although_a_round_trip_to_the_voters_takes_more_than_a_second() {
         VirtualTime.run(world -> {
-            SimulatedCluster cluster = new Regions(world, 3, 3).cluster();
+            Regions regions = new Regions(world, 3, 3);
+            SimulatedCluster cluster = regions.cluster();
             cluster.node(0).bucket("values", Codec.utf8(), Codec.utf8()).put("key", "value");
             cluster.settle();
             List<SimulatedHost> founders = cluster.hosts();
-            SimulatedHost joiner = cluster.registry().all().get(JOINER);
-            joiner.putInService(cluster.joiningConfig(JOINER, founders, Optional.empty()));
-            joiner.startIfDown();
-            world.await("the node has joined", joiner::isReady);
+            SimulatedHost joiner = regions.join(world, 0);
             assertThat(cluster.node(JOINER).status().slotsLeft()).isPositive();
 
             cluster.network()
@@ -55,16 +53,11 @@ class JoinDuringCutTest {
             KEYS.forEach(key -> local.put(key, key));
             cluster.settle();
 
-            cluster.network().conditions().lostMessages = (to, message) -> message instanceof RepairMessage
-                    || message instanceof ReplicaMessage.PullResponse
-                    || message instanceof ReplicaMessage.StreamResponse;
-            SimulatedHost joiner = cluster.registry().all().get(JOINER);
-            joiner.putInService(cluster.joiningConfig(JOINER, cluster.hosts(), Optional.empty()));
-            joiner.startIfDown();
-            world.await("the node has joined", joiner::isReady);
+            regions.stallCopies();
+            regions.join(world, 0);
             world.sleep(Duration.ofSeconds(10));
             regions.cutOff(0);
-            cluster.network().conditions().lostMessages = (to, message) -> false;
+            regions.resumeCopies();
             world.sleep(Duration.ofMinutes(1));
 
             assertThat(cluster.node(JOINER).status().slotsLeft()).isPositive();
