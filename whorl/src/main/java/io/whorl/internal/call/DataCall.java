@@ -152,9 +152,19 @@ public sealed interface DataCall<R> extends ClientCall<R> {
         });
     }
 
-    /** Fetches the latest cluster state. */
+    /**
+     * Fetches the cluster state.
+     *
+     * @param skipsVoters true for the state that the member knows, false for the latest one of the reachable voters. A
+     *     member of an older release always asks the voters
+     */
     @WireName("AskState")
-    record StateCall() implements DataCall<ClusterState> {
+    record StateCall(boolean skipsVoters) implements DataCall<ClusterState> {
+        /** Creates a call for the latest state. */
+        public StateCall() {
+            this(false);
+        }
+
         @Override
         public Set<Right> rights() {
             return Set.of();
@@ -163,7 +173,11 @@ public sealed interface DataCall<R> extends ClientCall<R> {
         @Override
         public void submit(
                 Gateway member, BucketDefinition definition, long timeoutNanos, Callback<ClusterState> callback) {
-            member.findNewest(timeoutNanos, callback);
+            if (skipsVoters) {
+                callback.onSuccess(member.state().orElseThrow());
+            } else {
+                member.findNewest(timeoutNanos, callback);
+            }
         }
     }
 

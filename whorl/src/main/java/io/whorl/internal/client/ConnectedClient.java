@@ -1,5 +1,6 @@
 package io.whorl.internal.client;
 
+import java.util.Objects;
 import io.whorl.ClusterMember;
 import io.whorl.NodeOperations;
 import io.whorl.WhorlClient;
@@ -238,20 +239,37 @@ public final class ConnectedClient implements WhorlClient, OnPlatform, IndexDire
         return closed.get();
     }
 
-    /** Fetches the latest cluster state, so that a new handle is not based on a stale one. */
+    /**
+     * Updates the cluster state, so that a new handle is not based on a stale one. The voters may be in other zones, so a
+     * client with a zone asks them only if a member of its zone does not know the bucket. Its handle is then as current as
+     * one that the member opens.
+     */
+    private void refreshBeforeOpening(String bucket, String description) {
+        Objects.requireNonNull(bucket, "name");
+        if (!connections.zone().name().isEmpty()) {
+            long nanos = config.nanos(HostOptions.REQUEST_TIMEOUT);
+            ClusterState nearby =
+                    requests.await(description, nanos, (gateway, callback) -> connections.refreshNearby(nanos, callback));
+            if (nearby.bucket(bucket).isPresent()) {
+                return;
+            }
+        }
+        refresh(description);
+    }
+
     private ClusterState refresh(String description) {
         return requests.newestState(description, config.nanos(HostOptions.REQUEST_TIMEOUT));
     }
 
     @Override
     public <K, V> Bucket<K, V> bucket(String name, Codec<K> keys, Codec<V> values) {
-        refresh("opening a bucket");
+        refreshBeforeOpening(name, "opening a bucket");
         return buckets.open(name, keys, values);
     }
 
     @Override
     public <K> Counters<K> counters(String name, Codec<K> keys) {
-        refresh("opening counters");
+        refreshBeforeOpening(name, "opening counters");
         return buckets.counters(name, keys);
     }
 
@@ -262,13 +280,13 @@ public final class ConnectedClient implements WhorlClient, OnPlatform, IndexDire
 
     @Override
     public <K, V> Registers<K, V> registers(String name, Codec<K> keys, Codec<V> values) {
-        refresh("opening registers");
+        refreshBeforeOpening(name, "opening registers");
         return buckets.registers(name, keys, values);
     }
 
     @Override
     public Locks locks(String name) {
-        refresh("opening locks");
+        refreshBeforeOpening(name, "opening locks");
         return buckets.locks(name);
     }
 

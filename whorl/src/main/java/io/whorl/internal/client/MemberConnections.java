@@ -255,6 +255,11 @@ public final class MemberConnections implements Transport.Sink {
         call(new StateCall(), List.of(), timeoutNanos, adopting(callback));
     }
 
+    /** Like {@link #refresh}, but fetches the state that the nearest member knows, which waits for no voter. */
+    void refreshNearby(long timeoutNanos, Callback<ClusterState> callback) {
+        call(new StateCall(true), List.of(), timeoutNanos, adopting(callback));
+    }
+
     /** Returns a callback that adopts the state that it receives, and then passes on the newest known state. */
     Callback<ClusterState> adopting(Callback<ClusterState> callback) {
         return new Callback<>() {
@@ -351,12 +356,13 @@ public final class MemberConnections implements Transport.Sink {
 
     /**
      * Probes members with a request for the cluster state, which needs no right and which every release supports. Only
-     * the arrival of the response matters.
+     * the arrival of the response matters. A member in the client's zone must not appear unresponsive because it waits for
+     * the voters of another.
      */
     private void probe() {
         probeScheduled.set(false);
         for (NodeId member : unresponsive.dueForProbe(connected.keySet(), timer.nanoTime())) {
-            byte[] body = format.encode(new StateCall());
+            byte[] body = format.encode(new StateCall(!zone.name().isEmpty()));
             send(member, new ClientMessage.Call(requestIds.incrementAndGet(), REFRESH_NANOS, body), false);
         }
         if (connected.keySet().stream().anyMatch(unresponsive::isUnresponsive)) {

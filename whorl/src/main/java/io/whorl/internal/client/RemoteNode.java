@@ -263,16 +263,22 @@ final class RemoteNode implements NodeOperations {
     @Override
     public void changeBucket(String name, BucketOptions options) {
         call(new ChangeBucketCall(required(name, "name"), required(options, "options")));
+        fetchChangedBucket();
+    }
+
+    /** Lets this client's handles see the change, even if the member that it asks next has not learned of it. */
+    private void fetchChangedBucket() {
         try {
             requests.newestState("fetching the changed bucket", timeoutNanos);
         } catch (WhorlException e) {
-            // The change is applied. Open handles will report the new options after the next response from a member.
+            // The change is applied. The client will learn of it after the next response from a member.
         }
     }
 
     @Override
     public void dropBucket(String name) {
         call(new DropBucketCall(required(name, "name")));
+        fetchChangedBucket();
     }
 
     @Override

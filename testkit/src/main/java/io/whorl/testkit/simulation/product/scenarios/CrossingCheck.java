@@ -134,6 +134,9 @@ final class CrossingCheck {
 
     /** Checks that no local call waits for another zone, whether the links are slow or cut. */
     void checkLocalCalls() {
+        expect("opening a bucket", 0, () -> whorl.bucket(VALUES, KEYS, Codec.utf8()));
+        expect("opening counters", 0, () -> whorl.counters(COUNTERS, Codec.utf8()));
+        expect("opening registers", 0, () -> whorl.registers(REGISTERS, Codec.utf8(), Codec.utf8()));
         Bucket<CompositeKey<String, String>, String> bucket = values.local();
         CompositeKey<String, String> key = newKey();
         expect("a local put", 0, () -> bucket.put(key, "first"));
