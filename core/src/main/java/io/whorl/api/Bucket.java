@@ -371,8 +371,8 @@ public interface Bucket<K, V> {
      * local write replaces those. Writes in different zones that have not seen each other become siblings. A delete can
      * therefore miss a write that has not arrived from another zone, and {@link #update} is atomic only within a zone.
      *
-     * <p>A request throws {@link QuorumUnavailableException} if its zone has no replica of the key, or if a majority of
-     * them is known to be down. In a cluster that was bootstrapped without zones or by an older version, the first
+     * <p>A request throws {@link QuorumUnavailableException} if its zone has no replica of the key, or if half or more of
+     * them are known to be down. In a cluster that was bootstrapped without zones or by an older version, the first
      * local write raises the cluster's level, for which every member must be upgraded and connected.
      *
      * @throws IllegalStateException if the node or client has no zone

@@ -1,7 +1,7 @@
 package io.whorl.core.membership;
 
-import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.ChangeMessage.ChangeRequest;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Lane;

@@ -1,6 +1,5 @@
 package io.whorl.internal.client;
 
-import java.util.Objects;
 import io.whorl.ClusterMember;
 import io.whorl.NodeOperations;
 import io.whorl.WhorlClient;
@@ -46,6 +45,7 @@ import io.whorl.transport.tls.TlsException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -248,8 +248,8 @@ public final class ConnectedClient implements WhorlClient, OnPlatform, IndexDire
         Objects.requireNonNull(bucket, "name");
         if (!connections.zone().name().isEmpty()) {
             long nanos = config.nanos(HostOptions.REQUEST_TIMEOUT);
-            ClusterState nearby =
-                    requests.await(description, nanos, (gateway, callback) -> connections.refreshNearby(nanos, callback));
+            ClusterState nearby = requests.await(
+                    description, nanos, (gateway, callback) -> connections.refreshNearby(nanos, callback));
             if (nearby.bucket(bucket).isPresent()) {
                 return;
             }

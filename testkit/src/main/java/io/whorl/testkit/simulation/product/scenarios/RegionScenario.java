@@ -1,6 +1,5 @@
 package io.whorl.testkit.simulation.product.scenarios;
 
-import java.util.stream.IntStream;
 import io.whorl.BucketOperations;
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
@@ -9,8 +8,6 @@ import io.whorl.api.Counters;
 import io.whorl.api.Durability;
 import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.WhorlException;
-import io.whorl.core.message.RepairMessage;
-import io.whorl.core.message.ReplicaMessage;
 import io.whorl.testkit.simulation.Checker;
 import io.whorl.testkit.simulation.product.Scenario;
 import io.whorl.testkit.simulation.product.SimulatedCluster;
@@ -22,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 
 /**
  * A cluster spans regions that are far apart. Without faults, the scenario counts the crossings of each kind of call, cuts

@@ -1,13 +1,10 @@
 package io.whorl.testkit.simulation.product.scenarios;
 
-import io.whorl.core.message.ReplicaMessage;
-import io.whorl.core.message.RepairMessage;
-import java.util.Optional;
-import java.util.Comparator;
-import java.util.Collections;
 import io.whorl.BucketOperations;
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
+import io.whorl.core.message.RepairMessage;
+import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.KeyHash;
 import io.whorl.core.state.ClusterState;
@@ -19,8 +16,11 @@ import io.whorl.testkit.simulation.product.World;
 import io.whorl.testkit.simulation.world.Kernel;
 import io.whorl.testkit.simulation.world.SimulatedHost;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 

@@ -65,10 +65,13 @@ class ZonedClientTest {
             BucketOptions options = BucketOptions.builder().replicas(2).build();
             regions.cluster().node(1).createBucket("new", options);
 
-            runInClient(world, regions, () -> assertThat(regions.client(0)
-                            .bucket("new", Codec.utf8(), Codec.utf8())
-                            .options())
-                    .isEqualTo(options));
+            runInClient(
+                    world,
+                    regions,
+                    () -> assertThat(regions.client(0)
+                                    .bucket("new", Codec.utf8(), Codec.utf8())
+                                    .options())
+                            .isEqualTo(options));
         });
     }
 
