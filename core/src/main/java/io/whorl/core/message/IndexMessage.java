@@ -33,6 +33,7 @@ public sealed interface IndexMessage extends ReplicaMessage {
      * @param timeoutNanos the requester's remaining time
      * @param count null unless the keys are counted instead of listed. The range's limit then applies to all partitions
      *     of a lane together
+     * @param despiteStop as in {@link ReplicaMessage.Read}, for all of the partitions
      */
     record ScanIndex(
             long request,
@@ -42,7 +43,8 @@ public sealed interface IndexMessage extends ReplicaMessage {
             List<Integer> partitions,
             CandidateRange range,
             long timeoutNanos,
-            CountQuery count)
+            CountQuery count,
+            boolean despiteStop)
             implements IndexMessage, PeerRequest {
 
         @Override
@@ -57,8 +59,8 @@ public sealed interface IndexMessage extends ReplicaMessage {
                     .toList();
             return ofLane.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(
-                            new ScanIndex(request, bucket, fingerprint, index, ofLane, range, timeoutNanos, count));
+                    : Optional.of(new ScanIndex(
+                            request, bucket, fingerprint, index, ofLane, range, timeoutNanos, count, despiteStop));
         }
 
         @Override

@@ -38,6 +38,8 @@ public sealed interface ReplicaMessage extends Message
      * @param timeoutNanos the requester's remaining time
      * @param presenceOnly true if the response only decides whether the key exists, so that the replica need not read
      *     the values to verify the record; a replica may ignore it
+     * @param despiteStop true if a replica may respond although it has stopped serving reads for a move, because the
+     *     requester has made a {@code HandoverCheck}. An older node ignores it
      */
     record Read(
             long request,
@@ -47,7 +49,8 @@ public sealed interface ReplicaMessage extends Message
             boolean values,
             boolean strict,
             long timeoutNanos,
-            boolean presenceOnly)
+            boolean presenceOnly,
+            boolean despiteStop)
             implements ReplicaRequest {
         /** Creates a request for a verified record. */
         public Read(
@@ -58,7 +61,7 @@ public sealed interface ReplicaMessage extends Message
                 boolean values,
                 boolean strict,
                 long timeoutNanos) {
-            this(request, replica, fingerprint, key, values, strict, timeoutNanos, false);
+            this(request, replica, fingerprint, key, values, strict, timeoutNanos, false, false);
         }
 
         @Override
@@ -674,6 +677,7 @@ public sealed interface ReplicaMessage extends Message
      * @param presenceOnly as in {@link Read}
      * @param descending true to start at the end of the range; requires cluster level 7
      * @param count if not null, the replica responds with a {@link CountReport} instead of keys. An older node ignores it
+     * @param despiteStop as in {@link Read}
      */
     record ScanKeys(
             long request,
@@ -687,7 +691,8 @@ public sealed interface ReplicaMessage extends Message
             List<byte[]> keys,
             boolean presenceOnly,
             boolean descending,
-            CountQuery count)
+            CountQuery count,
+            boolean despiteStop)
             implements ReplicaRequest {
         @Override
         public long bytes() {

@@ -1,5 +1,6 @@
 package io.whorl.core.request;
 
+import io.whorl.core.coordinate.HandoverCheck;
 import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
@@ -24,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * Decides which node coordinates a write that was submitted on this node: this node if it has a complete replica of the
@@ -66,6 +68,18 @@ final class WriteDispatcher {
         if (!preconditions.admits(parameters, callback)) {
             return;
         }
+        if (needsHandoverCheck(parameters)) {
+            afterHandoverCheck(
+                    parameters,
+                    callback,
+                    () -> store(parameters, writes, callback),
+                    () -> write(parameters, writes, callback));
+        } else if (!store(parameters, writes, callback)) {
+            WriteForwarder.begin(shard, parameters, writes, callback, () -> write(parameters, writes, callback));
+        }
+    }
+
+    private boolean store(RequestParameters parameters, List<KeyedMutation> writes, Callback<WriteResult> callback) {
         Optional<Replica> replica = readableReplica(parameters);
         if (replica.isPresent()) {
             try {
@@ -76,12 +90,12 @@ final class WriteDispatcher {
                         writes,
                         shard.timestamps().highestReturned(),
                         callback);
-                return;
+                return true;
             } catch (QuarantinedException e) {
                 onQuarantine.run();
             }
         }
-        WriteForwarder.begin(shard, parameters, writes, callback, () -> write(parameters, writes, callback));
+        return false;
     }
 
     /** Applies the bucket's default expiry to a put that has none of its own, and has not asked for none. */
@@ -190,6 +204,42 @@ final class WriteDispatcher {
 
     private boolean put(
             RequestParameters parameters, Mutation write, QuorumRecord read, Callback<WriteResult> callback) {
+        if (!needsHandoverCheck(parameters)) {
+            return store(parameters, write, read, callback);
+        }
+        afterHandoverCheck(
+                parameters,
+                callback,
+                () -> store(parameters, write, read, callback),
+                () -> write(parameters, write, callback));
+        return true;
+    }
+
+    private boolean needsHandoverCheck(RequestParameters parameters) {
+        return shard.hasStopped(parameters.replicaId().partition())
+                && readableReplica(parameters).isPresent();
+    }
+
+    /** @param store returns false, without any effect, if this node has no readable replica */
+    private void afterHandoverCheck(
+            RequestParameters parameters, Callback<WriteResult> callback, BooleanSupplier store, Runnable retry) {
+        HandoverCheck.beforeWrite(shard, parameters, new Callback<>() {
+            @Override
+            public void onSuccess(Boolean isConfirmed) {
+                if (preconditions.admits(parameters, callback) && !(isConfirmed && store.getAsBoolean())) {
+                    retry.run();
+                }
+            }
+
+            @Override
+            public void onFailure(Failure failure) {
+                callback.onFailure(failure);
+            }
+        });
+    }
+
+    private boolean store(
+            RequestParameters parameters, Mutation write, QuorumRecord read, Callback<WriteResult> callback) {
         Optional<Replica> replica = readableReplica(parameters);
         if (replica.isPresent()) {
             try {
@@ -211,11 +261,12 @@ final class WriteDispatcher {
 
     /**
      * Returns this node's replica if it is readable. It is not while it is still being streamed, or when it is about to
-     * be given up.
+     * be given up, unless the write may follow a {@link HandoverCheck}.
      */
     private Optional<Replica> readableReplica(RequestParameters parameters) {
         boolean readable = parameters.slots(shard).isReader(shard.self())
-                && !shard.hasStopped(parameters.replicaId().partition());
+                && (!shard.hasStopped(parameters.replicaId().partition())
+                        || HandoverCheck.allowsWrite(shard, parameters));
         return readable ? shard.replica(parameters.replicaId()) : Optional.empty();
     }
 

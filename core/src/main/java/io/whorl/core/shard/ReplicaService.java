@@ -6,6 +6,7 @@ import io.whorl.core.commit.GroupCommit;
 import io.whorl.core.coordinate.ForwardOrigin;
 import io.whorl.core.coordinate.ForwardWindow;
 import io.whorl.core.coordinate.ForwardWindow.ForwardStatus;
+import io.whorl.core.coordinate.HandoverCheck;
 import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.coordinate.WriteResult;
@@ -259,7 +260,7 @@ public final class ReplicaService {
             rejectStale(delivery, scan);
         } else if (!isReader(scan.replica())) {
             rejectNotReplicaNode(delivery, scan);
-        } else if (shard.hasStopped(scan.replica().partition())) {
+        } else if (shard.hasStopped(scan.replica().partition()) && !scan.despiteStop()) {
             rejectMoving(delivery, scan);
         } else {
             withReplica(
@@ -309,7 +310,7 @@ public final class ReplicaService {
             rejectNotReplicaNode(delivery, read);
         } else if (!isReader(read.replica())) {
             hints.read(delivery, read);
-        } else if (shard.hasStopped(read.replica().partition())) {
+        } else if (shard.hasStopped(read.replica().partition()) && !read.despiteStop()) {
             rejectMoving(delivery, read);
         } else {
             withReplica(delivery, read, read.strict() ? ReplicaHealth.HEALTHY : ReplicaHealth.BEHIND, replica -> {
@@ -475,11 +476,12 @@ public final class ReplicaService {
 
     private void coordinate(Delivery delivery, Replica replica, ReplicaMessage.ForwardRequest request) {
         if (request instanceof ReplicaMessage.ForwardAll batch) {
-            if (mayCoordinate(delivery, replica, batch)) {
-                RequestParameters parameters = parameters(
-                        delivery, replica, batch, batch.writes().get(0).key());
-                coordinate(
+            RequestParameters parameters =
+                    parameters(delivery, replica, batch, batch.writes().get(0).key());
+            if (mayCoordinate(delivery, parameters, batch)) {
+                store(
                         delivery,
+                        parameters,
                         batch,
                         callback -> BatchPut.begin(
                                 shard, replica, parameters, batch.writes(), batch.latestTimestamp(), callback));
@@ -512,12 +514,13 @@ public final class ReplicaService {
     }
 
     /** Returns true if this node currently coordinates writes for the replica. Otherwise rejects the request. */
-    private boolean mayCoordinate(Delivery delivery, Replica replica, ReplicaMessage.ForwardRequest forward) {
-        if (!isReader(replica.id())) {
+    private boolean mayCoordinate(
+            Delivery delivery, RequestParameters parameters, ReplicaMessage.ForwardRequest forward) {
+        if (!isReader(forward.replica())) {
             rejectNotReplicaNode(delivery, forward);
             return false;
         }
-        if (shard.hasStopped(replica.id().partition())) {
+        if (shard.hasStopped(forward.replica().partition()) && !HandoverCheck.allowsWrite(shard, parameters)) {
             rejectMoving(delivery, forward);
             return false;
         }
@@ -530,7 +533,7 @@ public final class ReplicaService {
             RequestParameters parameters,
             ReplicaMessage.Forward forward,
             Mutation write) {
-        if (!mayCoordinate(delivery, replica, forward)) {
+        if (!mayCoordinate(delivery, parameters, forward)) {
             return;
         }
         if (write.untrusted()) {
@@ -557,7 +560,7 @@ public final class ReplicaService {
             Mutation write) {
         Runnable readAndPut =
                 () -> PriorRead.begin(shard, parameters, write, resuming(delivery, forward, (current, read) -> {
-                    if (mayCoordinate(delivery, current, forward)) {
+                    if (mayCoordinate(delivery, parameters, forward)) {
                         put(delivery, current, parameters, forward, write, read);
                     }
                 }));
@@ -585,7 +588,8 @@ public final class ReplicaService {
     }
 
     /** Returns a callback that resumes a forwarded write after a read, on the replica that this node has by then. */
-    private <T> Callback<T> resuming(Delivery delivery, ReplicaMessage.Forward forward, BiConsumer<Replica, T> next) {
+    private <T> Callback<T> resuming(
+            Delivery delivery, ReplicaMessage.ForwardRequest forward, BiConsumer<Replica, T> next) {
         coordinatedWrites++;
         return new Callback<>() {
             @Override
@@ -609,11 +613,31 @@ public final class ReplicaService {
             ReplicaMessage.Forward forward,
             Mutation write,
             QuorumRecord read) {
-        coordinate(
+        store(
                 delivery,
+                parameters,
                 forward,
                 callback ->
                         ReplicaPut.begin(shard, replica, parameters, write, read, forward.latestTimestamp(), callback));
+    }
+
+    /** Begins a write that this node {@linkplain #mayCoordinate may coordinate}, after a check if the node has stopped. */
+    private void store(
+            Delivery delivery,
+            RequestParameters parameters,
+            ReplicaMessage.ForwardRequest forward,
+            Consumer<Callback<WriteResult>> begin) {
+        if (!shard.hasStopped(forward.replica().partition())) {
+            coordinate(delivery, forward, begin);
+            return;
+        }
+        HandoverCheck.beforeWrite(shard, parameters, resuming(delivery, forward, (current, isConfirmed) -> {
+            if (isConfirmed) {
+                coordinate(delivery, forward, begin);
+            } else {
+                rejectStale(delivery, forward);
+            }
+        }));
     }
 
     private void coordinate(

@@ -35,12 +35,30 @@ public final class ZoneSlots {
      * replica, or is {@code ""}. The writers include those of the other zones.
      */
     public static ReplicaSlots of(ClusterState state, BucketDefinition bucket, int partition, String zone) {
-        SlotView all = new SlotView(state, bucket, partition);
-        Optional<Move> move = state.layout().move(partition).filter(all::isAffectedBy);
-        List<NodeId> list = state.ring().preferenceList(partition);
-        int slotCount = Math.min(state.layout().slotCount(bucket, partition), list.size());
-        List<Slot> slots = new ZoneSlots(state, zone).derive(list.subList(0, slotCount), move);
-        return ReplicaSlots.withMajorities(slots, all.slots().writers());
+        List<Slot> slots = new ZoneSlots(state, zone).derive(bucket, partition);
+        return ReplicaSlots.withMajorities(
+                slots, new SlotView(state, bucket, partition).slots().writers());
+    }
+
+    /**
+     * Returns the nodes that complete any local read quorum to one that also holds after the partition's move: the new
+     * owner if it is in the zone, and otherwise none. Empty if a slot leaves the zone, and a quorum with that slot may lack a
+     * majority of the remaining ones. That is so for an odd number of slots, where the others are a quorum by themselves
+     * unless the zone loses its last replica.
+     */
+    public static Optional<List<NodeId>> witnesses(
+            ClusterState state, BucketDefinition bucket, int partition, String zone) {
+        ZoneSlots derived = new ZoneSlots(state, zone);
+        List<Slot> slots = derived.derive(bucket, partition);
+        boolean losesSlot =
+                derived.required.stream().anyMatch(slot -> slot.reader().isPresent());
+        if (losesSlot && slots.size() % 2 == 1) {
+            return Optional.empty();
+        }
+        return Optional.of(slots.stream()
+                .flatMap(slot ->
+                        slot.writers().stream().filter(writer -> !slot.reader().equals(Optional.of(writer))))
+                .toList());
     }
 
     /**
@@ -51,7 +69,11 @@ public final class ZoneSlots {
         return state.level() >= ClusterLevel.LOCAL_WRITES && !state.zoneOf(node).isEmpty();
     }
 
-    private List<Slot> derive(List<NodeId> owners, Optional<Move> move) {
+    private List<Slot> derive(BucketDefinition bucket, int partition) {
+        Optional<Move> move =
+                state.layout().move(partition).filter(new SlotView(state, bucket, partition)::isAffectedBy);
+        List<NodeId> list = state.ring().preferenceList(partition);
+        List<NodeId> owners = list.subList(0, Math.min(state.layout().slotCount(bucket, partition), list.size()));
         for (int rank = 0; rank < owners.size(); rank++) {
             NodeId owner = owners.get(rank);
             if (!isInZone(owner)) {

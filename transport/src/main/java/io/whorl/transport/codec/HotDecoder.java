@@ -368,7 +368,16 @@ public final class HotDecoder {
         ReplicaId replica = replicaId();
         return switch (kind) {
             case HotEncoder.READ ->
-                new Read(number1, replica, fixed3, key(), number5 != 0, number6 != 0, number7, number8 != 0);
+                new Read(
+                        number1,
+                        replica,
+                        fixed3,
+                        key(),
+                        number5 != 0,
+                        number6 != 0,
+                        number7,
+                        number8 != 0,
+                        number9 != 0);
             case HotEncoder.READ_ANSWER -> new ReadResponse(number1, replica, record(start3, end3), dots(start4, end4));
             case HotEncoder.REPLICATE -> replicate(replica);
             case HotEncoder.FORWARD ->

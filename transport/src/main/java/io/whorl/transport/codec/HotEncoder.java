@@ -184,6 +184,7 @@ final class HotEncoder {
                 + bytesSize(m.key())
                 + flagSize(m.values())
                 + flagSize(m.presenceOnly())
+                + flagSize(m.despiteStop())
                 + flagSize(m.strict())
                 + varintSize(m.timeoutNanos());
     }
@@ -196,6 +197,7 @@ final class HotEncoder {
         varint(out, 6, m.strict() ? 1 : 0);
         varint(out, 7, m.timeoutNanos());
         varint(out, 8, m.presenceOnly() ? 1 : 0);
+        varint(out, 9, m.despiteStop() ? 1 : 0);
     }
 
     private static void readAnswer(ByteWriter out, ReadResponse m) {

@@ -37,6 +37,7 @@ final class IndexMessageCodec {
                 .setFrom(FieldCodec.bytes(m.range().from()))
                 .setDescending(m.range().descending())
                 .setMaxEntries(m.range().maxEntries())
+                .setDespiteStop(m.despiteStop())
                 .setTimeoutNanos(m.timeoutNanos());
         if (m.count() != null) {
             scan.setCount(ReplicaMessageCodec.encode(m.count()));
@@ -93,7 +94,8 @@ final class IndexMessageCodec {
                         m.getDescending(),
                         m.getMaxEntries()),
                 m.getTimeoutNanos(),
-                m.hasCount() ? ReplicaMessageCodec.decode(m.getCount()) : null);
+                m.hasCount() ? ReplicaMessageCodec.decode(m.getCount()) : null,
+                m.getDespiteStop());
     }
 
     private static ScanIndexResponse decode(Wire.ScanIndexAnswer m) {

@@ -169,6 +169,7 @@ final class ReplicaMessageCodec {
                 .setValues(m.values())
                 .setPresenceOnly(m.presenceOnly())
                 .setDescending(m.descending())
+                .setDespiteStop(m.despiteStop())
                 .setTimeoutNanos(m.timeoutNanos());
         if (m.to() != null) {
             scan.setTo(FieldCodec.bytes(m.to()));
@@ -250,6 +251,7 @@ final class ReplicaMessageCodec {
                 .setKey(FieldCodec.bytes(m.key()))
                 .setValues(m.values())
                 .setPresenceOnly(m.presenceOnly())
+                .setDespiteStop(m.despiteStop())
                 .setStrict(m.strict())
                 .setTimeoutNanos(m.timeoutNanos());
     }
@@ -282,7 +284,8 @@ final class ReplicaMessageCodec {
                 BatchMessageCodec.keys(m.getKeysList()),
                 m.getPresenceOnly(),
                 m.getDescending(),
-                m.hasCount() ? decode(m.getCount()) : null);
+                m.hasCount() ? decode(m.getCount()) : null,
+                m.getDespiteStop());
     }
 
     private static ScanResponse decode(Wire.ScanAnswer m) {
@@ -313,7 +316,8 @@ final class ReplicaMessageCodec {
                 m.getValues(),
                 m.getStrict(),
                 m.getTimeoutNanos(),
-                m.getPresenceOnly());
+                m.getPresenceOnly(),
+                m.getDespiteStop());
     }
 
     private static ReadResponse decode(Wire.ReadAnswer m) {

@@ -97,7 +97,8 @@ import java.util.function.Supplier;
 public final class MessageGenerator {
     private final SplittableRandom random;
     private final List<Supplier<Message>> kinds = List.of(
-            () -> new ReplicaMessage.Read(number(), replica(), number(), bytes(), flag(), flag(), positive(), flag()),
+            () -> new ReplicaMessage.Read(
+                    number(), replica(), number(), bytes(), flag(), flag(), positive(), flag(), flag()),
             () -> new ReplicaMessage.ReadResponse(number(), replica(), record(), dots()),
             this::replicate,
             this::acknowledge,
@@ -125,7 +126,8 @@ public final class MessageGenerator {
                     keys(upTo(3)),
                     flag(),
                     flag(),
-                    flag() ? null : new ReplicaMessage.CountQuery(flag(), number())),
+                    flag() ? null : new ReplicaMessage.CountQuery(flag(), number()),
+                    flag()),
             () -> new ReplicaMessage.ReplicateAll(
                     number(), replica(), number(), entriesInOrder(), dots(), positive(), flag()),
             () -> new ReplicaMessage.AcknowledgeAll(number(), replica(), entries(), dots()),
@@ -146,7 +148,8 @@ public final class MessageGenerator {
                     List.of(upTo(3), 4 + upTo(3)),
                     new CandidateRange(bytes(), flag() ? null : bytes(), flag(), upTo(100)),
                     positive(),
-                    flag() ? null : new ReplicaMessage.CountQuery(flag(), number())),
+                    flag() ? null : new ReplicaMessage.CountQuery(flag(), number()),
+                    flag()),
             () -> new IndexMessage.ScanIndexResponse(
                     number(),
                     replica(),

@@ -91,7 +91,7 @@ public final class CandidateReader {
                 || !shard.slots(id, bucket).slots().isReader(shard.self())) {
             return RejectionReason.NOT_A_HOLDER;
         }
-        if (shard.hasStopped(partition)) {
+        if (shard.hasStopped(partition) && !scan.despiteStop()) {
             return RejectionReason.MOVING;
         }
         if (shard.isIdle(id)) {

@@ -1,6 +1,7 @@
 package io.whorl.core.coordinate.read;
 
 import io.whorl.api.Outcome;
+import io.whorl.core.coordinate.HandoverCheck;
 import io.whorl.core.coordinate.InFlightRequest;
 import io.whorl.core.coordinate.OverloadBackoff;
 import io.whorl.core.coordinate.RequestCompletion;
@@ -62,6 +63,9 @@ public final class CandidateScan implements InFlightRequest {
     private final long hedgeDelayNanos;
     private final TreeMap<Integer, CandidateQuorum> undecided = new TreeMap<>();
     private final List<CandidatePage> pages = new ArrayList<>();
+    /** By partition, where a replica has rejected a local scan because it has stopped serving reads. */
+    private final Map<Integer, HandoverCheck> handovers = new TreeMap<>();
+
     private long number;
     private long indexNumber;
 
@@ -202,17 +206,34 @@ public final class CandidateScan implements InFlightRequest {
     private void ask(Map<NodeId, List<Integer>> byNode, boolean countsKeys) {
         byNode.forEach((node, partitions) -> {
             if (!node.equals(shard.self())) {
-                send(node, request(partitions, countsKeys));
+                requests(partitions, countsKeys).forEach(request -> send(node, request));
             }
         });
         // The local replicas come last, so that the other nodes work meanwhile.
         List<Integer> local = byNode.get(shard.self());
         if (local != null) {
-            add(shard.self(), CandidateReader.execute(shard, request(local, countsKeys), partition -> false));
+            for (ScanIndex request : requests(local, countsKeys)) {
+                add(shard.self(), CandidateReader.execute(shard, request, partition -> false));
+            }
         }
     }
 
-    private ScanIndex request(List<Integer> partitions, boolean countsKeys) {
+    /** The partitions that a stopped replica may serve get a request of their own. */
+    private List<ScanIndex> requests(List<Integer> partitions, boolean countsKeys) {
+        if (handovers.isEmpty()) {
+            return List.of(request(partitions, countsKeys, false));
+        }
+        Map<Boolean, List<Integer>> byCheck = new TreeMap<>();
+        for (int partition : partitions) {
+            byCheck.computeIfAbsent(HandoverCheck.isConfirmed(handovers.get(partition)), first -> new ArrayList<>())
+                    .add(partition);
+        }
+        return byCheck.entrySet().stream()
+                .map(group -> request(group.getValue(), countsKeys, group.getKey()))
+                .toList();
+    }
+
+    private ScanIndex request(List<Integer> partitions, boolean countsKeys, boolean despiteStop) {
         return new ScanIndex(
                 number,
                 params.bucket().number(),
@@ -221,7 +242,8 @@ public final class CandidateScan implements InFlightRequest {
                 partitions,
                 range,
                 params.remainingNanos(shard),
-                counts ? new ReplicaMessage.CountQuery(countsKeys, shard.clock().lower()) : null);
+                counts ? new ReplicaMessage.CountQuery(countsKeys, shard.clock().lower()) : null,
+                despiteStop);
     }
 
     private void send(NodeId node, ScanIndex request) {
@@ -258,6 +280,12 @@ public final class CandidateScan implements InFlightRequest {
             CandidateQuorum quorum = undecided.get(rejection.partition());
             if (quorum != null) {
                 quorum.onRejected(from, rejection.reason());
+                if (rejection.reason() == RejectionReason.MOVING) {
+                    handovers.compute(
+                            rejection.partition(),
+                            (partition, earlier) ->
+                                    HandoverCheck.forRead(shard, quorum.params(), earlier, this::restart));
+                }
             }
         }
     }
@@ -360,6 +388,7 @@ public final class CandidateScan implements InFlightRequest {
 
     private void deregister() {
         completion.deregister();
+        handovers.values().forEach(HandoverCheck::cancel);
         timer.cancel();
     }
 }

@@ -4,6 +4,7 @@ import io.whorl.api.Outcome;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.coordinate.FallbackOrder;
+import io.whorl.core.coordinate.HandoverCheck;
 import io.whorl.core.coordinate.InFlightRequest;
 import io.whorl.core.coordinate.KeySlots;
 import io.whorl.core.coordinate.OverloadBackoff;
@@ -55,6 +56,7 @@ import java.util.Set;
  *     a slot is about to move, or has moved    → AWAITING_EPOCH
  *     too few nodes can respond                → BACKING_OFF if a node is overloaded or catching up, else FINISHED
  * AWAITING_EPOCH   as ASKING, but too few responses do not fail the read: the epoch with the new slots is on its way
+ *     a {@link HandoverCheck} succeeds         → ASKING, from the beginning, and a slot that is about to move responds
  * BACKING_OFF      the read waits for overloaded nodes to recover, or for replicas to catch up ({@link CatchUpForecast})
  *     the backoff is over                      → ASKING, from the beginning
  * in any phase but FINISHED
@@ -137,6 +139,9 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
     private boolean overloaded;
     /** A node whose replica is catching up after a power loss; null if there is none. */
     private NodeId catchingUp;
+
+    /** Null unless a replica has rejected a local get because it has stopped serving reads. */
+    private HandoverCheck handover;
 
     private long backoffNanos;
 
@@ -394,7 +399,8 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
                 withValues || params.bucket().options().counters(),
                 params.strict(),
                 params.remainingNanos(shard),
-                isPresenceOnly());
+                isPresenceOnly(),
+                HandoverCheck.isConfirmed(handover));
         SendResult result = shard.send(node, read);
         overloaded |= result == SendResult.FULL;
         return result == SendResult.SENT;
@@ -414,9 +420,8 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
         Optional<Replica> localReplica = shard.replica(params.replicaId());
         if (!isReplicaNode(self)) {
             addResponse(self, shard.hints().read(params.replicaId(), params.key()));
-        } else if (shard.hasStopped(params.replicaId().partition())) {
-            postpone(self, "this node's slot is about to move");
-            askNext();
+        } else if (shard.hasStopped(params.replicaId().partition()) && !HandoverCheck.isConfirmed(handover)) {
+            onStopped(self, "this node's slot is about to move");
         } else if (localReplica.isEmpty()) {
             lastRejection = "this node's replica is not complete";
             replace(self);
@@ -469,6 +474,15 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
         }
     }
 
+    private void onStopped(NodeId node, String reason) {
+        postpone(node, reason);
+        // The responses of a zone read count toward a quorum of all zones, about which the check says nothing.
+        if (resultMapper == FOR_CALLER || resultMapper == FOR_PRESENCE || resultMapper == FOR_WRITE) {
+            handover = HandoverCheck.forRead(shard, params, handover, this::restart);
+        }
+        askNext();
+    }
+
     private boolean askNext() {
         for (int i = 0; i < candidates.size(); i++) {
             if (isAvailable(candidates.get(i))) {
@@ -498,8 +512,7 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
             // No other node is asked: it may reject the read for the same reason.
             postpone(from, reason);
         } else if (rejection.reason() == RejectionReason.MOVING) {
-            postpone(from, reason);
-            askNext();
+            onStopped(from, reason);
         } else {
             lastRejection = reason;
             overloaded |= rejection.reason() == RejectionReason.OVERLOADED;
@@ -686,6 +699,7 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
     private void deregister() {
         phase = GetPhase.FINISHED;
         completion.deregister();
+        HandoverCheck.cancel(handover);
         if (timer != null) {
             timer.cancel();
         }

@@ -3,6 +3,7 @@ package io.whorl.core.coordinate.read;
 import io.whorl.api.Outcome;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.coordinate.HandoverCheck;
 import io.whorl.core.coordinate.InFlightRequest;
 import io.whorl.core.coordinate.OverloadBackoff;
 import io.whorl.core.coordinate.ReadResult;
@@ -100,6 +101,9 @@ public final class QuorumScan implements InFlightRequest {
     private boolean overloaded;
     /** A node whose replica is catching up after a power loss; null if there is none. */
     private NodeId catchingUp;
+
+    /** Null unless a replica has rejected a local scan because it has stopped serving reads. */
+    private HandoverCheck handover;
 
     private boolean backingOff;
     private long backoffNanos;
@@ -308,7 +312,8 @@ public final class QuorumScan implements InFlightRequest {
                 attempt == ScanAttempt.COUNT
                         ? new ReplicaMessage.CountQuery(
                                 !seenSetOnly, shard.clock().lower())
-                        : null);
+                        : null,
+                HandoverCheck.isConfirmed(handover));
         if (!(next.equals(shard.self()) ? scanLocally(scan) : send(next, scan))) {
             return askNext();
         }
@@ -326,9 +331,9 @@ public final class QuorumScan implements InFlightRequest {
 
     private boolean scanLocally(ReplicaMessage.ScanKeys scan) {
         Optional<Replica> localReplica = shard.replica(params.replicaId());
-        if (shard.hasStopped(params.replicaId().partition())) {
+        if (shard.hasStopped(params.replicaId().partition()) && !scan.despiteStop()) {
             lastRejection = "this node's slot is about to move";
-            awaitsEpoch = true;
+            onStopped();
             return false;
         }
         if (localReplica.isEmpty()) {
@@ -365,13 +370,20 @@ public final class QuorumScan implements InFlightRequest {
             responses.put(from, page);
         } else if (response instanceof ReplicaMessage.RequestRejected rejection) {
             lastRejection = "node " + from + " responded with " + rejection.reason() + " (" + rejection.detail() + ")";
-            awaitsEpoch |=
-                    rejection.reason() == RejectionReason.STALE_EPOCH || rejection.reason() == RejectionReason.MOVING;
+            awaitsEpoch |= rejection.reason() == RejectionReason.STALE_EPOCH;
+            if (rejection.reason() == RejectionReason.MOVING) {
+                onStopped();
+            }
             overloaded |= rejection.reason() == RejectionReason.OVERLOADED;
             catchingUp = rejection.reason() == RejectionReason.NOT_CAUGHT_UP ? from : catchingUp;
             replace(from);
         }
         decide();
+    }
+
+    private void onStopped() {
+        awaitsEpoch = true;
+        handover = HandoverCheck.forRead(shard, params, handover, this::restart);
     }
 
     private void replace(NodeId node) {
@@ -562,6 +574,7 @@ public final class QuorumScan implements InFlightRequest {
 
     private void deregister() {
         completion.deregister();
+        HandoverCheck.cancel(handover);
         if (timer != null) {
             timer.cancel();
         }
