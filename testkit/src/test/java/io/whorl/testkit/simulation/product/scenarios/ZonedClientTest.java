@@ -7,12 +7,21 @@ import io.whorl.WhorlClient;
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
+import io.whorl.api.WriteOptions;
+import io.whorl.core.message.AgreementMessage;
+import io.whorl.core.message.ChangeMessage.ChangeApplied;
+import io.whorl.core.message.ChangeMessage.ChangeRequest;
+import io.whorl.core.message.ClusterMessage;
+import io.whorl.core.state.ClusterChange;
 import io.whorl.testkit.simulation.product.VirtualTime;
 import io.whorl.testkit.simulation.product.World;
+import io.whorl.testkit.simulation.world.HostRegistry;
+import io.whorl.testkit.simulation.world.NetworkConditions;
+import io.whorl.testkit.simulation.world.SimulatedHost;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Three distant zones have one node each. A client in the first zone opens handles. */
+/** Three distant zones have one node each. Each has a client. */
 class ZonedClientTest {
     private static Bucket<String, String> open(BucketOperations whorl) {
         return whorl.bucket("values", Codec.utf8(), Codec.utf8());
@@ -27,7 +36,11 @@ class ZonedClientTest {
     }
 
     private static void runInClient(World world, Regions regions, World.Task task) {
-        world.home().platform().join(world.spawn(regions.machine(0).platform(), "caller", task));
+        runInClient(world, regions, 0, task);
+    }
+
+    private static void runInClient(World world, Regions regions, int zone, World.Task task) {
+        world.home().platform().join(world.spawn(regions.machine(zone).platform(), "caller", task));
     }
 
     @Test
@@ -59,16 +72,38 @@ class ZonedClientTest {
     }
 
     @Test
+    void a_member_of_the_zone_stays_preferred_while_a_call_waits_for_a_silent_link() {
+        VirtualTime.run(world -> {
+            Regions regions = start(world);
+            runInClient(world, regions, () -> {
+                Bucket<String, String> bucket = open(regions.client(0));
+                regions.cutOff(0);
+                bucket.async().put("other", "waits");
+                world.sleep(Duration.ofMillis(1_100));
+                long start = world.now();
+
+                bucket.with(WriteOptions.quorum(1)).put("key", "new");
+
+                assertThat(world.now() - start).isLessThan(Regions.ROUND_TRIP_NANOS / 2);
+            });
+        });
+    }
+
+    @Test
     void a_client_finds_a_bucket_of_which_its_zone_has_not_learned_yet() {
         VirtualTime.run(world -> {
             Regions regions = start(world);
+            int zone = withholdStatesFromOneZone(regions);
             BucketOptions options = BucketOptions.builder().replicas(2).build();
-            regions.cluster().node(1).createBucket("new", options);
+            regions.cluster().node((zone + 1) % 3).createBucket("new", options);
+            // Creating the bucket again would need a right that the client may lack.
+            loseCreations(regions);
 
             runInClient(
                     world,
                     regions,
-                    () -> assertThat(regions.client(0)
+                    zone,
+                    () -> assertThat(regions.client(zone)
                                     .bucket("new", Codec.utf8(), Codec.utf8())
                                     .options())
                             .isEqualTo(options));
@@ -79,13 +114,32 @@ class ZonedClientTest {
     void a_client_does_not_open_a_bucket_that_it_has_dropped_through_another_zone() {
         VirtualTime.run(world -> {
             Regions regions = start(world);
-            WhorlClient client = (WhorlClient) regions.client(0);
+            int zone = withholdStatesFromOneZone(regions);
+            WhorlClient client = (WhorlClient) regions.client(zone);
 
-            runInClient(world, regions, () -> {
+            runInClient(world, regions, zone, () -> {
                 open(client);
-                client.node(regions.cluster().node(1).nodeId()).dropBucket("values");
+                client.node(regions.cluster().node((zone + 1) % 3).nodeId()).dropBucket("values");
                 assertThat(open(client).get("key")).isEmpty();
             });
         });
+    }
+
+    /** Returns a zone whose node proposes no changes, and learns of them only when it asks the voters. */
+    private static int withholdStatesFromOneZone(Regions regions) {
+        HostRegistry hosts = regions.cluster().registry();
+        SimulatedHost last =
+                hosts.hostOf(hosts.newestState().orElseThrow().voters().get(2));
+        regions.cluster().network().conditions().lostMessages = (to, message) -> to.equals(last)
+                && (message instanceof AgreementMessage || message instanceof ClusterMessage)
+                && !(message instanceof ChangeApplied);
+        return last.index();
+    }
+
+    /** Lets only the no-op through with which a node asks the voters for their state. */
+    private static void loseCreations(Regions regions) {
+        NetworkConditions conditions = regions.cluster().network().conditions();
+        conditions.lostMessages = conditions.lostMessages.or((to, message) ->
+                message instanceof ChangeRequest request && !(request.change() instanceof ClusterChange.DropBucket));
     }
 }
