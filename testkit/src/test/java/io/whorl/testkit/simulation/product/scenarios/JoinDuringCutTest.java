@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
+import io.whorl.api.ReadOptions;
 import io.whorl.testkit.simulation.product.SimulatedCluster;
 import io.whorl.testkit.simulation.product.VirtualTime;
 import io.whorl.testkit.simulation.world.SimulatedHost;
@@ -41,7 +42,7 @@ class JoinDuringCutTest {
     }
 
     @Test
-    void local_reads_go_on_while_the_moves_cannot_end() {
+    void reads_within_the_zone_go_on_while_the_moves_cannot_end() {
         VirtualTime.run(world -> {
             Regions regions = new Regions(world, 3, 3);
             SimulatedCluster cluster = regions.cluster();
@@ -59,6 +60,9 @@ class JoinDuringCutTest {
 
             assertThat(cluster.node(JOINER).status().slotsLeft()).isPositive();
             KEYS.forEach(key -> assertThat(local.get(key)).contains(key));
+            // Unlike a local read, this one cannot use a replica that a move has stopped.
+            Bucket<String, String> ordinary = local.with(ReadOptions.quorum(1).strict());
+            KEYS.forEach(key -> assertThat(ordinary.get(key)).contains(key));
 
             regions.reconnect(0);
             cluster.settle();
