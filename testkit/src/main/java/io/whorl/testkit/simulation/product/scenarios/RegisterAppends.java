@@ -148,16 +148,21 @@ final class RegisterAppends {
         }
     }
 
-    /** Makes one attempt, through the blocking or the asynchronous handle. */
+    /** Makes one attempt with {@code compute}, or with the blocking or the asynchronous {@code update}. */
     private static void update(Caller caller, Registers<String, String> lists, ListAppend append) {
         RegisterAppendHistory history = append.history();
         int minLength = history.knownLength();
         Registers<String, String> timed = withAnyTimeout(lists, caller.random());
         Held<String> result;
         try {
-            result = caller.random().chance(0.5)
-                    ? timed.update(history.key(), appending(append))
-                    : caller.platform().join(timed.async().update(history.key(), appending(append)));
+            result = switch (caller.random().below(3)) {
+                case 0 -> timed.update(history.key(), appending(append));
+                case 1 -> caller.platform().join(timed.async().update(history.key(), appending(append)));
+                default ->
+                    timed.compute(history.key(), appending(append).andThen(Optional::of))
+                            .current()
+                            .orElseThrow();
+            };
         } catch (CompletionException e) {
             throw e.getCause() instanceof WhorlException failure ? failure : e;
         }
