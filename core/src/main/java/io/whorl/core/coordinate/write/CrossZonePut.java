@@ -1,5 +1,6 @@
 package io.whorl.core.coordinate.write;
 
+import io.whorl.core.ring.Layout;
 import io.whorl.core.coordinate.ForwardOrigin;
 import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
@@ -14,7 +15,7 @@ import io.whorl.core.quorum.SlotTally;
 import io.whorl.core.ring.NodeId;
 
 /**
- * An update, touch or add that may be forwarded to another zone. The replica nodes then acknowledge it to this node as
+ * A write to one key that may be forwarded to another zone. The replica nodes then acknowledge it to this node as
  * well as to the coordinator, so the caller need not wait until their acknowledgements have crossed to the coordinator,
  * and its response has crossed back.
  *
@@ -22,8 +23,10 @@ import io.whorl.core.ring.NodeId;
  * that the write needs no second step. Every other outcome comes from the coordinator's response. The count is
  * limited in time, because the coordinator {@linkplain DeferredReports defers} a second step until it has ended.
  *
- * <p>A write without a context cannot be counted in this way. Its coordinator would go on collecting reports after the
- * caller has continued, and could remove the caller's next write.
+ * <p>For a write without a context, a quorum is not enough. Its coordinator would go on collecting reports after the caller
+ * has continued, and could remove the caller's next write. So that count needs every replica node: none of them has
+ * anything to report then. Only a node that gets a slot later can, and {@link ReplicaPut} takes no second step for its
+ * report. Since that fails the write, it is not counted here while the ring or a bucket's N is changing.
  */
 final class CrossZonePut implements ForwardedWrite {
     private final ShardContext shard;
@@ -67,9 +70,17 @@ final class CrossZonePut implements ForwardedWrite {
         return shard.isInOtherZone(coordinator)
                 && shard.peers().supportsCrossZoneWrites(coordinator)
                 && params.keySlots(shard).bucket().isPresent()
+                && !(put.write().replacesAll() && maySlotsChange())
                 && (read != null
                         || params.zones() > 1
                         || ZoneRelay.readersNear(shard, params, coordinator) < params.writeQuorum(shard));
+    }
+
+    private boolean maySlotsChange() {
+        Layout layout = shard.state().layout();
+        return layout.target().isPresent()
+                || !layout.resizes().isEmpty()
+                || !layout.moves().isEmpty();
     }
 
     /** Counts an acknowledgement, and returns true if the write has reached its quorum. */
@@ -82,7 +93,9 @@ final class CrossZonePut implements ForwardedWrite {
                 || tally.wasAsked(from)) {
             return false;
         }
-        return plan.verdict(tally.ask(from, from).acknowledge(from)) == QuorumVerdict.SATISFIED;
+        return plan.verdict(tally.ask(from, from).acknowledge(from)) == QuorumVerdict.SATISFIED
+                && (!put.write().replacesAll()
+                        || plan.slots().writers().stream().allMatch(tally::hasAcknowledged));
     }
 
     @Override

@@ -69,6 +69,12 @@ public final class ReplicaPut extends WriteStep {
     /** Null until a replica reports a record, which does not happen for most writes. */
     private ReplicaReports reports;
 
+    /**
+     * The plan by which the origin of a write without a context may complete it; see {@link CrossZonePut}. Null if there is
+     * no such origin, or once a report shows that it cannot.
+     */
+    private WritePlan planOfOrigin;
+
     private ReplicaPut(
             ShardContext shard,
             Replica replica,
@@ -205,7 +211,7 @@ public final class ReplicaPut extends WriteStep {
                 write.isTouch() ? AcknowledgementContent.PREVIOUS_RECORD : AcknowledgementContent.NONE;
         RecordPayload payload = RecordPayload.of(stored, write.replacesAll(), report);
         WriteResult result = new WriteResult(stored.history(), timestamp, total);
-        if (params.origin() == null || write.replacesAll()) {
+        if (params.origin() == null) {
             replicate(payload, result);
         } else {
             replicateForOrigin(payload, result, params.origin());
@@ -216,7 +222,10 @@ public final class ReplicaPut extends WriteStep {
     private void replicateForOrigin(RecordPayload payload, WriteResult result, ForwardOrigin origin) {
         ReplicaMessage.ForwardDone done =
                 new ReplicaMessage.ForwardDone(origin.request(), replica.id(), result.history(), timestamp, total);
-        DeferredReports deferred = new DeferredReports(shard, replication.plan(), origin.countsUntilNanos());
+        planOfOrigin = write.replacesAll() ? replication.plan() : null;
+        // The origin needs every replica node for a write without a context, so one report ends its count.
+        long countsUntilNanos = write.replacesAll() ? shard.now() : origin.countsUntilNanos();
+        DeferredReports deferred = new DeferredReports(shard, replication.plan(), countsUntilNanos);
         replicate(new CrossZonePayload(shard, payload, done, deferred), result);
         Runnable acknowledge = () -> DirectAcknowledgements.send(shard, origin.node(), origin.incarnation(), done);
         if (needsSync()) {
@@ -250,6 +259,7 @@ public final class ReplicaPut extends WriteStep {
         if (acknowledgement instanceof ReplicaMessage.Acknowledge report && report.record() != null) {
             reports = reports == null ? new ReplicaReports() : reports;
             reports.add(report);
+            planOfOrigin = planOfOrigin == replication.plan() ? null : planOfOrigin;
         }
     }
 
@@ -260,6 +270,11 @@ public final class ReplicaPut extends WriteStep {
         }
         Optional<RemovalTarget> target =
                 write instanceof TouchMutation touch ? copyToWithdraw(touch) : valuesToReplace();
+        if (target.isPresent() && planOfOrigin != null) {
+            // The caller may have continued long ago, and the reported values may be its next writes.
+            return Optional.of(callback -> callback.onFailure(RequestFailures.unfinished(
+                    params.writeQuorum(shard), subject(), "the replicas of the partition changed meanwhile")));
+        }
         LocalWriteResult stored = written.orElseThrow();
         WriteResult result = new WriteResult(stored.history(), timestamp);
         return target.flatMap(removed -> Removal.after(this, removed, stored.dot(), result));

@@ -38,8 +38,8 @@ import java.util.function.Consumer;
  * and responsive one of the {@link KeySlots#updateCoordinators}, even if this node is another replica node. That way each update
  * sees what the previous one has written. The same holds for {@linkplain OrderedAdd ordered adds}. If their coordinator
  * is overloaded, they wait for it, because a burst is exactly when a rate limit must not get a second coordinator. Any other
- * write goes to a replica node in this node's zone if there is one. If the coordinator of updates is in another zone, the
- * write is a {@link CrossZonePut}.
+ * write goes to a replica node in this node's zone if there is one. If the coordinator of updates is in another zone, or all
+ * replica nodes are far away, the write is a {@link CrossZonePut}.
  *
  * <p>The forwarder tries another replica node only if the previous one is known to have done nothing: it rejected the
  * write, or the message was not sent. Two nodes that executed the same write would give it two dots, and so create
@@ -129,9 +129,21 @@ public final class WriteForwarder
             Runnable localCoordinator) {
         if (write.needsFirstReplica() && !shard.zone().isEmpty() && !params.isLocal()) {
             beginInZone(shard, params, write, callback, restartAction, localCoordinator);
-        } else {
-            new WriteForwarder(shard, params, new ForwardedPut(write), callback, restartAction, localCoordinator).run();
+            return;
         }
+        // A plain add gains more from a relay by its coordinator, which a CrossZonePut would rule out.
+        ForwardedWrite forwarded = !write.adds() && areReplicasDistant(shard, params)
+                ? new CrossZonePut(shard, write, null, 0)
+                : new ForwardedPut(write);
+        new WriteForwarder(shard, params, forwarded, callback, restartAction, localCoordinator).run();
+    }
+
+    private static boolean areReplicasDistant(ShardContext shard, RequestParameters params) {
+        if (!shard.peers().hasDistantPeers()) {
+            return false;
+        }
+        List<NodeId> nearest = params.keySlots(shard).nearestReaders();
+        return !nearest.isEmpty() && shard.peers().isDistant(nearest.get(0));
     }
 
     private static void beginInZone(
