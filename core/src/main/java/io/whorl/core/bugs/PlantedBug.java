@@ -126,6 +126,8 @@ public enum PlantedBug {
     REMOTE_COUNTS_AS_LOCAL,
     /** A local read asks the incoming owner of a moving slot, as if the move had ended. */
     LOCAL_READ_IGNORES_MOVE,
+    /** A local request uses a replica that has stopped serving reads, without asking the new owner. */
+    HANDOVER_WITHOUT_WITNESS,
     /** A wave of moves stops the reads of its old owners although no majority of the voters has responded. */
     STOPPED_WITHOUT_VOTERS,
     /** A query returns a candidate whose key has a value, although that value lacks the term. */

@@ -1,6 +1,8 @@
 package io.whorl.core.coordinate;
 
 import io.whorl.api.Outcome;
+import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
@@ -138,6 +140,10 @@ public final class HandoverCheck implements InFlightRequest {
         timer = shard.schedule(RETRY_NANOS, this::ask);
         // This node has had the slots since the check began.
         awaited.remove(shard.self());
+        PlantedBugs bugs = shard.bugs();
+        if (bugs.has(PlantedBug.HANDOVER_WITHOUT_WITNESS)) {
+            awaited.clear();
+        }
         ReplicaMessage.Read read = new ReplicaMessage.Read(
                 number,
                 params.replicaId(),

@@ -1,11 +1,5 @@
 package io.whorl.core.coordinate;
 
-import io.whorl.core.version.ActorRole;
-import io.whorl.core.version.Actor;
-import io.whorl.core.version.Dot;
-import io.whorl.core.message.KeyedMutation;
-import io.whorl.core.message.Mutation;
-import io.whorl.core.message.Envelope;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
@@ -13,6 +7,9 @@ import io.whorl.api.Outcome;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.CrossZoneMessage;
 import io.whorl.core.message.CrossZoneMessage.CrossZoneReplicate;
+import io.whorl.core.message.Envelope;
+import io.whorl.core.message.KeyedMutation;
+import io.whorl.core.message.Mutation;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.request.KeyRequest;
@@ -23,6 +20,9 @@ import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.TestWorld.SentMessage;
 import io.whorl.core.testing.WorldNode;
+import io.whorl.core.version.Actor;
+import io.whorl.core.version.ActorRole;
+import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.Sibling;
@@ -232,7 +232,10 @@ class ZoneWithoutReplicaTest {
         assertThat(epochs.siblingCount(incoming, values, key)).isOne();
         assertThat(epochs.sentTo(origin, ReplicaMessage.ForwardFailed.class))
                 .singleElement()
-                .extracting(sent -> ((ReplicaMessage.ForwardFailed) sent.envelope().message()).failure().outcome())
+                .extracting(
+                        sent -> ((ReplicaMessage.ForwardFailed) sent.envelope().message())
+                                .failure()
+                                .outcome())
                 .isEqualTo(Outcome.UNKNOWN);
     }
 }

@@ -1,6 +1,5 @@
 package io.whorl.core.coordinate.write;
 
-import io.whorl.core.ring.Layout;
 import io.whorl.core.coordinate.ForwardOrigin;
 import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
@@ -12,6 +11,7 @@ import io.whorl.core.message.Mutation;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.quorum.QuorumVerdict;
 import io.whorl.core.quorum.SlotTally;
+import io.whorl.core.ring.Layout;
 import io.whorl.core.ring.NodeId;
 
 /**

@@ -15,6 +15,7 @@ import io.whorl.testkit.simulation.world.SimulatedHost;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Makes each kind of call in a healthy cluster, and counts by the virtual time how often it has waited for another zone.
@@ -22,6 +23,7 @@ import java.util.Optional;
  */
 final class CrossingCheck {
     private static final String VALUES = "timed-values";
+    private static final String PAIRS = "timed-pairs";
     private static final String COUNTERS = "timed-counters";
     private static final String REGISTERS = "timed-registers";
     private static final Codec<CompositeKey<String, String>> KEYS = Codec.composite(Codec.utf8(), Codec.utf8());
@@ -52,6 +54,7 @@ final class CrossingCheck {
         whorl.createBucket(
                 VALUES,
                 BucketOptions.builder().replicas(replicas).partitionKeys().build());
+        whorl.createBucket(PAIRS, BucketOptions.builder().replicas(2).build());
         whorl.createBucket(
                 COUNTERS, BucketOptions.builder().replicas(replicas).counters().build());
         whorl.createBucket(
@@ -73,6 +76,28 @@ final class CrossingCheck {
 
         checkReadsBeforeWrites(options);
         checkRegisterUpdates();
+        if (regions.zones() > 2) {
+            checkWritesWithoutNearReplica();
+        }
+    }
+
+    /** A write goes to its coordinator, from there to the replica in a third zone, and is acknowledged from there. */
+    private void checkWritesWithoutNearReplica() throws InterruptedException {
+        Bucket<String, String> pairs = whorl.bucket(PAIRS, Codec.utf8(), Codec.utf8());
+        Optional<String> found = Stream.generate(() -> newKey().partition())
+                .limit(100)
+                .filter(name -> regions.replicasIn(zone, PAIRS, Codec.utf8().encode(name))
+                        .isEmpty())
+                .findFirst();
+        if (found.isEmpty()) {
+            return; // With few partitions, a zone can have a replica of each.
+        }
+        String key = found.get();
+        expectOneWay("a put without a near replica", 3, () -> pairs.put(key, "first"));
+        awaitReplication();
+        expectOneWay("an update without a near replica", 2 + 3, () -> pairs.update(key, old -> "second"));
+        awaitReplication();
+        expectOneWay("a delete without a near replica", 3, () -> pairs.delete(key));
     }
 
     private void checkReadsBeforeWrites(BucketOptions options) throws InterruptedException {
@@ -89,11 +114,15 @@ final class CrossingCheck {
         expect("a compute that deletes", forRead + forWrite, () -> values.compute(key, old -> Optional.empty()));
 
         String name = key.partition();
-        int near = regions.replicasIn(zone, COUNTERS, Codec.utf8().encode(name)).size();
-        int forAdd = near >= options.writeQuorum() ? 0 : 1;
+        byte[] encoded = Codec.utf8().encode(name);
+        List<SimulatedHost> near = regions.replicasIn(zone, COUNTERS, encoded);
+        int forAdd = near.size() >= options.writeQuorum() ? 0 : 1;
         expect("the first add", forAdd, () -> counters.add(name, 1));
         expect("a later add", forAdd, () -> counters.add(name, 1));
-        expect("an addAndGet", 2 * forAdd, () -> counters.addAndGet(name, 1));
+        // The node that orders these adds must read before it writes, and only a forward can bring it a read.
+        boolean isOrderedHere =
+                near.contains(regions.replicas(COUNTERS, encoded).get(0));
+        expect("an addAndGet", isOrderedHere ? 2 * forAdd : forAdd, () -> counters.addAndGet(name, 1));
     }
 
     /** The writer has not read the register before the first update. */
@@ -169,15 +198,19 @@ final class CrossingCheck {
         world.sleep(Duration.ofNanos(Regions.ROUND_TRIP_NANOS));
     }
 
-    private void expect(String call, int maxCrossings, Runnable run) {
+    private void expect(String call, int maxRoundTrips, Runnable run) {
+        expectOneWay(call, 2 * maxRoundTrips, run);
+    }
+
+    private void expectOneWay(String call, int maxCrossings, Runnable run) {
         long start = world.now();
         run.run();
         world.count(true);
-        long crossings = (world.now() - start) / Regions.ROUND_TRIP_NANOS;
+        long crossings = 2 * (world.now() - start) / Regions.ROUND_TRIP_NANOS;
         if (crossings > maxCrossings) {
             world.fail(
                     Checker.CROSSED_ZONES,
-                    call + " of " + caller + " took " + crossings + " round trips between zones, but needs at most "
+                    call + " of " + caller + " took " + crossings + " one-way trips between zones, but needs at most "
                             + maxCrossings);
         }
     }

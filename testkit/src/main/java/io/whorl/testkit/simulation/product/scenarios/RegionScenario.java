@@ -7,6 +7,7 @@ import io.whorl.api.Codec;
 import io.whorl.api.Counters;
 import io.whorl.api.Durability;
 import io.whorl.api.QuorumUnavailableException;
+import io.whorl.api.ReadOptions;
 import io.whorl.api.WhorlException;
 import io.whorl.testkit.simulation.Checker;
 import io.whorl.testkit.simulation.product.Scenario;
@@ -23,7 +24,7 @@ import java.util.stream.IntStream;
 
 /**
  * A cluster spans regions that are far apart. Without faults, the scenario counts the crossings of each kind of call, cuts
- * a region off, stops a local majority, stalls moves, and adds a node behind a cut link. Then callers in all regions make local requests under faults, while regions
+ * a region off, stops a local majority, stalls moves in their first and last steps, and adds a node behind a cut link. Then callers in all regions make local requests under faults, while regions
  * are cut off and the number of replicas changes.
  */
 public final class RegionScenario implements Scenario {
@@ -81,6 +82,7 @@ public final class RegionScenario implements Scenario {
         TimedCaller creator = random.pick(callers);
         runIn(creator.process, creator.check::checkClusterChange);
         checkCut(callers);
+        new LastStepCheck(world, regions, VALUES).run(random.below(regions.zones()));
         checkLostMajority();
         checkDuringMoves(layout);
         checkJoinBehindCut();
@@ -208,10 +210,14 @@ public final class RegionScenario implements Scenario {
         cluster.network().heal();
     }
 
-    /** A node finishes its copies in a zone that cannot reach the voters. Its moves cannot end, but local reads go on. */
+    /**
+     * A node finishes its copies in a zone that cannot reach the voters. Its moves cannot end, so they must not stop
+     * any replica: reads go on, even if they need all replicas of the zone and are not local.
+     */
     private void checkJoinBehindCut() throws InterruptedException {
         int zone = regions.zoneWithFewestVoters();
-        Bucket<String, String> local = values(cluster.node(zone)).local();
+        Bucket<String, String> bucket = values(cluster.node(zone));
+        Bucket<String, String> local = bucket.local();
         cluster.settle();
         List<String> keys =
                 IntStream.range(0, MOVED_KEYS).mapToObj(key -> "joined " + key).toList();
@@ -225,23 +231,27 @@ public final class RegionScenario implements Scenario {
         regions.resumeCopies();
         world.sleep(DETECTION.multipliedBy(3));
         for (String key : keys) {
+            int near =
+                    regions.replicasIn(zone, VALUES, Codec.utf8().encode(key)).size();
             try {
-                if (local.get(key).isEmpty()) {
-                    world.fail(Checker.STALE_READ, "while a node joins, a local read misses the key '" + key + "'");
+                if (local.get(key).isEmpty()
+                        || bucket.with(ReadOptions.quorum(near).strict())
+                                .get(key)
+                                .isEmpty()) {
+                    world.fail(Checker.STALE_READ, "while a node joins, a read misses the key '" + key + "'");
                 }
             } catch (WhorlException e) {
-                world.fail(Checker.CROSSED_ZONES, "a local read fails while a node joins behind a cut link: " + e);
+                world.fail(Checker.CROSSED_ZONES, "a read fails while a node joins behind a cut link: " + e);
             }
         }
         regions.reconnect(zone);
     }
 
-    /** A read may fail while it waits for the epoch that ends a move. */
     private boolean isMissing(Bucket<String, String> bucket, String key) {
         try {
             return bucket.get(key).isEmpty();
         } catch (WhorlException e) {
-            world.count(false);
+            world.fail(Checker.CROSSED_ZONES, "a local read fails while slots move: " + e);
             return false;
         }
     }
