@@ -287,7 +287,7 @@ final class OutgoingCall<R> {
                     .timer()
                     .schedule(
                             RETRY_NANOS,
-                            () -> connections.refresh(remainingNanos(), new Callback<>() {
+                            () -> connections.refreshNearby(remainingNanos(), new Callback<>() {
                                 @Override
                                 public void onSuccess(ClusterState newer) {
                                     onResponse(from, response);
