@@ -39,7 +39,9 @@ public final class WhorlLockProvider implements ExtensibleLockProvider {
     /** An acquisition with an unknown outcome may hold the lock, and then no instance would run the job. */
     private static final int MAX_ATTEMPTS = 3;
 
-    private static final Duration MAX_UNLOCK_WAIT = Duration.ofMinutes(1);
+    /** A shutdown waits for a job's unlock, and Spring and Kubernetes give a shutdown 30 s. */
+    private static final Duration MAX_UNLOCK_WAIT = Duration.ofSeconds(15);
+
     private static final Duration UNLOCK_RETRY_PAUSE = Duration.ofMillis(200);
     private static final Duration MAX_DURATION = ChronoUnit.MILLENNIA.getDuration();
 
