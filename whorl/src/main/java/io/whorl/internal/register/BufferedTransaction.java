@@ -69,7 +69,7 @@ final class BufferedTransaction implements Transaction {
     /** Names the bucket, because the caller of {@code transact} may use several. */
     private static <V> V decode(RegisterOps<?, V> ops, byte[] value) {
         try {
-            return ops.encoding().decode(value);
+            return ops.decode(value);
         } catch (CodecException e) {
             throw new CodecException(
                     e.outcome(), "transact, bucket '" + ops.bucket().name() + "': " + e.getMessage(), e.getCause());

@@ -13,6 +13,7 @@ import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.message.consensus.RegisterAttributes;
+import io.whorl.core.register.LockMarker;
 import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.register.RegisterPage;
 import io.whorl.core.register.RegisterRange;
@@ -360,7 +361,24 @@ public record RegisterOps<K, V>(
         observe(request, result);
         return result.value() == null
                 ? Optional.empty()
-                : Optional.of(new Held<>(encoding.decode(result.value()), result.version()));
+                : Optional.of(new Held<>(decode(result.value()), result.version()));
+    }
+
+    /** Decodes a register's value. If the codec rejects the value of a lock, the failure says so. */
+    V decode(byte[] value) {
+        try {
+            return encoding.decode(value);
+        } catch (CodecException e) {
+            if (!LockMarker.isIn(value)) {
+                throw e;
+            }
+            throw new CodecException(
+                    e.outcome(),
+                    "a key of bucket '" + bucket().name()
+                            + "' is a lock, which cannot be read as a register: keep locks in"
+                            + " a bucket of their own",
+                    e.getCause());
+        }
     }
 
     Change<V> toChange(RegisterOperation request, RegisterResult result) {

@@ -12,8 +12,9 @@ import java.util.Optional;
 
 /**
  * Fetches one page of a scan. It reads the partitions in order until the page is full, and doubles the number of
- * concurrent requests as long as the partitions return few keys. A {@link PartitionSurvey} skips empty ones. Its steps run one at a time, on whichever thread
- * delivers a response. A subclass makes the requests and adds their responses to the page.
+ * concurrent requests as long as the partitions return few keys. A {@link PartitionSurvey} skips empty ones. The steps
+ * run one at a time, on whichever thread delivers a response. A subclass makes the requests and adds their responses to
+ * the page.
  *
  * @param <E> an entry as the replicas return it
  * @param <T> the response of one partition

@@ -8,6 +8,7 @@ import io.whorl.Whorl;
 import io.whorl.WhorlClient;
 import io.whorl.api.BucketMismatchException;
 import io.whorl.api.Codec;
+import io.whorl.api.CodecException;
 import io.whorl.api.Lock;
 import io.whorl.api.Locks;
 import io.whorl.api.Registers;
@@ -64,6 +65,19 @@ class LockProtectionTest {
 
     private Registers<String, byte[]> newRegisters(BucketOperations whorl) {
         return whorl.registers("jobs-" + buckets++, Codec.utf8(), Codec.bytes());
+    }
+
+    @Test
+    void a_codec_that_rejects_a_lock_is_reported_with_that_reason() {
+        node.locks("mixed").acquire("job", LEASE, Duration.ZERO);
+        Registers<String, String> texts = node.registers("mixed", Codec.utf8(), Codec.utf8());
+
+        assertThatThrownBy(() -> texts.get("job"))
+                .isInstanceOf(CodecException.class)
+                .hasMessageContaining("a key of bucket 'mixed' is a lock");
+        assertThatThrownBy(transaction(node, tx -> tx.get(texts, "job")))
+                .isInstanceOf(CodecException.class)
+                .hasMessageContaining("a key of bucket 'mixed' is a lock");
     }
 
     private static ThrowingCallable transaction(BucketOperations whorl, Consumer<Transaction> body) {
