@@ -430,7 +430,7 @@ final class RegisterPartition {
 
     static String majorityLostMessage(ReplicaId id) {
         return "a majority of the replicas of the registers of partition " + id.partition()
-                + " was lost, so their values are unknown; accept the loss on each node, or drop the bucket";
+                + " was lost, so their values are unknown; accept the loss on each node whose status reports it";
     }
 
     private void reject(PendingOperation operation, String reason) {

@@ -42,9 +42,15 @@ public final class AcceptLossCommand extends DestructiveCommand {
         }
         OptionalInt selectedPartition = partition == null ? OptionalInt.empty() : OptionalInt.of(partition);
         int count = client.node(member.nodeId()).acceptLoss(bucket, selectedPartition);
-        print(
-                "accepted data loss in " + count + (count == 1 ? " replica or partition" : " replicas and partitions"),
-                Map.of("accepted", count));
+        print(describe(count), Map.of("accepted", count));
         return 0;
+    }
+
+    private static String describe(int count) {
+        String accepted =
+                "accepted data loss in " + count + (count == 1 ? " replica or partition" : " replicas and partitions");
+        return count > 0
+                ? accepted
+                : accepted + ". A member that is down counts as lost only after 'whorl remove' or 'whorl recover'";
     }
 }
