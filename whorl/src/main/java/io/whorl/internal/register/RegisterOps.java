@@ -375,8 +375,7 @@ public record RegisterOps<K, V>(
             throw new CodecException(
                     e.outcome(),
                     "a key of bucket '" + bucket().name()
-                            + "' is a lock, which cannot be read as a register: keep locks in"
-                            + " a bucket of their own",
+                            + "' is a lock, which cannot be read as a register: keep locks in a bucket of their own",
                     e.getCause());
         }
     }
