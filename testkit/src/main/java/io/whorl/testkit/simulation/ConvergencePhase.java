@@ -177,11 +177,7 @@ final class ConvergencePhase {
      * as usual.
      */
     private void acceptLossOfOneOfTwo(BucketDefinition bucket, int partition, List<NodeId> replicaNodes) {
-        if (bucket.options().linearizable()
-                && readersByEpoch(new ReplicaId(bucket.number(), partition))
-                        .anyMatch(readers -> readers.size() == 2
-                                && bucket.options().replicas() == 2
-                                && readers.stream().anyMatch(this::isDestroyed))) {
+        if (bucket.options().linearizable() && hasLostOneOfTwo(bucket, partition)) {
             replicaNodes.stream()
                     .map(hostRegistry::hostOf)
                     .filter(host -> host != null && host.isReady())
@@ -189,6 +185,17 @@ final class ConvergencePhase {
                             .changeSubmitter()
                             .acceptLoss(bucket, OptionalInt.of(partition), acceptedCount -> {}));
         }
+    }
+
+    /** With an N above two, that requires a node that was destroyed before the partition had a third replica. */
+    private boolean hasLostOneOfTwo(BucketDefinition bucket, int partition) {
+        ReplicaId replica = new ReplicaId(bucket.number(), partition);
+        return readersByEpoch(replica)
+                .filter(readers -> readers.size() == 2)
+                .flatMap(List::stream)
+                .filter(this::isDestroyed)
+                .anyMatch(node -> bucket.options().replicas() == 2
+                        || readersByEpoch(replica).noneMatch(readers -> readers.size() > 2 && readers.contains(node)));
     }
 
     /** Returns the nodes with a complete replica, for each epoch. */
