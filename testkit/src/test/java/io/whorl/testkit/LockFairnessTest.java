@@ -3,6 +3,7 @@ package io.whorl.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.whorl.api.Held;
 import io.whorl.api.Lock;
 import io.whorl.api.LockHeldException;
 import io.whorl.api.Locks;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -158,6 +160,46 @@ class LockFairnessTest {
             assertThat(cluster.world().now() - start).isBetween(400 * Kernel.MILLI, Kernel.SECOND);
             awaitWaiters(cluster, 0);
         });
+    }
+
+    @Test
+    void a_leftover_entry_does_not_let_its_node_overtake_the_waiters_behind_that_entry() {
+        LockCluster.run(cluster -> {
+            Lock gate = cluster.locks(0).acquire(KEY, LEASE, WAIT);
+            leaveSlowEntry(cluster, cluster.locks(1));
+            List<Integer> winners = new ArrayList<>();
+            List<CompletableFuture<Void>> threads = new ArrayList<>();
+            for (int node : List.of(2, 1)) {
+                threads.add(cluster.world().spawn("waiter", () -> {
+                    Lock lock = cluster.locks(node).acquire(KEY, LEASE, WAIT);
+                    winners.add(node);
+                    lock.close();
+                }));
+                cluster.sleep(SECOND);
+            }
+
+            gate.close();
+
+            awaitAll(cluster, threads);
+            assertThat(winners).containsExactly(2, 1);
+        });
+    }
+
+    /** Leaves an entry with the longest grace period in the queue, as a call does that gives up during a network fault. */
+    private static void leaveSlowEntry(LockCluster cluster, Locks locks) throws InterruptedException {
+        Thread waiter = startWaiter(cluster, locks);
+        awaitWaiters(cluster, 1);
+        Map.Entry<String, Held<byte[]>> entry = cluster.registers(0).scan().stream()
+                .filter(register -> !register.getKey().equals(KEY))
+                .findFirst()
+                .orElseThrow();
+        waiter.interrupt();
+        awaitWaiters(cluster, 0);
+        // Only the keys that fall into the lock's partition count as entries.
+        for (int number = 0; number < 64; number++) {
+            String key = entry.getKey().replaceFirst("/400/[0-9]+$", "/3200/" + number);
+            cluster.registers(0).putIfAbsent(key, entry.getValue().value());
+        }
     }
 
     @Test

@@ -118,11 +118,24 @@ final class LockQueue {
         if (own != null && !waiters.contains(own)) {
             own = null;
         }
+        if (isFirstLocally && own != null) {
+            removeLeftovers(waiters);
+        }
         ahead = waiters.stream()
                 .filter(waiter -> own == null || waiter.version() < own.version())
                 .filter(waiter -> !isFirstLocally || !waiter.requester().equals(requester))
                 .sorted(Comparator.comparingLong(LockWaiter::version))
                 .toList();
+    }
+
+    /**
+     * Removes the entries of earlier calls that {@link #join} has not replaced, because they have another grace period.
+     * The other waiters would wait for such an entry, and this caller, which ignores it, would take them for dead.
+     */
+    private void removeLeftovers(List<LockWaiter> waiters) {
+        waiters.stream()
+                .filter(waiter -> waiter.requester().equals(requester) && !waiter.equals(own))
+                .forEach(this::remove);
     }
 
     private List<LockWaiter> readWaiters() {
