@@ -71,6 +71,8 @@ public enum PlantedBug {
     COPY_GIVEN_UP_UNREAD,
     /** An acknowledgement counts although the partition's slots have changed since. */
     OLD_ACKNOWLEDGEMENT_COUNTS,
+    /** The report of a slot's new owner counts, although the write reached that node before its data did. */
+    NEW_OWNER_REPORTS,
     /** Every context implicitly contains all retired actors, even the context of a caller that has read nothing. */
     CLOSING_IMPLIED,
     /** A replica accepts unseen dots of frozen or retired actors. */

@@ -24,6 +24,7 @@ import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.TestWorld.SentMessage;
 import io.whorl.core.testing.WorldNode;
+import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Subtotal;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -85,6 +86,7 @@ class RareSchedulesTest extends MovingSlotFixture {
             case FINISHED_WITHOUT_STOP -> twoReplicasMissTheEndOfAMove();
             case DIRECT_READ_AFTER_STOP -> theOutgoingOwnerReadsAlone();
             case OLD_ACKNOWLEDGEMENT_COUNTS -> aReplicaComesBackEmptyDuringAWrite();
+            case NEW_OWNER_REPORTS -> aDeleteReachesTheNewOwnerBeforeTheValue();
             case COPY_GIVEN_UP_UNREAD -> theLastCopyIsDamaged();
             case STRICT_READ_BEFORE_CAUGHT_UP -> aPowerLossUndoesAnAcknowledgedWrite();
             case REMNANT_KEPT -> aLostDeleteWasRead();
@@ -147,7 +149,8 @@ class RareSchedulesTest extends MovingSlotFixture {
         incoming.storage.holdsSyncs = true;
         world.loses = ScriptedEpochs.PROGRESS.or(REPAIR).or(RECORDS.and(to(second, outgoing)));
         RecordingCallback<WriteResult> put = new RecordingCallback<>();
-        Mutation write = Mutation.put(WorldNode.bytes("v"), 0);
+        // A put without a context would also wait for a second report.
+        Mutation write = Mutation.put(WorldNode.bytes("v"), DotSet.empty(), 0);
         first.node.submit(
                 bucket, new WriteRequest(WorldNode.bytes(key), write), CoordinatorOptions.of(2, 20 * TIMEOUT), put);
         world.run(10);
@@ -161,6 +164,30 @@ class RareSchedulesTest extends MovingSlotFixture {
         world.until(put::isDone);
         world.run(100);
         return put.failure == null && readsNoValue(second, 2, first);
+    }
+
+    private boolean aDeleteReachesTheNewOwnerBeforeTheValue() {
+        startCluster(STRICT, planted);
+        assertThat(isAcknowledged(outgoing, 2, first)).isTrue();
+        world.run(2 * TIMEOUT / TestWorld.MILLISECOND); // The put would be sent again when the move begins.
+        Predicate<SentMessage> deleteToHolders = RECORDS.and(to(second, outgoing));
+        world.loses = ScriptedEpochs.PROGRESS
+                .or(REPAIR)
+                .or(message -> message.is(ReplicaMessage.Stream.class))
+                .or(deleteToHolders);
+        epochs.deliverStateToAll(moving);
+        RecordingCallback<WriteResult> delete = new RecordingCallback<>();
+        first.node.submit(
+                bucket,
+                new WriteRequest(WorldNode.bytes(key), Mutation.delete()),
+                CoordinatorOptions.of(2, 20 * TIMEOUT),
+                delete);
+        world.run(10);
+        world.loses = deleteToHolders;
+        world.until(this::hasMoved);
+        world.until(delete::isDone);
+        world.loses = NOTHING;
+        return delete.failure == null && !second.values(bucket, key, 2).isEmpty();
     }
 
     /**

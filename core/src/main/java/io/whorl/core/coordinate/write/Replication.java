@@ -6,6 +6,7 @@ import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.coordinate.InFlightRequest;
 import io.whorl.core.coordinate.OverloadBackoff;
 import io.whorl.core.coordinate.RequestCompletion;
+import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.coordinate.UpdateFences;
@@ -64,7 +65,7 @@ import java.util.Optional;
  *   <li>However often the write is sent, it is the same record with the same dot, and merging is idempotent.
  *   <li>When the slots change, the write gets a new number and a new tally, and is stored here again. An earlier
  *       acknowledgement may come from a node that has since left and returned with no data. If this node has lost its
- *       slot, it continues as a plain sender.
+ *       slot, it continues as a plain sender. A write that asks for reports also needs a {@link ReportQuorum}.
  *   <li>A replica that misses the write finds out by comparing seen-sets, whatever becomes of this request.
  * </ul>
  *
@@ -113,6 +114,9 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
 
     private long backoffNanos;
     private String lastRejection = "";
+
+    /** Null unless the write asks for reports, and its slots have changed since it was first sent. */
+    private ReportQuorum reportQuorum;
 
     /**
      * The write's sequence number from {@link io.whorl.core.coordinate.ReplicationLagThrottle#onQuorum}; 0 until
@@ -314,6 +318,9 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
 
     private void onAcknowledged(NodeId node) {
         tally.acknowledge(node);
+        if (reportQuorum != null) {
+            reportQuorum.onAcknowledged(node);
+        }
         decide();
     }
 
@@ -456,6 +463,9 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
         cancelOverdueTimer();
         phase = ReplicationPhase.REPLICATING;
         overloaded = null;
+        if (reportQuorum == null && needsReportQuorum()) {
+            reportQuorum = new ReportQuorum(plan.slots(), tally, shard.self());
+        }
         number = completion.reregister(this);
         plan = new WritePlan(shard, params, plan.mode());
         SlotTally fresh = plan.newTally();
@@ -475,12 +485,25 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
         }
     }
 
+    private boolean needsReportQuorum() {
+        PlantedBugs bugs = shard.bugs();
+        if (bugs.has(PlantedBug.NEW_OWNER_REPORTS)) {
+            return false;
+        }
+        return payload.asksForFirstReport() && plan.mode() != WriteMode.HINTS && tally.wasAsked(shard.self());
+    }
+
     // ---- the outcome, and FINISHED
 
     /** Notifies the caller if the tally is decided, and finishes if there is nothing left to wait for. */
     private void decide() {
         QuorumVerdict verdict = completion.isCallerNotified() ? QuorumVerdict.WAITING : plan.verdict(tally);
-        if (verdict == QuorumVerdict.SATISFIED && !awaitsUpdateCoordinator()) {
+        if (verdict == QuorumVerdict.SATISFIED && lacksReports()) {
+            if (phase != ReplicationPhase.AWAITING_EPOCH && !reportQuorum.isPossible(tally)) {
+                completion.fail(RequestFailures.unfinished(
+                        tally.required(), "the write", "the replicas of the partition changed meanwhile"));
+            }
+        } else if (verdict == QuorumVerdict.SATISFIED && !awaitsUpdateCoordinator()) {
             cancelReportTimer();
             onQuorum();
         } else if (verdict == QuorumVerdict.IMPOSSIBLE && phase != ReplicationPhase.AWAITING_EPOCH) {
@@ -495,6 +518,13 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
             shard.meters().add(Counter.BACKGROUND_REPLICATIONS_SHED);
             finish(false);
         }
+    }
+
+    /** A sloppy put that relies on fallback nodes does not promise to replace every earlier value. */
+    private boolean lacksReports() {
+        return reportQuorum != null
+                && !reportQuorum.isReached()
+                && !(plan.mode() == WriteMode.REPLICAS && tally.reliesOnFallbacks());
     }
 
     /**

@@ -31,6 +31,9 @@ sealed interface WritePayload {
     /** Returns the dots of the writes whose effect the payload carries. */
     DotSet announced();
 
+    /** Returns true if replicas are to report what they held when they first learned of the write. */
+    boolean asksForFirstReport();
+
     /**
      * The record of one key.
      *
@@ -53,6 +56,11 @@ sealed interface WritePayload {
         @Override
         public DotSet announced() {
             return announced == null ? excerpt.record().siblingDots() : announced;
+        }
+
+        @Override
+        public boolean asksForFirstReport() {
+            return replacesAll || report == AcknowledgementContent.PREVIOUS_RECORD;
         }
 
         @Override
@@ -117,6 +125,11 @@ sealed interface WritePayload {
         public DotSet announced() {
             return payload.announced();
         }
+
+        @Override
+        public boolean asksForFirstReport() {
+            return payload.asksForFirstReport();
+        }
     }
 
     /**
@@ -148,6 +161,11 @@ sealed interface WritePayload {
                 arrivals.add(new IncomingRecord(entry.key(), entry.record().fill(bases), entry.dots()));
             }
             return arrivals;
+        }
+
+        @Override
+        public boolean asksForFirstReport() {
+            return replacesAll;
         }
 
         /**
