@@ -110,22 +110,32 @@ final class DrivenMove {
             case REMOVING -> isHandedOn(buckets) && mayEnd() && hasStopped();
             case REMOVING_LOST -> true;
         };
-        boolean settled = true;
-        for (BucketDefinition bucket : buckets) {
-            settled &= services.registers().areSettled(bucket, move.partition(), queries.slotsEpoch());
-        }
+        // Evaluated in every step, so that the registers are transferred while the other data is copied.
+        boolean settled = areRegistersSettled();
         if (done && settled) {
             services.reports().finished(id());
         }
+    }
+
+    private boolean areRegistersSettled() {
+        boolean settled = true;
+        for (BucketDefinition bucket : shard.state().affectedBuckets(move)) {
+            settled &= services.registers().areSettled(bucket, move.partition(), queries.slotsEpoch());
+        }
+        return settled;
     }
 
     private ClusterChange.MoveId id() {
         return new ClusterChange.MoveId(move.partition(), move.startEpoch());
     }
 
-    /** Called when the data has been copied. Returns true once enough other moves are ready to share an epoch. */
+    /**
+     * Called when the data has been copied, and before any replica stops serving reads. Returns true once the registers
+     * are settled, and enough other moves are ready to share an epoch. Registers need a majority of all replicas, so a
+     * stop that came first could last as long as a link is cut.
+     */
     private boolean mayEnd() {
-        return services.reports().copied(id());
+        return areRegistersSettled() && services.reports().copied(id());
     }
 
     private boolean hasTakenOver(List<BucketDefinition> buckets, NodeId outgoing) {

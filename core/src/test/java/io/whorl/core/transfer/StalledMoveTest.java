@@ -9,6 +9,7 @@ import io.whorl.core.message.Envelope;
 import io.whorl.core.message.HintMessage;
 import io.whorl.core.message.HintMessage.StoreHint;
 import io.whorl.core.message.MoveMessage;
+import io.whorl.core.message.RegisterMessage;
 import io.whorl.core.message.RejectionReason;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
@@ -105,6 +106,42 @@ class StalledMoveTest {
         lost.start();
         world.until(() -> state(nodes.get(0)).layout().resizes().isEmpty()
                 && state(nodes.get(0)).layout().moves().isEmpty());
+    }
+
+    @Test
+    void reads_continue_while_a_copied_slot_waits_for_its_registers() {
+        bootstrap(4, strict(3));
+        assertReadsContinueWithoutRegisters(new ClusterChange.Leave(nodes.get(3).id()), MovePhase.COPYING);
+    }
+
+    @Test
+    void reads_continue_while_a_slot_being_removed_waits_for_its_registers() {
+        bootstrap(4, strict(3));
+        assertReadsContinueWithoutRegisters(new ChangeBucket("registers", linearizable(2)), MovePhase.REMOVING);
+    }
+
+    private static BucketOptions linearizable(int replicas) {
+        return BucketOptions.builder().replicas(replicas).linearizable().build();
+    }
+
+    /** A stop applies to all buckets of a partition, so the registers of one could block the reads of the others. */
+    private void assertReadsContinueWithoutRegisters(ClusterChange change, MovePhase phase) {
+        WorldNode reader = nodes.get(0);
+        reader.bucket("registers", linearizable(3));
+        List<String> keys = IntStream.range(0, state(reader).ring().partitions())
+                .mapToObj(this::keyOf)
+                .toList();
+        keys.forEach(key -> reader.put(bucket, key, "v"));
+        world.run(3_000);
+
+        world.loses = message -> message.is(RegisterMessage.class);
+        change(reader, change);
+        world.run(10_000);
+        assertThat(state(reader).layout().moves()).anyMatch(move -> move.phase() == phase);
+        keys.forEach(key -> assertThat(reader.values(bucket, key, 3)).containsExactly("v"));
+
+        world.loses = message -> false;
+        world.until(() -> state(reader).layout().moves().isEmpty());
     }
 
     @Test

@@ -211,8 +211,9 @@ public final class RegionScenario implements Scenario {
     }
 
     /**
-     * A node finishes its copies in a zone that cannot reach the voters. Its moves cannot end, so they must not stop
-     * any replica: reads go on, even if they need all replicas of the zone and are not local.
+     * A node finishes its copies in a zone that is cut off. A move that cannot end must not stop any replica: reads go
+     * on, even if they need all replicas of the zone and are not local. Usually the zone lacks a majority of the voters.
+     * If the join gives it one, only the moves that need another zone cannot end, for example because of their registers.
      */
     private void checkJoinBehindCut() throws InterruptedException {
         int zone = regions.zoneWithFewestVoters();
