@@ -289,6 +289,8 @@ public enum PlantedBug {
     UNHANDLED_POSITION_SAVED,
     /** A group's handler receives writes that its saved floor lacks, so the next owner cannot find that they were lost. */
     HANDLED_BEFORE_FLOOR_SAVED,
+    /** A key is delivered again only once its history contains the whole position, which a gap in the position prevents. */
+    REDELIVERY_BLOCKED_BY_GAP,
     /** A mirror does not ask the members of its source whether they report a loss. */
     MIRROR_IGNORES_REPORTED_LOSS,
     /** A mirror takes absent keys for deleted ones, although the source lacks writes that were already mirrored. */

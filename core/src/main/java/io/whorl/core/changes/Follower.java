@@ -15,6 +15,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Consumer;
 
@@ -319,6 +320,25 @@ public final class Follower {
                 && scope.contains(partition)
                 && CacheAdmission.admits(
                         partitions.get(partition - scope.firstPartition()).published(), read, bugs);
+    }
+
+    /**
+     * Returns a query for the present state of a key, which a replica serves only if it has no older state than the
+     * listener has received. A quorum read cannot always show that: its history omits the dots above a gap in a
+     * seen-set, and the gap of a lost write stays until its actor is retired.
+     */
+    public FollowQuery keyQuery(int partition, byte[] key) {
+        return partitions.get(partition - scope.firstPartition()).keyQuery(key);
+    }
+
+    /**
+     * Returns the state that a {@link #keyQuery} has found, or empty if the listener must not receive it and the caller
+     * has to ask again. The lane must have run no other task since the query was created.
+     */
+    public Optional<ReadResult> stateOf(int partition, byte[] key, FollowResult result) {
+        return stopped
+                ? Optional.empty()
+                : partitions.get(partition - scope.firstPartition()).stateOf(key, result);
     }
 
     /**

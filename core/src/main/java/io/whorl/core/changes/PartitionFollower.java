@@ -8,11 +8,15 @@ import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.message.FollowMessage.FollowQuery;
 import io.whorl.core.message.FollowMessage.FollowQuery.FollowMode;
 import io.whorl.core.message.FollowMessage.FollowResult;
+import io.whorl.core.message.FollowMessage.FollowResult.FollowStatus;
 import io.whorl.core.message.FollowMessage.FollowSource;
 import io.whorl.core.message.ReplicaMessage.KeyedRecord;
 import io.whorl.core.version.DotSet;
+import io.whorl.core.version.Record;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -163,6 +167,37 @@ final class PartitionFollower {
                 listFrom,
                 mayWatch,
                 NOT_A_WATCH);
+    }
+
+    /** See {@link Follower#keyQuery}. A key is the first of the keys that begin with it. */
+    FollowQuery keyQuery(byte[] key) {
+        return new FollowQuery(
+                FollowMode.LIST, DotSet.empty(), floor, source, 0, key, scope.values(), FIRST_PAGE, false, NOT_A_WATCH);
+    }
+
+    /** See {@link Follower#stateOf}. */
+    Optional<ReadResult> stateOf(byte[] key, FollowResult page) {
+        if (isListing() || page.status() != FollowStatus.SERVED) {
+            return Optional.empty();
+        }
+        Record record = page.entries().stream()
+                .filter(entry -> Arrays.equals(entry.key(), key))
+                .map(KeyedRecord::record)
+                .findFirst()
+                .orElse(Record.empty());
+        if (page.lost() && record.siblings().isEmpty()) {
+            return Optional.empty(); // the key may be lost, not deleted
+        }
+        ReadResult state = ReadResult.of(record.fill(page.seen()), options, page::clusterMillis);
+        if (bugs.has(PlantedBug.REDELIVERY_BLOCKED_BY_GAP)) {
+            if (!state.history().containsAll(position)) {
+                return Optional.empty();
+            }
+        }
+        // The follower would not notice the loss of a value that is not in its position.
+        return state.siblings().stream().allMatch(sibling -> position.contains(sibling.dot()))
+                ? Optional.of(state)
+                : Optional.empty();
     }
 
     /**

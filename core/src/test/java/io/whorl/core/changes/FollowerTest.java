@@ -6,10 +6,12 @@ import io.whorl.api.BucketOptions;
 import io.whorl.api.Conflicts;
 import io.whorl.core.changes.FollowScope.ListingContent;
 import io.whorl.core.config.NodeOptions;
+import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.FollowMessage.FollowQuery;
+import io.whorl.core.message.FollowMessage.FollowResult;
 import io.whorl.core.message.FollowMessage.FollowSource;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.ReplicaMessage;
@@ -23,9 +25,11 @@ import io.whorl.core.version.Actor;
 import io.whorl.core.version.ActorRole;
 import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class FollowerTest extends FollowerFixture {
@@ -43,6 +47,67 @@ class FollowerTest extends FollowerFixture {
         world.run(10);
 
         assertThat(map.values).containsEntry("k", "v");
+    }
+
+    @Test
+    void a_key_can_be_read_again_while_a_lost_write_leaves_a_gap_in_the_position() {
+        start();
+        follow();
+        world.loses = RECORDS.or(REPAIR);
+        b.write(bucket, "lost", Mutation.put(WorldNode.bytes("v"), 0), 1);
+        world.run(10);
+        world.loses = REPAIR;
+        b.put(bucket, "key", "v");
+        b.kill();
+        heal();
+
+        assertThat(map.position.dots()).isNotEqualTo(map.position.dots().bases());
+        assertThat(readAgain("key")).contains(List.of("v"));
+        assertThat(readAgain("k")).contains(List.of());
+    }
+
+    @Test
+    void a_key_is_not_read_again_from_a_replica_that_lacks_a_delivered_write() {
+        start();
+        follow();
+        a.put(bucket, "k", "old");
+        world.run(100);
+        world.loses = RECORDS.or(REPAIR);
+        a.write(bucket, "k", Mutation.put(WorldNode.bytes("new"), 0), 1);
+        world.run(100);
+        member = b;
+
+        assertThat(readAgain("k")).contains(List.of("new"));
+        a.kill();
+        assertThat(readAgain("k")).isEmpty();
+    }
+
+    @Test
+    void a_key_is_not_read_again_before_the_position_contains_its_value() {
+        start();
+        follow();
+        FollowQuery query = follower.keyQuery(0, WorldNode.bytes("k"));
+        world.loses = RECORDS.or(REPAIR);
+        b.write(bucket, "k", Mutation.put(WorldNode.bytes("v"), 0), 1);
+        world.run(10);
+        member = b;
+
+        assertThat(follower.stateOf(0, WorldNode.bytes("k"), ask(query))).isEmpty();
+    }
+
+    private Optional<List<String>> readAgain(String key) {
+        byte[] encoded = WorldNode.bytes(key);
+        return follower.stateOf(0, encoded, ask(follower.keyQuery(0, encoded)))
+                .map(state -> state.siblings().stream()
+                        .map(sibling -> new String(sibling.value(), StandardCharsets.UTF_8))
+                        .toList());
+    }
+
+    private FollowResult ask(FollowQuery query) {
+        RecordingCallback<FollowResult> outcome = new RecordingCallback<>();
+        member.node.follow(bucket, 0, query, CoordinatorOptions.of(0, Follower.QUERY_TIMEOUT_NANOS), outcome);
+        world.until(() -> outcome.result != null);
+        return outcome.result;
     }
 
     @Test

@@ -383,12 +383,16 @@ public final class ChangeFeed implements AutoCloseable {
      * later change would correct it. Blocks, and must be called on the feed's thread.
      */
     Optional<KeyChange> readAtPosition(byte[] key) {
-        ReadResult read = bucket.read(key);
-        if (!admits(key, read)) {
-            return Optional.empty();
-        }
-        KeyChange change = new KeyChange(key, read);
-        return Optional.of(bucket.definition().options().counters() ? expiringAsOne(change) : change);
+        int partition = bucket.partitionOf(key);
+        FollowQuery query = follower.keyQuery(partition, key);
+        FollowResult result = requests.await(
+                "get",
+                bucket.reading().timeoutNanos(),
+                (gateway, callback) ->
+                        gateway.follow(bucket.definition(), partition, query, bucket.reading(), callback));
+        return follower.stateOf(partition, key, result)
+                .map(state -> new KeyChange(key, state))
+                .map(change -> bucket.definition().options().counters() ? expiringAsOne(change) : change);
     }
 
     /** A counter expires as a whole, with its newest subtotal, whereas listeners let each sibling expire. */

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
+import io.whorl.api.KeyEvent;
+import io.whorl.api.Subscription;
 import io.whorl.api.View;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.config.NodeOptions;
@@ -20,14 +22,18 @@ import io.whorl.testkit.simulation.world.SimulatedHost;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /**
- * Scripts faults that random seeds seldom combine: a delete reaches the source of a view only through read repair, and its
- * coordinator then loses it.
+ * Scripts faults that random seeds seldom combine: a coordinator loses a write that the other replicas know of only from
+ * read repair, or from the gap that it leaves in their seen-sets.
  */
 class FollowerSchedulesTest {
     private static final BiPredicate<SimulatedHost, Message> REPAIR =
@@ -39,29 +45,51 @@ class FollowerSchedulesTest {
 
     @Test
     void a_view_receives_a_delete_that_only_read_repair_has_kept() {
-        assertThat(violations(Optional.empty())).isEmpty();
+        assertThat(violations(Optional.empty(), FollowerSchedulesTest::loseRepairedDelete))
+                .isEmpty();
     }
 
     @Test
     void the_schedule_catches_a_source_that_does_not_send_that_delete() {
-        assertThat(violations(Optional.of(PlantedBug.REPAIRED_DELETE_NOT_DELIVERED)))
+        assertThat(violations(
+                        Optional.of(PlantedBug.REPAIRED_DELETE_NOT_DELIVERED),
+                        FollowerSchedulesTest::loseRepairedDelete))
                 .extracting(Violation::checker)
                 .containsExactly(Checker.FOLLOWER_DIVERGED);
     }
 
-    private static List<Violation> violations(Optional<PlantedBug> bug) {
-        RunSettings settings = new RunSettings(
-                1, OptionalInt.of(3), random -> EnumSet.noneOf(FaultClass.class), Duration.ofHours(1), bug);
-        return World.run(settings, FollowerSchedulesTest::loseRepairedDelete).violations();
+    @Test
+    void a_group_delivers_a_late_key_again_although_a_lost_write_has_left_a_gap() {
+        assertThat(violations(Optional.empty(), FollowerSchedulesTest::endCallLateAfterGap))
+                .isEmpty();
     }
 
-    private static void loseRepairedDelete(World world) throws InterruptedException {
+    @Test
+    void the_schedule_catches_a_redelivery_that_waits_for_the_gap() {
+        assertThat(violations(
+                        Optional.of(PlantedBug.REDELIVERY_BLOCKED_BY_GAP), FollowerSchedulesTest::endCallLateAfterGap))
+                .extracting(Violation::checker)
+                .containsExactly(Checker.FOLLOWER_DIVERGED);
+    }
+
+    private static List<Violation> violations(Optional<PlantedBug> bug, Scenario schedule) {
+        RunSettings settings = new RunSettings(
+                1, OptionalInt.of(3), random -> EnumSet.noneOf(FaultClass.class), Duration.ofHours(1), bug);
+        return World.run(settings, schedule::run).violations();
+    }
+
+    private static SimulatedCluster startCluster(World world) throws InterruptedException {
         SimulatedCluster cluster = world.cluster("simulated")
                 .options(config -> config.with(NodeOptions.PARTITIONS, 1)
                         .with(NodeOptions.RETIREMENT_INTERVAL, Duration.ofHours(1)))
                 .start();
         cluster.node(0).createBucket("b", BucketOptions.defaults());
         cluster.awaitReady();
+        return cluster;
+    }
+
+    private static void loseRepairedDelete(World world) throws InterruptedException {
+        SimulatedCluster cluster = startCluster(world);
         SimulatedHost coordinator = cluster.hosts().get(0);
         NetworkConditions network = cluster.network().conditions();
         bucket(cluster, 1).put("k", "v");
@@ -86,6 +114,58 @@ class FollowerSchedulesTest {
         if (!world.holdsWithin(Duration.ofMinutes(2), () -> view.asMap().isEmpty())) {
             world.fail(Checker.FOLLOWER_DIVERGED, "the view still has " + view.asMap());
         }
+    }
+
+    private static void endCallLateAfterGap(World world) throws InterruptedException {
+        SimulatedCluster cluster = startCluster(world);
+        leaveGap(world, cluster);
+        Bucket<String, String> bucket = bucket(cluster, 1);
+        Map<String, List<String>> sink = new TreeMap<>();
+        Consumer<KeyEvent<String, String>> write = event -> {
+            if (event instanceof KeyEvent.Changed<String, String> changed) {
+                sink.put(changed.key(), changed.now().values());
+            }
+        };
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        Subscription former = bucket.changes().consume("g", event -> {
+            if (event instanceof KeyEvent.Changed<String, String> changed
+                    && changed.key().equals("late")) {
+                cluster.platform(1).join(released);
+            }
+            write.accept(event);
+        });
+        bucket.put("late", "old");
+        world.sleep(Duration.ofSeconds(5));
+        former.close();
+        Subscription successor = bucket.changes().consume("g", write);
+        bucket.put("late", "new");
+        successor.awaitCurrent(Duration.ofMinutes(1));
+
+        released.complete(null);
+        world.sleep(Duration.ofSeconds(30));
+        if (!sink.get("late").equals(List.of("new"))) {
+            world.fail(Checker.FOLLOWER_DIVERGED, "the sink still has " + sink);
+        }
+    }
+
+    /** The replicas receive the second of two writes, and the coordinator loses both. */
+    private static void leaveGap(World world, SimulatedCluster cluster) throws InterruptedException {
+        SimulatedHost coordinator = cluster.hosts().get(0);
+        NetworkConditions network = cluster.network().conditions();
+        bucket(cluster, 0).put("k", "v");
+        world.sleep(Duration.ofSeconds(5));
+        network.lostMessages = REPLICATION;
+        coordinator.disk().faults().holdSyncsUntil(world.now() + 2 * Kernel.SECOND);
+        bucket(cluster, 0).async().put("lost", "v");
+        world.sleep(Duration.ofMillis(100));
+        network.lostMessages = REPAIR;
+        bucket(cluster, 0).async().put("kept", "v");
+        world.sleep(Duration.ofMillis(100));
+        coordinator.crashAndLoseAllUnsynced();
+        world.sleep(Duration.ofSeconds(10));
+        cluster.network().heal();
+        cluster.startAll();
+        cluster.awaitReady();
     }
 
     private static Bucket<String, String> bucket(SimulatedCluster cluster, int node) {
