@@ -132,6 +132,8 @@ public enum PlantedBug {
     HANDOVER_WITHOUT_WITNESS,
     /** A wave of moves stops the reads of its old owners although no majority of the voters has responded. */
     STOPPED_WITHOUT_VOTERS,
+    /** A move stops the reads of its old owner before the slot's registers are settled. */
+    STOPPED_BEFORE_REGISTERS,
     /** A query returns a candidate whose key has a value, although that value lacks the term. */
     CANDIDATE_UNCHECKED,
     /** The candidates of a partition extend to the latest end of any replica's page. */

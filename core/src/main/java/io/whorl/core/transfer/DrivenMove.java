@@ -135,7 +135,11 @@ final class DrivenMove {
      * stop that came first could last as long as a link is cut.
      */
     private boolean mayEnd() {
-        return areRegistersSettled() && services.reports().copied(id());
+        boolean settled = areRegistersSettled();
+        if (bugs.has(PlantedBug.STOPPED_BEFORE_REGISTERS)) {
+            settled = true;
+        }
+        return settled && services.reports().copied(id());
     }
 
     private boolean hasTakenOver(List<BucketDefinition> buckets, NodeId outgoing) {

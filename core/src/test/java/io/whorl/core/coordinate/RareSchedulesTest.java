@@ -13,6 +13,7 @@ import io.whorl.core.message.AgreementMessage;
 import io.whorl.core.message.ChangeMessage;
 import io.whorl.core.message.HintMessage;
 import io.whorl.core.message.Mutation;
+import io.whorl.core.message.RegisterMessage;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.request.KeyRequest.WriteRequest;
 import io.whorl.core.ring.NodeId;
@@ -84,6 +85,7 @@ class RareSchedulesTest extends MovingSlotFixture {
             case STALE_EPOCH_ACCEPTED -> theExcludedOwnerKeepsWriting();
             case TOO_FEW_SOURCES -> oneSourceLacksAWrite();
             case FINISHED_WITHOUT_STOP -> twoReplicasMissTheEndOfAMove();
+            case STOPPED_BEFORE_REGISTERS -> aMoveWaitsForItsRegisters();
             case DIRECT_READ_AFTER_STOP -> theOutgoingOwnerReadsAlone();
             case OLD_ACKNOWLEDGEMENT_COUNTS -> aReplicaComesBackEmptyDuringAWrite();
             case NEW_OWNER_REPORTS -> aDeleteReachesTheNewOwnerBeforeTheValue();
@@ -111,6 +113,28 @@ class RareSchedulesTest extends MovingSlotFixture {
         startCluster(STRICT, planted);
         exclude(NOTHING, outgoing, first);
         return isAcknowledged(outgoing, 2, second) && readsNoValue(second, 2, first);
+    }
+
+    private boolean aMoveWaitsForItsRegisters() {
+        for (int i = 0; i < 4; i++) {
+            world.node(i).options = config -> planted == null ? config : config.with(NodeOptions.PLANTED_BUG, planted);
+        }
+        nodes.addAll(world.cluster(4));
+        first = nodes.get(0);
+        bucket = first.bucket("b", STRICT);
+        first.bucket("registers", BucketOptions.builder().linearizable().build());
+        world.run(3_000);
+
+        world.loses = message -> message.is(RegisterMessage.class);
+        first.node
+                .changeSubmitter()
+                .change(new ClusterChange.Leave(nodes.get(3).id()), TIMEOUT, new RecordingCallback<>());
+        world.run(10_000);
+        move = first.node.state().orElseThrow().layout().moves().get(0);
+        key = new ScriptedEpochs(world, nodes).keyOf(move.partition());
+        RecordingCallback<ReadResult> read = read(first, 3);
+        world.until(read::isDone);
+        return read.failure != null;
     }
 
     private boolean theExcludedOwnerKeepsWriting() {
