@@ -363,12 +363,13 @@ public final class History implements HostObserver {
         boolean requested = request != null
                 && Arrays.equals(request.key, key)
                 && (request.events.isEmpty() || isSecondStep(host, request, dot));
-        // The timer of a sweep inherits the cause of the request that has started it, even if that request has failed.
-        boolean rejected = requested
-                && request.kind == ClientRequestType.PUT
-                && request.ended
-                && request.outcome == Outcome.NOT_APPLIED;
-        if ((!requested || rejected)
+        // The timer of a sweep inherits the cause of the request that has started it, even a read or a put that failed.
+        boolean writesNothing = requested
+                && (request.kind == ClientRequestType.GET
+                        || request.kind == ClientRequestType.PUT
+                                && request.ended
+                                && request.outcome == Outcome.NOT_APPLIED);
+        if ((!requested || writesNothing)
                 && expirationCheck.maySweep(replica.key(key), held)
                 && recordWith(dot, batch).isEmpty()) {
             onSweep(host, replica, dot, key, held);
