@@ -187,15 +187,14 @@ final class ConvergencePhase {
         }
     }
 
-    /** With an N above two, that requires a node that was destroyed before the partition had a third replica. */
+    /** With an N above two, the partition must have had only two complete replicas when it lost the node. */
     private boolean hasLostOneOfTwo(BucketDefinition bucket, int partition) {
-        ReplicaId replica = new ReplicaId(bucket.number(), partition);
-        return readersByEpoch(replica)
-                .filter(readers -> readers.size() == 2)
-                .flatMap(List::stream)
-                .filter(this::isDestroyed)
-                .anyMatch(node -> bucket.options().replicas() == 2
-                        || readersByEpoch(replica).noneMatch(readers -> readers.size() > 2 && readers.contains(node)));
+        Map<NodeId, Integer> lastReaderCounts = new TreeMap<>();
+        readersByEpoch(new ReplicaId(bucket.number(), partition))
+                .filter(readers -> bucket.options().replicas() > 2 || readers.size() == 2)
+                .forEach(readers -> readers.forEach(node -> lastReaderCounts.put(node, readers.size())));
+        return lastReaderCounts.entrySet().stream()
+                .anyMatch(last -> last.getValue() == 2 && isDestroyed(last.getKey()));
     }
 
     /** Returns the nodes with a complete replica, for each epoch. */
