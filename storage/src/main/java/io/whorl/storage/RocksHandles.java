@@ -31,6 +31,12 @@ final class RocksHandles implements AutoCloseable {
     private static final long INFO_LOG_BYTES = 1 << 20;
     private static final int INFO_LOGS = 3;
 
+    /**
+     * A table is handed to the disk in pieces of this size while it is written. Otherwise its final sync would write
+     * hundreds of megabytes at once, and reads would wait behind them.
+     */
+    private static final long BYTES_PER_SYNC = 1 << 20;
+
     /** The resources to close, in reverse order of creation. */
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
 
@@ -130,6 +136,7 @@ final class RocksHandles implements AutoCloseable {
                 .setWriteBufferManager(lease.buffers())
                 .setMaxTotalWalSize(options.maxTotalWalBytes())
                 .setMaxBackgroundJobs(options.maxBackgroundJobs())
+                .setBytesPerSync(BYTES_PER_SYNC)
                 .setMaxOpenFiles(options.maxOpenFiles())
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setMaxLogFileSize(INFO_LOG_BYTES)
