@@ -426,7 +426,7 @@ public final class ReplicaStore {
      * @param written the keys of the records in the batch
      */
     public void commit(WriteBatch batch, DotSet after, Collection<ByteKey> written) {
-        restripInto(batch, after, written, MAX_RESTRIPPED_PER_STEP);
+        restripCovered(batch, after, written);
         apply(batch, after);
     }
 
@@ -445,7 +445,7 @@ public final class ReplicaStore {
             plantedWrite = new PlantedUnstoredWrite(key, stripped, dot);
         }
         if (ownContexts.size() > 0) {
-            restripInto(batch, after, List.of(new ByteKey(key)), MAX_RESTRIPPED_PER_STEP);
+            restripCovered(batch, after, List.of(new ByteKey(key)));
         }
         apply(batch, after);
         return stripped;
@@ -583,7 +583,7 @@ public final class ReplicaStore {
     /** Strips up to {@code maxEntries} records that have their own context again. Returns true if more are due. */
     public boolean restrip(int maxEntries) {
         WriteBatch batch = new WriteBatch();
-        restripInto(batch, seen, List.of(), maxEntries);
+        ownContexts.due(seen.bases(), List.of(), maxEntries).forEach(key -> restrip(key, seen, batch));
         applyNow(batch, seen);
         return canRestrip();
     }
@@ -603,13 +603,22 @@ public final class ReplicaStore {
         return ownContexts.unseenContexts(after, upTo, maxBytes, seen, records::get);
     }
 
-    private void restripInto(WriteBatch batch, DotSet after, Collection<ByteKey> except, int maxEntries) {
-        List<ByteKey> due = ownContexts.due(after.bases(), except, maxEntries);
+    /**
+     * Strips a few records whose contexts disappear entirely. While a large gap is being closed, the others become due
+     * with every step, and would be written again and again.
+     */
+    private void restripCovered(WriteBatch batch, DotSet after, Collection<ByteKey> except) {
+        List<ByteKey> due = ownContexts.due(after.bases(), except, MAX_RESTRIPPED_PER_STEP);
         for (int i = 0; i < due.size(); i++) {
-            ByteKey key = due.get(i);
-            Record stored = records.get(key.bytes());
-            store(key.bytes(), stored, stored, after, batch);
+            if (ownContexts.isCovered(due.get(i), after.bases())) {
+                restrip(due.get(i), after, batch);
+            }
         }
+    }
+
+    private void restrip(ByteKey key, DotSet after, WriteBatch batch) {
+        Record stored = records.get(key.bytes());
+        store(key.bytes(), stored, stored, after, batch);
     }
 
     private void recoverOwnContexts() {

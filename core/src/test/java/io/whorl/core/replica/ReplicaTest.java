@@ -209,6 +209,24 @@ class ReplicaTest {
     }
 
     @Test
+    void a_record_is_not_written_again_until_the_gap_below_its_context_has_closed() {
+        Replica source = open(new TestStorage(), 2);
+        List<Dot> dots = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            dots.add(put(source, "k" + i, "v").dot());
+        }
+        int reads = storage.reads;
+        for (int i = 0; i < 99; i++) {
+            replica.receive(List.of(incoming(source, "k" + i, dots.get(i))));
+        }
+        assertThat(storage.reads - reads).as("records that were read").isLessThan(100);
+
+        replica.receive(List.of(incoming(source, "k99", dots.get(99))));
+        replica.maintenance().restrip(100);
+        assertThat(records(storage)).allMatch(record -> record.context().isEmpty());
+    }
+
+    @Test
     void records_with_their_own_context_are_found_after_reopening() {
         Replica source = open(new TestStorage(), 2);
         LocalWriteResult first = put(source, "a", "v");

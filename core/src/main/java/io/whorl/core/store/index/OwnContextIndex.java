@@ -54,6 +54,11 @@ public final class OwnContextIndex {
         return !contexts.isEmpty() && contexts.containsKey(new ByteKey(key));
     }
 
+    /** Returns true if the bases cover the whole context of an indexed record. */
+    public boolean isCovered(ByteKey key, DotSet bases) {
+        return bases.containsAll(contexts.get(key).context);
+    }
+
     /** Clears the index in memory, so that it can be reloaded from disk. */
     public void clear() {
         contexts.clear();

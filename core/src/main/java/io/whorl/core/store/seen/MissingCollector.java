@@ -17,7 +17,7 @@ import java.util.function.Function;
  */
 final class MissingCollector {
     /** The collector is done after this many consecutive entries whose records did not fit. */
-    private static final int MAX_OMITTED_IN_A_ROW = 256;
+    private static final int MAX_OMITTED_IN_A_ROW = 64;
 
     private final int maxBytes;
     private final Function<byte[], Record> records;
