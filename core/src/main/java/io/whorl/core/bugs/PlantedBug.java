@@ -357,4 +357,8 @@ public enum PlantedBug {
     COMMIT_RESENT,
     /** A client that reads replicas itself returns the values of one of them, whatever dots the others report. */
     CLIENT_IGNORES_DIGESTS,
+    /** A node keeps its own limit on the bandwidth of moves, although an operator has set one for the cluster. */
+    CLUSTER_BANDWIDTH_IGNORED,
+    /** A node does not count the records that it receives toward its bandwidth, so only its sources limit a move. */
+    RECEIVED_BYTES_NOT_COUNTED,
 }

@@ -1,6 +1,7 @@
 package io.whorl.core.repair;
 
 import io.whorl.core.message.Delivery;
+import io.whorl.core.message.Message;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.replica.Replica;
@@ -373,6 +374,27 @@ public final class AntiEntropy {
 
     private void recordMessage(NodeId peer) {
         lastMessageAt.put(peer, shard.now());
+    }
+
+    /**
+     * Returns true if the message asks for records or delivers them, and must {@linkplain #defer wait} for its turn. A round
+     * can send dozens of small pulls at once, which would time out in a queue. Only the few streams therefore wait in a
+     * full one.
+     */
+    public boolean mustDefer(Message message) {
+        if (message instanceof ReplicaMessage.Stream) {
+            return throttle.isPacing();
+        }
+        boolean movesRecords = message instanceof ReplicaMessage.Pull
+                || message instanceof ReplicaMessage.PullResponse
+                || message instanceof ReplicaMessage.StreamResponse
+                || message instanceof RepairMessage.Push;
+        return movesRecords && throttle.isPacing() && !throttle.isQueueFull();
+    }
+
+    /** Runs the task that handles a message as one of repair's steps. */
+    public void defer(Runnable handler) {
+        throttle.deferMessage(handler);
     }
 
     /** Serves a peer's pull. */

@@ -297,7 +297,7 @@ final class PeerRepair {
             if (!exchange.isDue()) {
                 continue;
             }
-            if (!limiter.hasCapacity(now) || throttle.pauseNanos() > 0) {
+            if (!limiter.hasCapacity(now)) {
                 due.addFirst(exchange);
                 scheduleRetry();
                 return;
@@ -331,7 +331,7 @@ final class PeerRepair {
     private void scheduleRetry() {
         if (!retryScheduled) {
             retryScheduled = true;
-            shard.schedule(Math.max(throttle.pauseNanos(), limiter.delayNanos()), () -> {
+            shard.schedule(limiter.delayNanos(), () -> {
                 retryScheduled = false;
                 sendDueRequests();
             });
@@ -343,6 +343,9 @@ final class PeerRepair {
         if (matches) {
             open.remove(exchange);
             limiter.spend(bytes - settings.batchBytes());
+            if (bugs.has(PlantedBug.RECEIVED_BYTES_NOT_COUNTED)) {
+                limiter.spend(-bytes);
+            }
             shard.meters().add(Counter.REPAIR_BYTES, bytes);
         } else {
             // The request has timed out, and its repetition will get the same records.

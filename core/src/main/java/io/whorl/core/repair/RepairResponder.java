@@ -39,7 +39,8 @@ final class RepairResponder {
             return;
         }
         long startedAt = shard.now();
-        MissingRecords missing = replica.repair().missing(pull.seen(), clamp(pull.maxBytes()));
+        MissingRecords missing =
+                replica.repair().missing(pull.seen(), Math.min(clamp(pull.maxBytes()), throttle.stepBytes()));
         limiter.spend(RecordSizes.of(missing.entries()));
         shard.respond(
                 delivery,
@@ -54,27 +55,11 @@ final class RepairResponder {
         throttle.recordStep(startedAt);
     }
 
-    /** Serves the next page of a stream, after the lane's current repair pause. */
+    /** Serves the next page of a stream. */
     void serve(Delivery delivery, Replica replica, ReplicaMessage.Stream stream) {
         if (rejectIfOverLimit(delivery, stream)) {
             return;
         }
-        if (throttle.pauseNanos() == 0 || replica.quarantineReason().isPresent()) {
-            sendPage(delivery, replica, stream);
-            return;
-        }
-        throttle.afterPause(() -> {
-            // The replica may have been dropped or quarantined meanwhile. The peer then retries, or uses another
-            // source.
-            if (shard.replica(replica.id())
-                    .filter(current -> current == replica)
-                    .isPresent()) {
-                sendPage(delivery, replica, stream);
-            }
-        });
-    }
-
-    private void sendPage(Delivery delivery, Replica replica, ReplicaMessage.Stream stream) {
         long startedAt = shard.now();
         int maxBytes = throttle.limitPage(clamp(stream.maxBytes()));
         RecordPage page = replica.repair().page(stream.after(), MAX_RECORDS_PER_PAGE, maxBytes);
@@ -98,6 +83,7 @@ final class RepairResponder {
 
     /** Merges pushed records, whose own contexts this replica might never have pulled. */
     void serve(Delivery delivery, Replica replica, RepairMessage.Push push) {
+        long startedAt = shard.now();
         List<IncomingRecord> records = new ArrayList<>(push.entries().size());
         for (ReplicaMessage.KeyedRecord entry : push.entries()) {
             records.add(new IncomingRecord(entry.key(), entry.record().fill(push.bases()), DotSet.empty()));
@@ -107,6 +93,7 @@ final class RepairResponder {
         }
         shard.meters().add(Counter.REPAIR_ENTRIES, records.size());
         shard.respond(delivery, new RepairMessage.PushResponse(push.request(), replica.id()));
+        throttle.recordStep(startedAt);
     }
 
     private boolean rejectIfOverLimit(Delivery delivery, PeerRequest request) {

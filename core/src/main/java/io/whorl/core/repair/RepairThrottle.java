@@ -1,6 +1,8 @@
 package io.whorl.core.repair;
 
 import io.whorl.core.spi.Lane;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
@@ -13,6 +15,9 @@ import java.util.function.LongSupplier;
  * <p>Few requests do not prove that the load is light: callers that wait for their responses send fewer when the machine
  * is overloaded, for example by the compactions that repair causes. The throttle therefore also measures how late the lane
  * runs a timer, which is how long a request would have waited, and pauses longer when that delay grows.
+ *
+ * <p>Waiting steps run one at a time. Otherwise the messages of several transfers would be handled back to back, and a
+ * request would wait for all of them.
  */
 final class RepairThrottle {
     /** The target duration of a step. */
@@ -33,8 +38,11 @@ final class RepairThrottle {
     /** The maximum ratio of a pause to the preceding step's duration. */
     private static final int MAX_PAUSE_FACTOR = 4;
 
-    /** For each such delay of the lane, a pause lasts as long as the preceding step. */
-    private static final long DELAY_PER_FACTOR_NANOS = 300_000L;
+    /**
+     * For each such delay of the lane, a pause lasts as long as the preceding step. Shorter delays are usual on a machine
+     * that still has spare time, and longer pauses would not make its requests faster.
+     */
+    private static final long DELAY_PER_FACTOR_NANOS = 1_500_000L;
 
     /** Like {@link #MAX_PAUSE_FACTOR}, for a lane that is delayed. Much of repair's work happens outside its steps. */
     private static final int MAX_DELAYED_PAUSE_FACTOR = 8;
@@ -53,10 +61,17 @@ final class RepairThrottle {
 
     private static final long MAX_PAUSE_NANOS = 250_000_000L;
 
+    /** Enough for the large transfers to a lane, and as many from it. */
+    private static final int MAX_WAITING_MESSAGES = 8;
+
     private final Lane lane;
     private final LongSupplier requests;
     private final IntSupplier inFlight;
     private final int maxStepBytes;
+    private final Queue<Runnable> localSteps = new ArrayDeque<>();
+    private final Queue<Runnable> messageSteps = new ArrayDeque<>();
+    private boolean messageRanLast;
+    private boolean turnScheduled;
     private int stepBytes;
     private long served;
     private long pauseUntil;
@@ -84,9 +99,12 @@ final class RepairThrottle {
         return stepBytes;
     }
 
-    /** Limits the size of a stream's page, which is read and decoded at once, to one step while the lane has callers. */
+    /**
+     * Limits a stream's page, which is read and decoded at once, to the largest step while the lane has callers. A page is
+     * read in order, so a smaller one would spend most of its time on finding its first key.
+     */
     int limitPage(int bytes) {
-        return hasCallers ? Math.min(bytes, stepBytes) : bytes;
+        return hasCallers ? Math.min(bytes, maxStepBytes) : bytes;
     }
 
     /** Returns the nanoseconds until the next step may begin, or 0 if it may begin now. */
@@ -96,22 +114,51 @@ final class RepairThrottle {
         return Math.max(0, remaining);
     }
 
-    /** Runs a step on the lane once the current pause is over. */
+    /** Returns true if a step must wait for its turn, because the lane has callers or other steps are waiting. */
+    boolean isPacing() {
+        return hasCallers || turnScheduled || pauseNanos() > 0;
+    }
+
+    /** Returns true if so many messages are waiting that another one might time out before its turn. */
+    boolean isQueueFull() {
+        return messageSteps.size() >= MAX_WAITING_MESSAGES;
+    }
+
+    /** Runs a step of this node's own work on the lane, when its turn has come. */
     void afterPause(Runnable step) {
-        if (pauseNanos() == 0) {
-            lane.execute(step);
+        if (isPacing()) {
+            localSteps.add(step);
+            scheduleTurn();
         } else {
-            await(step);
+            lane.execute(step);
         }
     }
 
-    private void await(Runnable step) {
-        long pause = pauseNanos();
-        if (pause == 0) {
-            step.run();
-        } else {
-            // Another step may run first and extend the pause, so check again.
-            lane.schedule(pause, () -> await(step));
+    /**
+     * Runs the step that handles a peer's message, when its turn has come. Messages alternate with local steps, so that a
+     * long queue of those cannot make every request of a peer time out.
+     */
+    void deferMessage(Runnable step) {
+        messageSteps.add(step);
+        scheduleTurn();
+    }
+
+    private void scheduleTurn() {
+        if (!turnScheduled && !(localSteps.isEmpty() && messageSteps.isEmpty())) {
+            turnScheduled = true;
+            lane.schedule(pauseNanos(), this::runTurn);
+        }
+    }
+
+    private void runTurn() {
+        try {
+            if (pauseNanos() == 0) {
+                messageRanLast = localSteps.isEmpty() || (!messageRanLast && !messageSteps.isEmpty());
+                (messageRanLast ? messageSteps : localSteps).remove().run();
+            }
+        } finally {
+            turnScheduled = false;
+            scheduleTurn();
         }
     }
 

@@ -1,6 +1,7 @@
 package io.whorl.core.runtime;
 
 import io.whorl.api.NodeEvent;
+import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
@@ -132,6 +133,9 @@ public final class NodeContext {
 
     /** Returns the limit of moves and repair in bytes per second: the cluster's if it has one, or else this node's. */
     public long moveBandwidth() {
+        if (bugs().has(PlantedBug.CLUSTER_BANDWIDTH_IGNORED)) {
+            return options.get(NodeOptions.REPAIR_BYTES_PER_SECOND);
+        }
         ClusterState current = state;
         return current != null && current.moveBandwidth() > 0
                 ? current.moveBandwidth()

@@ -148,7 +148,7 @@ public final class Shard {
         this.unguardedLane = unguardedLane;
         lane = new GuardedLane(unguardedLane, task -> nodeContext.runGuarded(() -> commitThen(task)));
         inbox = new Inbox<>(
-                nodeContext, outbox, unguardedLane, this::handle, this::handle, this::claimForward, this::expired);
+                nodeContext, outbox, unguardedLane, this::receive, this::handle, this::claimForward, this::expired);
         directReads = new DirectReader(nodeContext, services.timestamps(), unguardedLane);
         parked = new ParkedMessages(options.get(NodeOptions.INBOX).bytes());
         epochExchange = new EpochExchange(nodeContext, cluster);
@@ -288,6 +288,15 @@ public final class Shard {
     private void reclaimMemory() {
         if (reclaimer != null) {
             reclaimer.reclaimIfCritical();
+        }
+    }
+
+    /** Handles a peer's message. A deferred message is checked only when its turn has come, as if it had been slow. */
+    private void receive(Delivery delivery) {
+        if (antiEntropy.mustDefer(delivery.message())) {
+            antiEntropy.defer(() -> handle(delivery));
+        } else {
+            handle(delivery);
         }
     }
 

@@ -1,9 +1,12 @@
 package io.whorl.core.repair;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whorl.core.spi.Lane;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
@@ -62,19 +65,50 @@ class RepairThrottleTest {
     }
 
     @Test
+    void waiting_steps_run_one_at_a_time_and_messages_alternate_with_local_steps() {
+        requests++;
+        work(MILLI);
+        List<String> ran = new ArrayList<>();
+        for (String name : List.of("sweep", "strip", "settle")) {
+            throttle.afterPause(() -> ran.add(name));
+        }
+        for (String name : List.of("pull", "page")) {
+            throttle.deferMessage(() -> ran.add(name));
+        }
+        lane.now += throttle.pauseNanos();
+        for (int turn = 1; turn <= 5; turn++) {
+            lane.runQueued();
+            assertThat(ran).hasSize(turn);
+        }
+        assertThat(ran).containsExactly("pull", "sweep", "page", "strip", "settle");
+    }
+
+    @Test
+    void a_step_that_finds_unreadable_data_does_not_keep_the_others_waiting() {
+        boolean[] done = {false};
+        throttle.deferMessage(() -> {
+            throw new IllegalStateException("unreadable");
+        });
+        throttle.deferMessage(() -> done[0] = true);
+        assertThatThrownBy(lane::runQueued).hasMessage("unreadable");
+        lane.runQueued();
+        assertThat(done[0]).isTrue();
+    }
+
+    @Test
     void a_lane_whose_timers_are_late_pauses_longer_although_it_has_few_requests() {
         assertThat(pauseAfterStepsWithDelay(0)).isLessThan(MILLI);
-        assertThat(pauseAfterStepsWithDelay(5 * MILLI)).isGreaterThan(10 * MILLI);
+        assertThat(pauseAfterStepsWithDelay(10 * MILLI)).isGreaterThan(10 * MILLI);
         assertThat(pauseAfterStepsWithDelay(0)).isLessThan(MILLI);
     }
 
     @Test
-    void a_page_is_limited_to_one_step_only_while_the_lane_has_callers() {
+    void a_page_is_limited_to_the_largest_step_only_while_the_lane_has_callers() {
         work(MILLI);
         assertThat(throttle.limitPage(1 << 20)).isEqualTo(1 << 20);
         requests++;
         work(MILLI);
-        assertThat(throttle.limitPage(1 << 20)).isEqualTo(throttle.stepBytes());
+        assertThat(throttle.limitPage(1 << 20)).isEqualTo(MAX_STEP_BYTES);
     }
 
     /** Works in steps of 2 ms with one request each, on a lane that runs its timers this late. */

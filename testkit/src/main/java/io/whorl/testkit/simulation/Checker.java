@@ -36,7 +36,7 @@ public enum Checker {
     HINT_DROPPED("P1"),
     /** P3 and P4: a hint remains for a running node, and may hold a value that has since been deleted. */
     HINTS_LEFT("P4"),
-    /** P4: replicas keep exchanging repair messages although the cluster is idle. */
+    /** P4: replicas keep exchanging repair messages although the cluster is idle, or exceed their bandwidth. */
     REPAIR_TRAFFIC("P4"),
     /** P5: a strict read misses a write that a strict quorum acknowledged before the read began. */
     STALE_READ("P5"),
