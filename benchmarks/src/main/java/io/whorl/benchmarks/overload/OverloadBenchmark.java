@@ -79,7 +79,7 @@ public final class OverloadBenchmark {
             throws InterruptedException {
         OverloadGenerator load = new OverloadGenerator(handles);
         load.loadKeys();
-        load.runClosedLoop(IN_FLIGHT_LEVELS[1], seconds);
+        warmUp(load, seconds);
         double peak = 0;
         for (int inFlight : IN_FLIGHT_LEVELS) {
             double throughput = load.runClosedLoop(inFlight, PEAK_SECONDS);
@@ -96,6 +96,15 @@ public final class OverloadBenchmark {
                         peak, before, overloaded, after, load.audit().compare(handles.get(0)))
                 .forEach(System.out::println);
         System.out.println(burst);
+        printSustainedRate(load, overloaded);
+        printHeap();
+    }
+
+    /** Includes an overload, because the JIT compiler would otherwise meet the rejections in the measured one. */
+    private static void warmUp(OverloadGenerator load, int seconds) {
+        double throughput = load.runClosedLoop(IN_FLIGHT_LEVELS[1], seconds);
+        load.runOpenLoop(new OverloadPhase("warm-up", new RequestSchedule(System.nanoTime(), 3 * throughput), seconds));
+        load.runClosedLoop(IN_FLIGHT_LEVELS[1], seconds);
     }
 
     private static OverloadPhase runPhase(
@@ -106,11 +115,25 @@ public final class OverloadBenchmark {
         load.runOpenLoop(phase);
         samplerThread.interrupt();
         print(phase, queues);
+        System.out.println();
+        return phase;
+    }
+
+    /** The peak is the best of a few short runs, which may all have missed the compactions that the overload includes. */
+    private static void printSustainedRate(OverloadGenerator load, OverloadPhase overloaded) {
+        double sustained = load.runClosedLoop(IN_FLIGHT_LEVELS[IN_FLIGHT_LEVELS.length - 1], overloaded.seconds());
+        System.out.printf(
+                Locale.ROOT,
+                "closed loop for as long as the overload: %.0f requests/s, of which the overload kept %.0f %%%n",
+                sustained,
+                100 * overloaded.acceptedPerSecondFrom(OverloadRequirement.ADAPTATION_SECONDS) / sustained);
+    }
+
+    /** A full collection also shrinks the heap, so no measurement may follow: it would pay for growing the heap again. */
+    private static void printHeap() {
         System.gc();
         Runtime runtime = Runtime.getRuntime();
-        System.out.printf(
-                Locale.ROOT, "heap in use after: %d MiB%n%n", runtime.totalMemory() - runtime.freeMemory() >> 20);
-        return phase;
+        System.out.printf(Locale.ROOT, "heap in use: %d MiB%n", runtime.totalMemory() - runtime.freeMemory() >> 20);
     }
 
     private static void print(OverloadPhase phase, QueueSampler queues) {

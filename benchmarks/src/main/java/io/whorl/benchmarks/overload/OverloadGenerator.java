@@ -22,7 +22,10 @@ final class OverloadGenerator {
     static final int KEYS = 100_000;
     private static final int VALUE_BYTES = 100;
     private static final int THREADS = 2;
-    private static final long MIN_SLEEP_NANOS = 100_000;
+
+    /** Waking a thread costs as much as several rejections, so a thread sends what is due in a millisecond at once. */
+    private static final long MIN_SLEEP_NANOS = 1_000_000;
+
     private static final int REQUESTS_PER_SAMPLE = 64;
     private static final long SAMPLE_PREFIX = 1L << 62;
 
