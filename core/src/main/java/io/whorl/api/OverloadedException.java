@@ -13,7 +13,15 @@ public final class OverloadedException extends WhorlException {
     private final Duration retryAfter;
 
     public OverloadedException(Duration retryAfter, String message) {
-        super(Outcome.NOT_APPLIED, message, null);
+        this(retryAfter, message, true);
+    }
+
+    /**
+     * Creates an exception that may omit its stack trace. The future of a single request fails without one, because filling
+     * in thousands of them per second would take time from the requests that are accepted.
+     */
+    public OverloadedException(Duration retryAfter, String message, boolean writableStackTrace) {
+        super(Outcome.NOT_APPLIED, message, null, writableStackTrace);
         this.retryAfter = retryAfter;
     }
 

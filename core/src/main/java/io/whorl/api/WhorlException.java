@@ -11,7 +11,11 @@ public abstract class WhorlException extends RuntimeException {
     private final Outcome outcome;
 
     WhorlException(Outcome outcome, String message, Throwable cause) {
-        super(message, cause);
+        this(outcome, message, cause, true);
+    }
+
+    WhorlException(Outcome outcome, String message, Throwable cause, boolean writableStackTrace) {
+        super(message, cause, true, writableStackTrace);
         this.outcome = outcome;
     }
 

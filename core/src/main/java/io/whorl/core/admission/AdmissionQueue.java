@@ -49,6 +49,9 @@ public final class AdmissionQueue {
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private volatile boolean shedding;
 
+    /** The failure of the requests that are shed. It is created once per period, so that a rejection costs little. */
+    private volatile Failure shedFailure;
+
     /** Whether the end of the detector's period is scheduled. Written only on the lane. */
     private volatile boolean detecting;
 
@@ -84,7 +87,7 @@ public final class AdmissionQueue {
     public void add(long bytes, long deadline, Callback<?> caller, Runnable start, Supplier<Failure> expired) {
         if (!caller.isAwaited() && !tryReserveAsync(bytes)) {
             detector.recordRejection();
-            caller.onFailure(shedding ? admission.overloadFailure(SHED) : admission.queueFullFailure());
+            caller.onFailure(shedding ? shedFailure : admission.queueFullFailure());
             return;
         }
         ExpiringTask task = ExpiringTask.of(deadline, start, () -> caller.onFailure(expired.get()));
@@ -160,7 +163,7 @@ public final class AdmissionQueue {
     private void shed(QueuedRequest entry) {
         detector.recordRejection();
         entry.task().claim();
-        entry.caller().onFailure(admission.overloadFailure(SHED));
+        entry.caller().onFailure(shedFailure);
     }
 
     private void remove(QueuedRequest entry) {
@@ -190,6 +193,9 @@ public final class AdmissionQueue {
         }
         // Lowering the limit rejects nothing, so it need not wait for certainty. What is in flight takes time to drain.
         admission.concurrency().setOverloaded(detector.suspectsOverload(), lane.nanoTime());
+        if (overloaded) {
+            shedFailure = admission.overloadFailure(SHED);
+        }
         if (overloaded != shedding) {
             shedding = overloaded;
             onCapacityAvailable();

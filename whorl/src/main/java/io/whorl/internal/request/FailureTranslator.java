@@ -34,6 +34,13 @@ public final class FailureTranslator {
                 : exception(failure);
     }
 
+    /** Like {@link #forCaller}, for a future. Its rejection under overload must be cheap, and so has no stack trace. */
+    static RuntimeException forFuture(Failure failure) {
+        return failure instanceof OverloadFailure overload
+                ? new OverloadedException(Duration.ofNanos(overload.retryAfterNanos()), overload.detail(), false)
+                : forCaller(failure);
+    }
+
     /**
      * Returns the exception for a failure. Call this method on the thread that throws the exception, so that the stack
      * trace is useful.

@@ -39,7 +39,7 @@ public record SingleRequest<T, R>(
 
             @Override
             public void onFailure(Failure failure) {
-                completion.fail(FailureTranslator.forCaller(failure));
+                completion.fail(FailureTranslator.forFuture(failure));
             }
         });
     }
