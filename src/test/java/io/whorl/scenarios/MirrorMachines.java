@@ -28,7 +28,7 @@ final class MirrorMachines {
     private final World world;
     private final SimulatedCluster source;
     private final SimulatedCluster spare;
-    private final LastCopyCheck lastCopies;
+    private final ConfirmedOrdersCheck confirmedOrders;
     private final List<Machine> machines = new ArrayList<>();
     private final Map<Machine, RunningMirror> mirrors = new LinkedHashMap<>();
 
@@ -38,11 +38,11 @@ final class MirrorMachines {
     /** When the latest successful wait began. */
     private long currentAsOf = -1;
 
-    MirrorMachines(World world, SimulatedCluster source, SimulatedCluster spare, LastCopyCheck lastCopies) {
+    MirrorMachines(World world, SimulatedCluster source, SimulatedCluster spare, ConfirmedOrdersCheck confirmedOrders) {
         this.world = world;
         this.source = source;
         this.spare = spare;
-        this.lastCopies = lastCopies;
+        this.confirmedOrders = confirmedOrders;
     }
 
     void add() {
@@ -63,7 +63,7 @@ final class MirrorMachines {
         while (true) {
             long began = world.now();
             try {
-                lastCopies.confirmBy(() -> mirror.awaitCurrent(AWAIT_TIMEOUT));
+                confirmedOrders.confirmBy(() -> mirror.awaitCurrent(AWAIT_TIMEOUT));
                 currentAsOf = Math.max(currentAsOf, began);
             } catch (BackupException | WhorlException e) {
                 // The scenario reads the reason from the status when it needs it.

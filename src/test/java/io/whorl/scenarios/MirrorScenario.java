@@ -40,7 +40,7 @@ import java.util.stream.Stream;
  * and all its nodes lose power a few times before the other faults begin.
  *
  * <ol>
- *   <li>The spare never loses what only it may have; see {@link LastCopyCheck}.
+ *   <li>The spare never loses what only it may have; see {@link ConfirmedOrdersCheck}.
  *   <li>When the faults have ended, a mirror whose source lacks confirmed orders is blocked.
  *   <li>The spare ends equal to the source, once an operator has done what the manual says.
  * </ol>
@@ -90,7 +90,7 @@ public final class MirrorScenario implements Scenario {
     private SimulatedCluster spare;
     private WhorlClient spareClient;
     private MirroredShop shop;
-    private LastCopyCheck lastCopies;
+    private ConfirmedOrdersCheck confirmedOrders;
     private MirrorMachines mirrors;
     private List<SimulatedDiskImage> olderDisks;
 
@@ -153,8 +153,9 @@ public final class MirrorScenario implements Scenario {
         shop.open(source.anyNode());
         olderDisks = sourceDisks();
         shop.placeOrders(source.anyNode(), 5);
-        lastCopies = new LastCopyCheck(world, shop, source.anyNode().bucketIds().get(ORDERS));
-        mirrors = new MirrorMachines(world, source, spare, lastCopies);
+        confirmedOrders = new ConfirmedOrdersCheck(
+                world, shop, source.anyNode().bucketIds().get(ORDERS));
+        mirrors = new MirrorMachines(world, source, spare, confirmedOrders);
         mirrors.add();
         if (disaster != Disaster.NONE) {
             // The spare must have something to lose, and the members must have exchanged their key counts.
@@ -195,7 +196,7 @@ public final class MirrorScenario implements Scenario {
         while (world.now() < end) {
             world.sleep(VERIFY_INTERVAL);
             try {
-                lastCopies.verify(spareClient);
+                confirmedOrders.verify(spareClient);
                 world.count(true);
             } catch (WhorlException e) {
                 world.count(false);
@@ -210,16 +211,16 @@ public final class MirrorScenario implements Scenario {
         switch (disaster) {
             case NONE -> {}
             case SOURCE_REBUILT -> {
-                lastCopies.onSourceLosingData();
+                confirmedOrders.onSourceLosingData();
                 source.loseAllDisks();
                 source.startAll();
             }
             case DROPPED_IN_SOURCE -> {
-                lastCopies.onSourceLosingData();
+                confirmedOrders.onSourceLosingData();
                 operate(source, this::dropOrders);
             }
             case DROPPED_IN_SPARE -> {
-                lastCopies.onGivingUp();
+                confirmedOrders.onGivingUp();
                 operate(spare, this::dropOrders);
             }
             case REPLICA_LOST -> loseReplica();
@@ -256,7 +257,7 @@ public final class MirrorScenario implements Scenario {
     }
 
     private SimulatedHost loseReplica() {
-        lastCopies.onSourceLosingData();
+        confirmedOrders.onSourceLosingData();
         SimulatedHost lost = random.pick(source.hosts());
         NodeId member = lost.id();
         List<SimulatedHost> others =
@@ -270,7 +271,7 @@ public final class MirrorScenario implements Scenario {
     }
 
     private void acceptLoss() throws InterruptedException {
-        lastCopies.onGivingUp();
+        confirmedOrders.onGivingUp();
         operate(source, client -> anyMember(client).acceptLoss(ORDERS, OptionalInt.empty()));
     }
 
@@ -283,7 +284,7 @@ public final class MirrorScenario implements Scenario {
             olderDisks = sourceDisks();
             sleepUpTo(world.duration().dividedBy(3));
         }
-        lastCopies.onSourceLosingData();
+        confirmedOrders.onSourceLosingData();
         restartSourceFrom(olderDisks);
     }
 
@@ -348,8 +349,8 @@ public final class MirrorScenario implements Scenario {
     }
 
     private void requireLastCopiesKept(boolean isCurrent) {
-        lastCopies.verify(spareClient);
-        List<String> onlyInSpare = lastCopies.missingIn(MirroredShop.readOrders(source.anyNode()));
+        confirmedOrders.verify(spareClient);
+        List<String> onlyInSpare = confirmedOrders.missingIn(MirroredShop.readOrders(source.anyNode()));
         if (isCurrent && !onlyInSpare.isEmpty() && disaster != Disaster.REPLICA_LOST_AND_ACCEPTED) {
             fail(Checker.FALSE_OUTCOME, "only the spare has " + onlyInSpare + ", but the mirror is not blocked");
         }

@@ -11,7 +11,7 @@ import java.util.SortedMap;
  * {@code awaitCurrent} that has succeeded. From then on the spare must have it, whatever happens to the source, until
  * the application deletes it or an operator gives it up.
  */
-final class LastCopyCheck {
+final class ConfirmedOrdersCheck {
     private final World world;
     private final MirroredShop shop;
     private final String sourceBucketId;
@@ -22,7 +22,7 @@ final class LastCopyCheck {
     private boolean hasSourceLostData;
     private boolean isGivenUp;
 
-    LastCopyCheck(World world, MirroredShop shop, String sourceBucketId) {
+    ConfirmedOrdersCheck(World world, MirroredShop shop, String sourceBucketId) {
         this.world = world;
         this.shop = shop;
         this.sourceBucketId = sourceBucketId;
