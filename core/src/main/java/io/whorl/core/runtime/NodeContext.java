@@ -133,7 +133,7 @@ public final class NodeContext {
 
     /** Returns the limit of moves and repair in bytes per second: the cluster's if it has one, or else this node's. */
     public long moveBandwidth() {
-        if (bugs().has(PlantedBug.CLUSTER_BANDWIDTH_IGNORED)) {
+        if (bugs.has(PlantedBug.CLUSTER_BANDWIDTH_IGNORED)) {
             return options.get(NodeOptions.REPAIR_BYTES_PER_SECOND);
         }
         ClusterState current = state;
