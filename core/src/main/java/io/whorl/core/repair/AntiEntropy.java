@@ -300,6 +300,17 @@ public final class AntiEntropy {
     }
 
     /**
+     * Starts to {@linkplain #verify verify} a replica with one peer again, unless that is in progress. A verification ends
+     * when it succeeds, and a restart of the peer can discard its result before the caller has seen it.
+     */
+    public void resumeVerifying(ReplicaId replica, NodeId peer) {
+        RepairExchange exchange = exchange(replica, peer);
+        if (exchange != null && !exchange.catchUp().isVerifying()) {
+            exchange.verify(false);
+        }
+    }
+
+    /**
      * Returns true if the replica has caught up with the peer: the peer has answered a pull completely, has finished a
      * stream, or has confirmed an equal seen-set. Only requests sent between the current incarnations of both nodes,
      * and after the last {@link #resetReplica}, count.

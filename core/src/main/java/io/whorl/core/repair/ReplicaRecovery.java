@@ -239,6 +239,8 @@ public final class ReplicaRecovery {
         for (NodeId peer : peers(recovery.replica)) {
             if (antiEntropy.isCaughtUp(recovery.replica.id(), peer)) {
                 recovery.caughtUpPeers.add(peer);
+            } else if (!recovery.caughtUpPeers.contains(peer)) {
+                antiEntropy.resumeVerifying(recovery.replica.id(), peer);
             }
         }
         boolean alone = recovery.replica.quarantineReason().isPresent()
