@@ -40,7 +40,7 @@ final class RepairThrottle {
 
     /**
      * For each such delay of the lane, a pause lasts as long as the preceding step. Shorter delays are usual on a machine
-     * that still has spare time, and longer pauses would not make its requests faster.
+     * that still has spare time, and longer pauses would gain its requests little.
      */
     private static final long DELAY_PER_FACTOR_NANOS = 1_500_000L;
 
@@ -119,7 +119,7 @@ final class RepairThrottle {
         return hasCallers || turnScheduled || pauseNanos() > 0;
     }
 
-    /** Returns true if so many messages are waiting that another one might time out before its turn. */
+    /** Returns true if the queue of messages is full. Another one might time out before its turn. */
     boolean isQueueFull() {
         return messageSteps.size() >= MAX_WAITING_MESSAGES;
     }
