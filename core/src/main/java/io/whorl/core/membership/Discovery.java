@@ -171,13 +171,16 @@ final class Discovery {
                     + ". List only contact points of the cluster that this node should join");
             return;
         }
-        boolean allConnected = election.others().stream()
-                .allMatch(address -> contacts.stream().anyMatch(contact -> contact.isAt(address)));
-        if (clusters.isEmpty() || allConnected || hasWaitedLongEnough()) {
+        if (clusters.isEmpty() || areAllConnected(contacts) || hasWaitedLongEnough()) {
             DiscoverCluster request = new DiscoverCluster(
                     self, election.firstContactPoint(), settings.replaces(), context.isPersistent());
             contacts.forEach(contact -> context.send(contact.node(), request));
         }
+    }
+
+    private boolean areAllConnected(List<Contact> contacts) {
+        return election.others().stream()
+                .allMatch(address -> contacts.stream().anyMatch(contact -> contact.isAt(address)));
     }
 
     /** Returns true if the contact points have had enough time to respond. */
@@ -264,10 +267,13 @@ final class Discovery {
 
     /**
      * Casts this node's single bootstrap vote. The vote is durable before it is sent, and is never given to a second
-     * node that could also use it.
+     * node that could also use it. A node that is connected to a cluster does not vote: the collector is then a first
+     * contact point that has lost its disk.
      */
     private void vote(NodeId collector) {
-        if (currentState.isAdopting()) {
+        List<Contact> contacts = context.contacts();
+        if (currentState.isAdopting()
+                || contacts.stream().anyMatch(contact -> contact.cluster().isPresent())) {
             return;
         }
         Optional<NodeId> previousVote = store.vote();
@@ -280,9 +286,7 @@ final class Discovery {
                 return;
             }
         } else if (previousVote.isPresent() && !previousVote.get().equals(collector)) {
-            fail("this node gave its bootstrap vote to node " + previousVote.get() + ", but now node " + collector
-                    + " is bootstrapping a cluster; start the first node, and list it as the first contact point."
-                    + " If it is permanently lost and no cluster was created, give this node a new data directory");
+            onSecondCollector(previousVote.get(), collector, contacts);
             return;
         }
         if (!previousVote.equals(Optional.of(collector))) {
@@ -291,6 +295,18 @@ final class Discovery {
         election.setYielded(true);
         currentState.afterSync(
                 () -> context.send(collector, new ClusterMessage.Vote(self, election.firstContactPoint())));
+    }
+
+    /** Fails the start, unless a contact point that has not responded yet may know a cluster. */
+    private void onSecondCollector(NodeId first, NodeId second, List<Contact> contacts) {
+        String reason = "this node gave its bootstrap vote to node " + first + ", but now node " + second
+                + " is bootstrapping a cluster; start the first node, and list it as the first contact point."
+                + " If it is permanently lost and no cluster was created, give this node a new data directory";
+        if (areAllConnected(contacts)) {
+            fail(reason);
+        } else {
+            deferralReason = Optional.of(reason);
+        }
     }
 
     void onVote(ClusterMessage.Vote vote, NodeId from) {

@@ -194,6 +194,29 @@ class BootstrapElectionTest {
     }
 
     @Test
+    void a_joiner_that_has_voted_for_an_emptied_first_contact_point_still_joins_the_cluster() {
+        List<WorldNode> members = three();
+        members.forEach(WorldNode::start);
+        world.until(() -> members.stream().allMatch(member -> member.ready));
+        WorldNode joiner = world.node(3).contacts(members.toArray(WorldNode[]::new));
+        members.forEach(WorldNode::kill);
+        joiner.start();
+        for (int loss = 0; loss < 2; loss++) {
+            members.get(0).kill();
+            members.get(0).storage = new TestStorage();
+            members.get(0).start();
+            world.run(10_000);
+        }
+        assertThat(votesOf(joiner)).isNotEmpty();
+        assertThat(joiner.startFailure).isNull();
+        assertThat(joiner.waitingFor()).contains("gave its bootstrap vote");
+
+        members.get(0).kill();
+        members.subList(1, 3).forEach(WorldNode::start);
+        world.until(() -> joiner.ready);
+    }
+
+    @Test
     void a_node_votes_only_once_even_after_a_restart() {
         List<WorldNode> nodes = three();
         nodes.get(0).start();
