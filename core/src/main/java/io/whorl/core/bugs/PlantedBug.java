@@ -361,4 +361,8 @@ public enum PlantedBug {
     CLUSTER_BANDWIDTH_IGNORED,
     /** A node does not count the records that it receives toward its bandwidth, so only its sources limit a move. */
     RECEIVED_BYTES_NOT_COUNTED,
+    /** A replica that is behind does not ask a peer again whose restart has discarded its confirmation. */
+    VERIFICATION_NOT_RESUMED,
+    /** A coordinator replicates a write that a full disk has rolled back, if the repeated step writes nothing. */
+    ROLLED_BACK_WRITE_REPLICATED,
 }

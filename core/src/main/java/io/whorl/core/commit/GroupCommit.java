@@ -62,7 +62,7 @@ public final class GroupCommit {
     public interface Step {
         /**
          * Changes a replica. If the disk has no space for the whole batch, the change is rolled back and this method is
-         * called again.
+         * called again. Nothing that the first call has found or written may then be reported.
          *
          * @throws io.whorl.core.spi.QuarantinedException if the replica cannot be read
          */

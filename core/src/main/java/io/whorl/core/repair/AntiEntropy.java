@@ -1,5 +1,7 @@
 package io.whorl.core.repair;
 
+import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.Delivery;
 import io.whorl.core.message.Message;
 import io.whorl.core.message.RepairMessage;
@@ -27,6 +29,7 @@ import java.util.function.LongSupplier;
  */
 public final class AntiEntropy {
     private final ReplicaContext shard;
+    private final PlantedBugs bugs;
     private final LongSupplier requestIds;
     private final RepairSettings settings;
     private final MaintenanceScheduler maintenance;
@@ -49,6 +52,7 @@ public final class AntiEntropy {
     public AntiEntropy(
             ReplicaContext shard, LongSupplier requestIds, RepairSettings settings, BooleanSupplier memoryNearlyFull) {
         this.shard = shard;
+        this.bugs = shard.bugs();
         this.requestIds = requestIds;
         this.settings = settings;
         this.permits = new CatchUpLimiter(shard::execute);
@@ -304,6 +308,9 @@ public final class AntiEntropy {
      * when it succeeds, and a restart of the peer can discard its result before the caller has seen it.
      */
     public void resumeVerifying(ReplicaId replica, NodeId peer) {
+        if (bugs.has(PlantedBug.VERIFICATION_NOT_RESUMED)) {
+            return;
+        }
         RepairExchange exchange = exchange(replica, peer);
         if (exchange != null && !exchange.catchUp().isVerifying()) {
             exchange.verify(false);

@@ -14,6 +14,7 @@ import io.whorl.core.message.ChangeMessage;
 import io.whorl.core.message.HintMessage;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.RegisterMessage;
+import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.request.KeyRequest.WriteRequest;
 import io.whorl.core.ring.NodeId;
@@ -91,6 +92,8 @@ class RareSchedulesTest extends MovingSlotFixture {
             case NEW_OWNER_REPORTS -> aDeleteReachesTheNewOwnerBeforeTheValue();
             case COPY_GIVEN_UP_UNREAD -> theLastCopyIsDamaged();
             case STRICT_READ_BEFORE_CAUGHT_UP -> aPowerLossUndoesAnAcknowledgedWrite();
+            case VERIFICATION_NOT_RESUMED -> aPeerRestartsJustAfterItsConfirmation();
+            case ROLLED_BACK_WRITE_REPLICATED -> aDeleteFencesAnUpdateThatAFullDiskHasRolledBack();
             case REMNANT_KEPT -> aLostDeleteWasRead();
             case FORGOTTEN_ABSENCE -> aDeletedValueArrivesBehindAStream();
             case STREAM_RESUMED_ACROSS_RESTART -> theSourceOfAStreamLosesPower();
@@ -273,6 +276,37 @@ class RareSchedulesTest extends MovingSlotFixture {
         assertThat(isAcknowledged(first, 2, nodes.get(2))).isTrue();
         losePower(second);
         return readsNoValue(second, 2, first);
+    }
+
+    private boolean aPeerRestartsJustAfterItsConfirmation() {
+        start(3, STRICT, builder -> builder);
+        first.storage.holdsSyncs = true;
+        second.put(bucket, key, "v");
+        world.run(10_000);
+        second.crash();
+        second.start();
+        int before = world.sent.size();
+        world.until(() -> world.sent.subList(before, world.sent.size()).stream()
+                .anyMatch(to(second)
+                        .and(message -> message.from() == first && message.is(RepairMessage.SummaryResponse.class))));
+        world.run(5);
+        losePower(first);
+        world.connect(first, second);
+        world.run(60_000);
+        RecordingCallback<ReadResult> read = second.read(bucket, key, 3);
+        world.until(read::isDone);
+        return read.failure != null;
+    }
+
+    private boolean aDeleteFencesAnUpdateThatAFullDiskHasRolledBack() {
+        start(3, STRICT, builder -> builder);
+        DotSet read = first.put(bucket, key, "v").result.history();
+        world.run(10_000);
+        first.storage.full = true;
+        first.write(bucket, key, Mutation.update(WorldNode.bytes("unstored"), read, read, 0), 0);
+        first.write(bucket, key, Mutation.delete(), 0);
+        world.run(1_000);
+        return second.values(bucket, key, 1).contains("unstored");
     }
 
     private boolean aLostDeleteWasRead() {

@@ -84,6 +84,20 @@ class RepairThrottleTest {
     }
 
     @Test
+    void the_queue_of_messages_is_full_until_one_has_had_its_turn() {
+        requests++;
+        work(MILLI);
+        int waiting = 0;
+        for (; !throttle.isQueueFull(); waiting++) {
+            throttle.deferMessage(() -> {});
+        }
+        assertThat(waiting).as("the large transfers to a lane and from it").isEqualTo(8);
+        lane.now += throttle.pauseNanos();
+        lane.runQueued();
+        assertThat(throttle.isQueueFull()).isFalse();
+    }
+
+    @Test
     void a_step_that_finds_unreadable_data_does_not_keep_the_others_waiting() {
         boolean[] done = {false};
         throttle.deferMessage(() -> {

@@ -128,6 +128,7 @@ public final class ReplicaPut extends WriteStep {
 
     @Override
     public void change() {
+        discardOutcome();
         if (write instanceof AddMutation add) {
             written = Optional.of(replica.add(params.key(), add.isOrderedAdd() ? order(add) : add, minTimestamp, read));
             return;
@@ -150,6 +151,17 @@ public final class ReplicaPut extends WriteStep {
         } else {
             updateExistingValue();
         }
+    }
+
+    /** A full disk rolls the step back and repeats it, and the repetition may find that it must not write. */
+    private void discardOutcome() {
+        PlantedBugs bugs = shard.bugs();
+        if (bugs.has(PlantedBug.ROLLED_BACK_WRITE_REPLICATED)) {
+            return;
+        }
+        written = Optional.empty();
+        conflict = Optional.empty();
+        fence = null;
     }
 
     /** Determines the total of an ordered add, and returns the add with its final expiry. */
