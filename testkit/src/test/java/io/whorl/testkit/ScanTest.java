@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -59,6 +60,19 @@ class ScanTest {
         assertThat(toMap(bucket.scan().limit(7))).isEqualTo(ENTRIES);
         assertThat(bucket.scan().count()).isEqualTo(KEYS);
         assertThat(bucket.async().scan().count().join()).isEqualTo(KEYS);
+    }
+
+    @Test
+    void counts_partitions_that_take_several_requests_each() {
+        int keys = 40_000;
+        try (TestCluster cluster =
+                TestCluster.builder(1).partitions(8).requestTimeout(Waits.LIMIT).start()) {
+            Bucket<String, String> large = cluster.node(0).bucket("large", Codec.utf8(), Codec.utf8());
+            large.putAll(IntStream.range(0, keys).boxed().collect(Collectors.toMap(i -> "k" + i, i -> "v")));
+
+            assertThat(large.scan().count()).isEqualTo(keys);
+            assertThat(large.async().scan().count().join()).isEqualTo(keys);
+        }
     }
 
     @Test
