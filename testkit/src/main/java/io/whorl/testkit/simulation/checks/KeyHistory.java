@@ -1,12 +1,14 @@
 package io.whorl.testkit.simulation.checks;
 
 import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.version.Actor;
 import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.RetiredIncarnations;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -26,6 +28,7 @@ public final class KeyHistory {
     /** The events by dot. Never iterated. */
     private final Map<Dot, WriteEvent> byDot = new HashMap<>();
 
+    private final Map<Actor, List<WriteEvent>> byActor = new LinkedHashMap<>();
     private final ReplicaHistory replica;
 
     /** Creates the history of a key in a cluster that never retires actors. */
@@ -46,6 +49,7 @@ public final class KeyHistory {
     void add(WriteEvent event) {
         events.add(event);
         byDot.put(event.dot, event);
+        byActor.computeIfAbsent(event.dot.actor(), actor -> new ArrayList<>()).add(event);
         unreplaced.andNot(event.seen);
         if (!event.isDelete()) {
             unreplaced.set(event.number);
@@ -68,11 +72,14 @@ public final class KeyHistory {
     public BitSet eventsIn(DotSet dotSet) {
         DotSet dots = exact(dotSet);
         BitSet numbers = new BitSet(events.size());
-        for (WriteEvent event : events) {
-            if (dots.contains(event.dot)) {
-                numbers.set(event.number);
+        byActor.forEach((actor, ofActor) -> {
+            long base = dots.base(actor);
+            for (WriteEvent event : ofActor) {
+                if (event.dot.counter() <= base || dots.contains(event.dot)) {
+                    numbers.set(event.number);
+                }
             }
-        }
+        });
         return numbers;
     }
 }

@@ -39,6 +39,7 @@ public final class SimulatedHost {
     private final Set<String> bucketsWithDataLoss = new TreeSet<>();
     private final ViolationLog violations;
     private final int index;
+    private final Address address;
     private final int lanes;
     private final SplitMixRandom random;
     private final SimulatedDisk disk = new SimulatedDisk();
@@ -81,6 +82,7 @@ public final class SimulatedHost {
         this.observer = observer;
         this.violations = violations;
         this.index = index;
+        this.address = address(index);
         this.lanes = lanes;
         this.random = random;
         this.clock = new HostClock(kernel, random.fork("monotonic").between(0, 1_000_000 * Kernel.SECOND));
@@ -91,7 +93,7 @@ public final class SimulatedHost {
     }
 
     public Address address() {
-        return address(index);
+        return address;
     }
 
     public int index() {

@@ -59,7 +59,7 @@ class EventCheckTest {
         }
         Dot dot = new Dot(new Actor(1, 0, ActorRole.REPLICA), key.events.size() + 1);
         WriteEvent event = new WriteEvent(key.events.size(), dot, request, bits, HOSTS);
-        key.events.add(event);
+        key.add(event);
         return event;
     }
 
