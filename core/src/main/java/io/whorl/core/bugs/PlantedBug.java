@@ -361,6 +361,10 @@ public enum PlantedBug {
     CLUSTER_BANDWIDTH_IGNORED,
     /** A node does not count the records that it receives toward its bandwidth, so only its sources limit a move. */
     RECEIVED_BYTES_NOT_COUNTED,
+    /** A source sends a partial page before it has listed all keys that the receiver has missed. */
+    UNLISTED_KEYS_OMITTED,
+    /** The receiver of a partial stream ignores the entries of deleted keys. */
+    MISSED_DELETE_SKIPPED,
     /** A replica that is behind does not ask a peer again whose restart has discarded its confirmation. */
     VERIFICATION_NOT_RESUMED,
     /** A coordinator replicates a write that a full disk has rolled back, if the repeated step writes nothing. */

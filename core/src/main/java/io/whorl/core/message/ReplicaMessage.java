@@ -551,8 +551,17 @@ public sealed interface ReplicaMessage extends Message
     /**
      * Requests the writes that are missing from the sender's seen-set. {@code durable} is the part of that set that the
      * sender has synced to disk.
+     *
+     * @param acceptsStream true if the response may offer a partial stream instead; false from older nodes
      */
-    record Pull(long request, ReplicaId replica, long fingerprint, DotSet seen, DotSet durable, int maxBytes)
+    record Pull(
+            long request,
+            ReplicaId replica,
+            long fingerprint,
+            DotSet seen,
+            DotSet durable,
+            int maxBytes,
+            boolean acceptsStream)
             implements ReplicaRequest {
         @Override
         public Urgency urgency() {
@@ -561,7 +570,8 @@ public sealed interface ReplicaMessage extends Message
 
         @Override
         public Pull mapDots(UnaryOperator<DotSet> mapper) {
-            return new Pull(request, replica, fingerprint, mapper.apply(seen), mapper.apply(durable), maxBytes);
+            return new Pull(
+                    request, replica, fingerprint, mapper.apply(seen), mapper.apply(durable), maxBytes, acceptsStream);
         }
 
         @Override
@@ -577,6 +587,7 @@ public sealed interface ReplicaMessage extends Message
      * @param pruned true if some of the missing dots have been pruned from the log, so that the requester must stream
      *     the replica
      * @param more true if the response was truncated, so that the requester must pull again
+     * @param offersStream true if there are no entries, because a partial stream would be cheaper than pulls
      */
     record PullResponse(
             long request,
@@ -585,7 +596,8 @@ public sealed interface ReplicaMessage extends Message
             DotSet durable,
             List<KeyedRecord> entries,
             boolean pruned,
-            boolean more)
+            boolean more,
+            boolean offersStream)
             implements ReplicaResponse {
         @Override
         public long bytes() {
@@ -601,7 +613,8 @@ public sealed interface ReplicaMessage extends Message
                     mapper.apply(durable),
                     DotMapping.mapAll(entries, entry -> entry.mapDots(mapper)),
                     pruned,
-                    more);
+                    more,
+                    offersStream);
         }
 
         @Override
@@ -611,10 +624,11 @@ public sealed interface ReplicaMessage extends Message
     }
 
     /**
-     * Requests the records of the next keys after {@code after}, regardless of what the requester has seen. A null
-     * {@code after} starts at the first key.
+     * Requests the records of the next keys after {@code after}. A null {@code after} starts at the first key.
+     *
+     * @param seen the requester's seen-set, which allows a partial page; null unless a partial stream was offered
      */
-    record Stream(long request, ReplicaId replica, long fingerprint, byte[] after, int maxBytes)
+    record Stream(long request, ReplicaId replica, long fingerprint, byte[] after, int maxBytes, DotSet seen)
             implements ReplicaRequest {
         @Override
         public Urgency urgency() {
@@ -623,7 +637,7 @@ public sealed interface ReplicaMessage extends Message
 
         @Override
         public Stream mapDots(UnaryOperator<DotSet> mapper) {
-            return this;
+            return seen == null ? this : new Stream(request, replica, fingerprint, after, maxBytes, mapper.apply(seen));
         }
 
         @Override
@@ -635,12 +649,21 @@ public sealed interface ReplicaMessage extends Message
     /**
      * The response to {@link Stream}: all records after the requested key and up to {@code upTo}, and the complete
      * seen-set, read at the same instant. A null {@code upTo} means that the range extends to the last key. A key in
-     * the range that is not among the entries does not exist on the sender.
+     * the range that is not among the entries does not exist on the sender, unless the page is partial.
      *
-     * @param replicated the dots of {@code seen} that the sender does not owe to any replica; empty from older nodes
+     * @param replicated the dots of {@code seen} that the sender does not owe to any replica; empty from older nodes. In a
+     *     partial stream, the requester does not count
+     * @param partial true if the page omits the keys whose writes the requester has all seen. A deleted key then has an
+     *     entry with the empty record
      */
     record StreamResponse(
-            long request, ReplicaId replica, DotSet seen, List<KeyedRecord> entries, byte[] upTo, DotSet replicated)
+            long request,
+            ReplicaId replica,
+            DotSet seen,
+            List<KeyedRecord> entries,
+            byte[] upTo,
+            DotSet replicated,
+            boolean partial)
             implements ReplicaResponse {
         @Override
         public long bytes() {
@@ -655,7 +678,8 @@ public sealed interface ReplicaMessage extends Message
                     mapper.apply(seen),
                     DotMapping.mapAll(entries, entry -> entry.mapDots(mapper)),
                     upTo,
-                    mapper.apply(replicated));
+                    mapper.apply(replicated),
+                    partial);
         }
 
         @Override
@@ -769,7 +793,10 @@ public sealed interface ReplicaMessage extends Message
         }
     }
 
-    /** A key, its stripped record, and the requested dots that belong to the key. In a stream the dots are empty. */
+    /**
+     * A key, its stripped record, and the requested dots that belong to the key. In a stream the dots are empty, except
+     * that a partial page names the dot of a key of which the requester has missed no other write.
+     */
     record KeyedRecord(byte[] key, Record record, DotSet dots) {
         KeyedRecord mapDots(UnaryOperator<DotSet> mapper) {
             return new KeyedRecord(key, DotMapping.mapContext(record, mapper), mapper.apply(dots));

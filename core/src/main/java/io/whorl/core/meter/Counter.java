@@ -129,7 +129,7 @@ public enum Counter {
     REPAIR_BYTES,
     /** Anti-entropy requests from peers that were rejected because repair had reached its rate limit. */
     REPAIR_REFUSED,
-    /** Streams of whole replicas that this node started to receive. */
+    /** Full or partial streams of replicas that this node started to receive. */
     STREAMS_BEGUN,
     /** Streams resumed from their last position after a lost connection. */
     STREAMS_RESUMED,

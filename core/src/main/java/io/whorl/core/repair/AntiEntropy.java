@@ -65,7 +65,10 @@ public final class AntiEntropy {
         this.sweeps = new SweepScheduler(
                 shard, throttle, replicas, id -> exchanges.get(id).values(), this::refresh, memoryNearlyFull);
         this.responder = new RepairResponder(
-                shard, new RepairRateLimiter(settings.bytesPerSecond(), settings.batchBytes()), throttle);
+                shard,
+                settings,
+                throttle,
+                id -> exchanges.getOrDefault(id, Map.of()).values());
     }
 
     /** Adds an opened replica. It has no peers until {@link #setPeers} is called. */
@@ -244,6 +247,7 @@ public final class AntiEntropy {
         if (!spacing.isDue(replicas.size())) {
             return true;
         }
+        responder.runRound();
         boolean busy = sweeps.sweepIfShortOfMemory();
         // Prune all replicas first, because reading a replica flushes the group commit.
         pruning.runRound(
@@ -415,7 +419,7 @@ public final class AntiEntropy {
         throttle.deferMessage(handler);
     }
 
-    /** Serves a peer's pull. */
+    /** Serves a peer's pull, or offers a stream instead. */
     public void serve(Delivery delivery, Replica replica, ReplicaMessage.Pull pull) {
         recordMessage(delivery.from());
         RepairExchange exchange = exchange(pull.replica(), delivery.from());

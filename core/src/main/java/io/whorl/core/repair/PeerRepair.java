@@ -369,11 +369,11 @@ final class PeerRepair {
         if (tryComplete(exchange, response.request(), RecordSizes.of(response.entries()))) {
             ReplicaId id = response.replica();
             long startedAt = shard.now();
-            boolean isPruned = exchange.onPullResponse(shard, response);
+            boolean needsStream = exchange.onPullResponse(shard, response);
             throttle.recordStep(startedAt);
-            if (isPruned && tryAcquirePermit(id)) {
+            if (needsStream && tryAcquirePermit(id)) {
                 shard.meters().add(Counter.STREAMS_BEGUN);
-                exchange.startStream(shard.now());
+                exchange.startStream(response.offersStream(), shard.now());
             }
             continueWith(exchange);
         }

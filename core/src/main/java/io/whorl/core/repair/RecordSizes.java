@@ -13,10 +13,15 @@ final class RecordSizes {
     static long of(List<ReplicaMessage.KeyedRecord> entries) {
         long bytes = 0;
         for (ReplicaMessage.KeyedRecord entry : entries) {
-            bytes += OVERHEAD_BYTES + entry.key().length;
-            for (Sibling sibling : entry.record().siblings()) {
-                bytes += OVERHEAD_BYTES + sibling.value().length;
-            }
+            bytes += of(entry);
+        }
+        return bytes;
+    }
+
+    static long of(ReplicaMessage.KeyedRecord entry) {
+        long bytes = OVERHEAD_BYTES + entry.key().length;
+        for (Sibling sibling : entry.record().siblings()) {
+            bytes += OVERHEAD_BYTES + sibling.value().length;
         }
         return bytes;
     }

@@ -20,7 +20,7 @@ import java.util.List;
 /**
  * The anti-entropy state machine between one local replica and the same replica on one peer. It pulls, streams and
  * pushes records, with at most one request in flight. Each request carries everything needed to answer it, so the
- * responder keeps no state, and a lost message costs only a timeout.
+ * responder depends on no state, and a lost message costs only a timeout.
  *
  * <pre>
  * IDLE        no request is in flight; the first case that applies is started
@@ -29,8 +29,8 @@ import java.util.List;
  *     a record's context has dots that are in no seen-set          → PUSHING
  * PULLING     requests the entries of the peer's dot log that the local seen-set lacks
  *     records arrive                                               → IDLE; caught up if there are no more
- *     the peer has pruned some of the dots                         → IDLE, with a stream open
- * STREAMING   requests the next page of the whole replica
+ *     the peer has pruned some of the dots, or offers a stream     → IDLE, with a stream open
+ * STREAMING   requests the next page of the replica
  *     the page arrives                                             → IDLE, but silent until the page is merged;
  *                                                                    caught up after the last page
  * PUSHING     sends records that the peer would never pull
@@ -366,7 +366,21 @@ final class RepairExchange {
                 ExchangePhase.PULLING,
                 id,
                 new ReplicaMessage.Pull(
-                        id, replica.id(), replica.fingerprint(), seen, replica.durable(), throttle.stepBytes()));
+                        id,
+                        replica.id(),
+                        replica.fingerprint(),
+                        seen,
+                        replica.durable(),
+                        throttle.stepBytes(),
+                        acceptsPartialStream()));
+    }
+
+    /**
+     * An abandoned stream has to start over, while every pull makes lasting progress. So a replica whose last stream is not
+     * yet settled pulls.
+     */
+    private boolean acceptsPartialStream() {
+        return !replica.repair().hasUnfinishedStream() && !PartialStreams.isFollowed(replica);
     }
 
     private boolean stream(ReplicaContext shard, long id) {
@@ -383,7 +397,8 @@ final class RepairExchange {
                         replica.id(),
                         replica.fingerprint(),
                         receiver.upTo(),
-                        throttle.limitPage(receiver.pageBytes())));
+                        throttle.limitPage(receiver.pageBytes()),
+                        receiver.isPartial() ? replica.seen() : null));
     }
 
     /** Pushes records whose own context has dots that the peer might never pull. */
@@ -436,8 +451,8 @@ final class RepairExchange {
     }
 
     /**
-     * Merges the response to a pull. Returns true if the peer has pruned missing dots, so that the replica needs a
-     * stream.
+     * Merges the response to a pull. Returns true if a stream should follow, because the peer offers one or has pruned
+     * missing dots.
      */
     boolean onPullResponse(ReplicaContext shard, ReplicaMessage.PullResponse response) {
         marks.addPeerDots(response.seen(), response.durable());
@@ -452,7 +467,7 @@ final class RepairExchange {
         if (bugs.has(PlantedBug.SEEN_WITHOUT_RECORDS)) {
             replica.repair().joinSeen(response.seen());
         }
-        if (response.pruned()) {
+        if (response.pruned() || response.offersStream()) {
             pullWanted = false;
             return true;
         }
@@ -470,7 +485,11 @@ final class RepairExchange {
 
     /** Called after the last page of a stream. The writes that the peer has seen meanwhile are pulled next. */
     void onStreamFinished(ReplicaContext shard, DotSet peerSeen) {
-        catchUp.markCaughtUp(replica, shard);
+        if (receiver.isPartial() && !replica.seen().containsAll(peerSeen)) {
+            refresh();
+        } else {
+            catchUp.markCaughtUp(replica, shard);
+        }
         marks.addPeerDots(peerSeen, DotSet.empty());
         checkForMissing(true);
     }
@@ -480,9 +499,11 @@ final class RepairExchange {
         pullWanted = false;
     }
 
-    /** Starts a stream, because the peer's dot log does not cover the missing dots. */
-    void startStream(long now) {
-        catchUp.markFarBehind();
-        receiver.begin(now);
+    /** Starts a stream: a partial one that the peer has offered, or a full one because its log lacks the missing dots. */
+    void startStream(boolean partial, long now) {
+        if (!partial) {
+            catchUp.markFarBehind();
+        }
+        receiver.begin(partial, now);
     }
 }

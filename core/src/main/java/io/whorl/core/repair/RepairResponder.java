@@ -9,12 +9,16 @@ import io.whorl.core.meter.Counter;
 import io.whorl.core.replica.IncomingRecord;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaContext;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.store.records.RecordPage;
 import io.whorl.core.store.records.RecordPage.StoredRecord;
 import io.whorl.core.store.seen.MissingRecords;
 import io.whorl.core.version.DotSet;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.function.Function;
 
 /** Serves the repair requests of peers for this lane's replicas, and rejects those that exceed the rate limit. */
 final class RepairResponder {
@@ -26,11 +30,25 @@ final class RepairResponder {
     private final ReplicaContext shard;
     private final RepairRateLimiter limiter;
     private final RepairThrottle throttle;
+    private final PartialStreams partialStreams;
+    private final Function<ReplicaId, Collection<RepairExchange>> exchanges;
 
-    RepairResponder(ReplicaContext shard, RepairRateLimiter limiter, RepairThrottle throttle) {
+    /** @param exchanges returns a replica's exchanges with its peers */
+    RepairResponder(
+            ReplicaContext shard,
+            RepairSettings settings,
+            RepairThrottle throttle,
+            Function<ReplicaId, Collection<RepairExchange>> exchanges) {
         this.shard = shard;
-        this.limiter = limiter;
+        this.limiter = new RepairRateLimiter(settings.bytesPerSecond(), settings.batchBytes());
         this.throttle = throttle;
+        this.partialStreams = new PartialStreams(settings, shard.bugs());
+        this.exchanges = exchanges;
+    }
+
+    /** Frees what abandoned streams have left. */
+    void runRound() {
+        partialStreams.expire(shard.now());
     }
 
     /** Serves a pull. */
@@ -39,8 +57,12 @@ final class RepairResponder {
             return;
         }
         long startedAt = shard.now();
-        MissingRecords missing =
-                replica.repair().missing(pull.seen(), Math.min(clamp(pull.maxBytes()), throttle.stepBytes()));
+        boolean offersStream = pull.acceptsStream()
+                && partialStreams.isWorthwhile(replica, pull.seen())
+                && partialStreams.tryOffer(replica, pull.seen(), replicatedExcept(delivery.from(), replica), startedAt);
+        MissingRecords missing = offersStream
+                ? new MissingRecords(List.of(), false, true)
+                : replica.repair().missing(pull.seen(), Math.min(clamp(pull.maxBytes()), throttle.stepBytes()));
         limiter.spend(RecordSizes.of(missing.entries()));
         shard.respond(
                 delivery,
@@ -51,7 +73,8 @@ final class RepairResponder {
                         replica.durable(),
                         missing.entries(),
                         missing.pruned(),
-                        missing.more()));
+                        missing.more(),
+                        offersStream));
         throttle.recordStep(startedAt);
     }
 
@@ -62,23 +85,53 @@ final class RepairResponder {
         }
         long startedAt = shard.now();
         int maxBytes = throttle.limitPage(clamp(stream.maxBytes()));
+        ReplicaMessage.StreamResponse response = stream.seen() == null
+                ? fullPage(replica, stream, maxBytes, replica.seen().minus(replica.owed()))
+                : partialPage(replica, stream, maxBytes, replicatedExcept(delivery.from(), replica));
+        limiter.spend(RecordSizes.of(response.entries()));
+        shard.respond(delivery, response);
+        throttle.recordStep(startedAt);
+    }
+
+    private static ReplicaMessage.StreamResponse fullPage(
+            Replica replica, ReplicaMessage.Stream stream, int maxBytes, DotSet replicated) {
         RecordPage page = replica.repair().page(stream.after(), MAX_RECORDS_PER_PAGE, maxBytes);
         List<ReplicaMessage.KeyedRecord> entries =
                 new ArrayList<>(page.entries().size());
         for (StoredRecord entry : page.entries()) {
             entries.add(new ReplicaMessage.KeyedRecord(entry.key(), entry.record(), DotSet.empty()));
         }
-        limiter.spend(RecordSizes.of(entries));
-        shard.respond(
-                delivery,
-                new ReplicaMessage.StreamResponse(
-                        stream.request(),
-                        replica.id(),
-                        replica.seen(),
-                        entries,
-                        page.upTo(),
-                        replica.seen().minus(replica.owed())));
-        throttle.recordStep(startedAt);
+        return new ReplicaMessage.StreamResponse(
+                stream.request(), replica.id(), replica.seen(), entries, page.upTo(), replicated, false);
+    }
+
+    /**
+     * Returns the next page of a partial stream. While the missed keys are still being listed, that is a full page of one
+     * record.
+     */
+    private ReplicaMessage.StreamResponse partialPage(
+            Replica replica, ReplicaMessage.Stream stream, int maxBytes, DotSet replicated) {
+        boolean isListing = partialStreams.listMore(replica, stream.seen(), shard.now());
+        ReplicaMessage.StreamResponse response = partialStreams
+                .page(replica, stream, MAX_RECORDS_PER_PAGE, maxBytes)
+                .map(page -> new ReplicaMessage.StreamResponse(
+                        stream.request(), replica.id(), replica.seen(), page.entries(), page.upTo(), replicated, true))
+                .orElseGet(() -> fullPage(replica, stream, isListing ? 1 : maxBytes, replicated));
+        if (response.upTo() == null) {
+            partialStreams.onLastPage(replica.id());
+        }
+        return response;
+    }
+
+    /** Returns the dots of a replica's seen-set that no replica but the requester's may lack. */
+    private DotSet replicatedExcept(NodeId requester, Replica replica) {
+        DotSet durableElsewhere = replica.durable();
+        for (RepairExchange exchange : exchanges.apply(replica.id())) {
+            if (exchange.isPeerReplicaNode() && !exchange.peer().equals(requester)) {
+                durableElsewhere = durableElsewhere.intersect(exchange.marks().peerDurable());
+            }
+        }
+        return replica.seen().minus(replica.owed().minus(durableElsewhere));
     }
 
     /** Merges pushed records, whose own contexts this replica might never have pulled. */

@@ -13,7 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Receives a whole replica from one peer, page by page in key order. Each page is merged in small steps, so that
+ * Receives a replica from one peer, page by page in key order: all of it, or the keys that it has missed. Each page is merged in small steps, so that
  * neither a large response nor a large local key range is processed at once.
  *
  * <p>The position is kept in memory only. A stream resumes after a lost connection, but not after a restart of either
@@ -32,7 +32,11 @@ final class StreamReceiver {
     private final NodeId peer;
     private final PlantedBugs bugs;
     private boolean open;
+    private boolean partial;
+
+    /** The dots that the end of the stream adds to the seen-set. Null before the first page. */
     private DotSet initialSeen;
+
     private byte[] upTo;
     private ReplicaMessage.StreamResponse page;
     private int pageBytes;
@@ -50,6 +54,11 @@ final class StreamReceiver {
 
     boolean isOpen() {
         return open;
+    }
+
+    /** Returns true if the current or last stream is one that the source has offered, and may have partial pages. */
+    boolean isPartial() {
+        return partial;
     }
 
     /** Returns true if a received page is not completely merged yet. */
@@ -111,9 +120,10 @@ final class StreamReceiver {
         return bytes;
     }
 
-    void begin(long now) {
+    void begin(boolean isPartial, long now) {
         abandon();
         open = true;
+        partial = isPartial;
         pageBytes = settings.batchBytes();
         timeoutStart = now;
     }
@@ -154,7 +164,10 @@ final class StreamReceiver {
      */
     boolean acceptPage(ReplicaMessage.StreamResponse response) {
         // The peer's initial seen-set is covered once every key has been read at that instant or later.
-        initialSeen = initialSeen == null ? response.seen() : initialSeen;
+        // A partial stream leaves the dots that another replica may lack to a pull, which adds them to the log.
+        if (initialSeen == null) {
+            initialSeen = partial ? response.replicated() : response.seen();
+        }
         boolean resumable = response.seen().containsAll(initialSeen);
         if (bugs.has(PlantedBug.STREAM_RESUMED_ACROSS_RESTART)) {
             resumable = true;
@@ -177,7 +190,7 @@ final class StreamReceiver {
         boolean isLong = entries.size() - mergedEntries > MAX_KEYS_PER_STEP;
         byte[] last =
                 isLong ? entries.get(mergedEntries + MAX_KEYS_PER_STEP - 1).key() : end;
-        List<byte[]> localKeys = replica.repair().keys(upTo, last, MAX_KEYS_PER_STEP);
+        List<byte[]> localKeys = page.partial() ? List.of() : replica.repair().keys(upTo, last, MAX_KEYS_PER_STEP);
         boolean isFull = localKeys.size() == MAX_KEYS_PER_STEP;
         byte[] stepUpTo = isFull ? localKeys.get(localKeys.size() - 1) : last;
         boolean more = isFull || isLong;
@@ -192,7 +205,8 @@ final class StreamReceiver {
                 entries.subList(mergedBefore, mergedEntries),
                 localKeys,
                 page.seen(),
-                page.replicated());
+                page.replicated(),
+                page.partial());
         try {
             replica.repair().receiveStreamed(peer, initialSeen, range);
             shard.meters().add(Counter.REPAIR_ENTRIES, range.entries().size());

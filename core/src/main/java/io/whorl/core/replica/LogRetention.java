@@ -78,6 +78,11 @@ final class LogRetention {
         return fits;
     }
 
+    /** Returns true if dots are currently kept for followers. */
+    boolean keeps() {
+        return keeps;
+    }
+
     /** Returns the logged dots that a replica may lack. */
     DotSet owed(DotSet logged) {
         return logged.minus(kept);

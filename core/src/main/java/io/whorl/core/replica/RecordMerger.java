@@ -17,7 +17,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 
-/** Merges records received from other nodes into the local replica. {@link StreamMerger} merges whole replicas. */
+/** Merges records received from other nodes into the local replica. {@link StreamMerger} merges streams. */
 final class RecordMerger {
     private final ReplicaStore store;
     private final DotGenerator dots;
@@ -301,7 +301,7 @@ final class RecordMerger {
         DotSet after = store.seen();
         for (IncomingRecord incoming : records) {
             dots.requirePossible(incoming);
-            Record stored = hasOnlyNewValues(incoming.record()) && replacesUnread(incoming)
+            Record stored = store.hasOnlyNewValues(incoming.record()) && replacesUnread(incoming)
                     ? Record.empty()
                     : readStored(incoming);
             Record filled = stored.fill(store.knownDots(incoming.key()));
@@ -325,20 +325,6 @@ final class RecordMerger {
         }
         store.commit(batch, after, keys);
         return merges;
-    }
-
-    /**
-     * Returns true if the record has values, and this replica has seen none of them. Its join then needs no stored value.
-     * Values that expire are excluded, because the merge of a touch's copy has to be remembered with the stored record.
-     */
-    private boolean hasOnlyNewValues(Record record) {
-        List<Sibling> siblings = record.siblings();
-        for (int i = 0; i < siblings.size(); i++) {
-            if (store.seen().contains(siblings.get(i).dot())) {
-                return false;
-            }
-        }
-        return !siblings.isEmpty() && !record.hasExpiringValue();
     }
 
     private Record merge(Record filled, IncomingRecord incoming) {

@@ -261,10 +261,15 @@ public final class ReplicaMaintenance {
         retention.update(store.log().dots(), periodNanos, now);
     }
 
+    /** Returns true if dots stay in the log for followers, as of the last round. */
+    public boolean keepsLog() {
+        return retention.keeps();
+    }
+
     /**
      * Removes from the dot log the dots that are known to be durable on all replicas, unless they are kept for
-     * followers. If the log still exceeds its
-     * limit, also removes the first of the remaining dots; a peer that lacks those needs a stream.
+     * followers. If the log still exceeds its limit, also removes the first of the remaining dots; a peer that lacks those
+     * needs a stream.
      *
      * @param peers for each peer, the dots that are known to be durable there
      * @return the removed dots

@@ -10,12 +10,15 @@ import io.whorl.core.store.index.UnseenContextPage;
 import io.whorl.core.store.layout.ReplicaHealth;
 import io.whorl.core.store.records.RecordPage;
 import io.whorl.core.store.seen.MissingRecords;
+import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
+import io.whorl.core.version.Record;
 import java.util.List;
+import java.util.function.BiConsumer;
 
 /**
  * The steps by which anti-entropy compares a replica with a peer's: what the replica sends to a peer, and how it
- * receives the stream of a peer's whole replica. Obtained from {@link Replica#repair()}, and used on the replica's lane
+ * receives the stream of a peer's replica. Obtained from {@link Replica#repair()}, and used on the replica's lane
  * only.
  *
  * <p>A quarantined replica takes these steps as soon as its salvage is complete, because they are how it is rebuilt.
@@ -39,6 +42,16 @@ public final class ReplicaRepair {
      */
     public MissingRecords missing(DotSet peerSeen, int maxBytes) {
         return steps.call(() -> store.log().missing(store.seen(), peerSeen, maxBytes, store.records()::get));
+    }
+
+    /** Passes the first {@code maxDots} of the given logged dots to the action, each with its key. */
+    public void forEachLoggedKey(DotSet dots, int maxDots, BiConsumer<Dot, byte[]> action) {
+        steps.run(() -> store.log().forEachKey(dots, maxDots, action));
+    }
+
+    /** Returns the stripped record of a key, or the empty record if the key is absent. */
+    public Record record(byte[] key) {
+        return steps.call(() -> store.records().get(key));
     }
 
     /** Returns what the replica had seen of the actors that it has retired. */

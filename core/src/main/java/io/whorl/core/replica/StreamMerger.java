@@ -22,7 +22,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Merges the streams of peers' whole replicas into the local replica, and cleans up after them.
+ * Merges the streams of peers' replicas into the local replica, and cleans up after them.
  *
  * <p>A streamed record is joined like any other. The source's bases, with which it is filled, are stored once for the
  * whole range ({@link RangeContexts}). A record is therefore written once, and not at all if the stream does not change
@@ -65,6 +65,17 @@ final class StreamMerger {
         unsettled.begin(peer);
         dots.requirePossible(range.seen().bases());
         RangeMerge merge = new RangeMerge(range, initialSeen);
+        if (range.partial()) {
+            boolean valuesAreSeen = !unsettled.isDue() && !unsettled.hasOtherStreams(peer);
+            boolean sourceHasSeenAll = valuesAreSeen && range.seen().bases().containsAll(store.seen());
+            range.entries().forEach(entry -> merge.joinMissed(entry, sourceHasSeenAll));
+        } else {
+            joinAllKeys(range, merge);
+        }
+        merge.commit();
+    }
+
+    private static void joinAllKeys(StreamedRange range, RangeMerge merge) {
         List<byte[]> localKeys = range.localKeys();
         int next = 0;
         for (KeyedRecord entry : range.entries()) {
@@ -76,10 +87,10 @@ final class StreamMerger {
             merge.join(entry.key(), entry.record(), isLocal);
         }
         localKeys.subList(next, localKeys.size()).forEach(merge::joinAbsent);
-        merge.commit();
     }
 
-    private record JoinedRecord(byte[] key, Record stored, Record filled, Record merged) {}
+    /** @param needsContext whether the record replaces a write that the bases of the local seen-set may lack */
+    private record JoinedRecord(byte[] key, Record stored, Record filled, Record merged, boolean needsContext) {}
 
     /** The joins of one range. Nothing is stored before all records are read, because storing changes their contexts. */
     private final class RangeMerge {
@@ -110,18 +121,42 @@ final class StreamMerger {
         }
 
         void join(byte[] key, Record stripped, boolean isLocal) {
+            join(key, stripped, isLocal ? store.records().get(key) : Record.empty(), false);
+        }
+
+        /**
+         * Joins an entry of a partial range. The stored record is not read if the entry must replace it.
+         *
+         * @param sourceHasSeenAll whether the source's bases cover the dots of all values that are stored in the range
+         */
+        void joinMissed(KeyedRecord entry, boolean sourceHasSeenAll) {
+            byte[] key = entry.key();
+            Record stripped = entry.record();
+            if (bugs.has(PlantedBug.MISSED_DELETE_SKIPPED)) {
+                if (stripped.siblings().isEmpty()) {
+                    return;
+                }
+            }
+            boolean hasOwnContext = store.hasOwnContext(key);
+            boolean replacesUnread = sourceHasSeenAll && !hasOwnContext && store.hasOnlyNewValues(stripped);
+            Record stored = replacesUnread ? Record.empty() : store.records().get(key);
+            if (!stored.isEmpty() || !stripped.isEmpty()) {
+                join(key, stripped, stored, hasOwnContext || !entry.dots().equals(stripped.siblingDots()));
+            }
+        }
+
+        private void join(byte[] key, Record stripped, Record stored, boolean needsContext) {
             dots.requirePossible(new IncomingRecord(key, stripped, DotSet.empty()));
-            Record stored = isLocal ? store.records().get(key) : Record.empty();
             Record filled = stored.fill(store.knownDots(key));
             Record merged = filled.join(stripped.fill(sourceBases));
             for (Sibling sibling : stripped.siblings()) {
                 logIfNew(sibling.dot(), key);
             }
-            boolean onlyRangeContextIsNew = isLocal
+            boolean onlyRangeContextIsNew = !stored.isEmpty()
                     && merged.siblingDots().equals(stored.siblingDots())
                     && filled.context().containsAll(stripped.context());
             if (!onlyRangeContextIsNew) {
-                changed.add(new JoinedRecord(key, stored, filled, merged));
+                changed.add(new JoinedRecord(key, stored, filled, merged, needsContext));
             }
         }
 
@@ -138,7 +173,7 @@ final class StreamMerger {
             DotSet withRange = after.bases().join(sourceBases);
             List<ByteKey> keys = new ArrayList<>(changed.size());
             for (JoinedRecord joined : changed) {
-                DotSet implied = mayOmitRangeContext(joined.merged) ? withRange : after;
+                DotSet implied = mayOmitRangeContext(joined) ? withRange : after;
                 store.store(joined.key, joined.stored, joined.merged, implied, batch);
                 recentMerges.remember(joined.key, joined.filled, joined.merged);
                 keys.add(new ByteKey(joined.key));
@@ -150,10 +185,13 @@ final class StreamMerger {
          * Returns true if the record may leave its context to the range. A record without values may not, because it
          * would disappear, and reads do not fill absent keys with a range's context. Neither may a record with a write
          * that some replica lacks. After a rollback to a release without ranges, that replica could get the write from
-         * here, without learning which values it replaces.
+         * here, without learning which values it replaces. Likewise, a hint could then bring a replaced value back.
          */
-        private boolean mayOmitRangeContext(Record record) {
-            return !record.siblings().isEmpty() && range.replicated().containsAll(record.siblingDots());
+        private boolean mayOmitRangeContext(JoinedRecord joined) {
+            Record record = joined.merged;
+            return !joined.needsContext
+                    && !record.siblings().isEmpty()
+                    && range.replicated().containsAll(record.siblingDots());
         }
     }
 

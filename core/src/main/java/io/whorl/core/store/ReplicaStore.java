@@ -29,6 +29,7 @@ import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.RetiredIncarnations;
+import io.whorl.core.version.Sibling;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -302,6 +303,20 @@ public final class ReplicaStore {
     /** Returns true if the key's stored record has its own context. */
     public boolean hasOwnContext(byte[] key) {
         return ownContexts.has(key);
+    }
+
+    /**
+     * Returns true if the record has values, and this replica has seen none of them. Its join then needs no stored value.
+     * Values that expire are excluded, because the merge of a touch's copy has to be remembered with the stored record.
+     */
+    public boolean hasOnlyNewValues(Record record) {
+        List<Sibling> siblings = record.siblings();
+        for (int i = 0; i < siblings.size(); i++) {
+            if (seen.contains(siblings.get(i).dot())) {
+                return false;
+            }
+        }
+        return !siblings.isEmpty() && !record.hasExpiringValue();
     }
 
     public HealthTracker healthTracker() {

@@ -25,6 +25,6 @@ public final class StreamPages {
                 .map(entry -> new KeyedRecord(entry.key(), entry.record(), DotSet.empty()))
                 .toList();
         List<byte[]> localKeys = receiver.repair().keys(after, page.upTo(), Integer.MAX_VALUE);
-        return new StreamedRange(after, page.upTo(), entries, localKeys, source.seen(), replicated);
+        return new StreamedRange(after, page.upTo(), entries, localKeys, source.seen(), replicated, false);
     }
 }

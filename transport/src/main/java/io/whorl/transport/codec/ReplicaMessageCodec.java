@@ -133,7 +133,8 @@ final class ReplicaMessageCodec {
                 .setFingerprint(m.fingerprint())
                 .setSeen(FieldCodec.dots(m.seen()))
                 .setDurable(FieldCodec.dots(m.durable()))
-                .setMaxBytes(m.maxBytes());
+                .setMaxBytes(m.maxBytes())
+                .setAcceptsStream(m.acceptsStream());
     }
 
     private static Wire.PullAnswer.Builder encode(PullResponse m) {
@@ -144,7 +145,8 @@ final class ReplicaMessageCodec {
                 .setDurable(FieldCodec.dots(m.durable()))
                 .addAllEntries(FieldCodec.entries(m.entries()))
                 .setPruned(m.pruned())
-                .setMore(m.more());
+                .setMore(m.more())
+                .setOffersStream(m.offersStream());
     }
 
     private static Wire.Stream.Builder encode(Stream m) {
@@ -155,6 +157,9 @@ final class ReplicaMessageCodec {
                 .setMaxBytes(m.maxBytes());
         if (m.after() != null) {
             stream.setAfter(FieldCodec.bytes(m.after()));
+        }
+        if (m.seen() != null) {
+            stream.setSeen(FieldCodec.dots(m.seen()));
         }
         return stream;
     }
@@ -210,7 +215,8 @@ final class ReplicaMessageCodec {
                 .setRequest(m.request())
                 .setReplica(FieldCodec.replica(m.replica()))
                 .setSeen(FieldCodec.dots(m.seen()))
-                .addAllEntries(FieldCodec.entries(m.entries()));
+                .addAllEntries(FieldCodec.entries(m.entries()))
+                .setPartial(m.partial());
         if (m.upTo() != null) {
             response.setUpTo(FieldCodec.bytes(m.upTo()));
         }
@@ -397,7 +403,8 @@ final class ReplicaMessageCodec {
                 m.getFingerprint(),
                 FieldCodec.dots(m.getSeen()),
                 FieldCodec.dots(m.getDurable()),
-                FieldCodec.nonNegative(m.getMaxBytes(), "a limit in bytes"));
+                FieldCodec.nonNegative(m.getMaxBytes(), "a limit in bytes"),
+                m.getAcceptsStream());
     }
 
     private static PullResponse decode(Wire.PullAnswer m) {
@@ -408,7 +415,8 @@ final class ReplicaMessageCodec {
                 FieldCodec.dots(m.getDurable()),
                 FieldCodec.decodeEntries(m.getEntriesList()),
                 m.getPruned(),
-                m.getMore());
+                m.getMore(),
+                m.getOffersStream());
     }
 
     private static Stream decode(Wire.Stream m) {
@@ -417,7 +425,8 @@ final class ReplicaMessageCodec {
                 FieldCodec.replica(m.hasReplica(), m.getReplica()),
                 m.getFingerprint(),
                 m.hasAfter() ? m.getAfter().toByteArray() : null,
-                FieldCodec.nonNegative(m.getMaxBytes(), "a limit in bytes"));
+                FieldCodec.nonNegative(m.getMaxBytes(), "a limit in bytes"),
+                m.hasSeen() ? FieldCodec.dots(m.getSeen()) : null);
     }
 
     private static StreamResponse decode(Wire.StreamAnswer m) {
@@ -427,6 +436,7 @@ final class ReplicaMessageCodec {
                 FieldCodec.dots(m.getSeen()),
                 FieldCodec.decodeEntries(m.getEntriesList()),
                 m.hasUpTo() ? m.getUpTo().toByteArray() : null,
-                m.hasReplicated() ? FieldCodec.dots(m.getReplicated()) : DotSet.empty());
+                m.hasReplicated() ? FieldCodec.dots(m.getReplicated()) : DotSet.empty(),
+                m.getPartial());
     }
 }

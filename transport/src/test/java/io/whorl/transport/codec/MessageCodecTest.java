@@ -280,7 +280,8 @@ class MessageCodecTest {
                 entry.dots(),
                 Collections.nCopies(MessageCodec.MAX_ENTRIES + 1, entry),
                 null,
-                entry.dots());
+                entry.dots(),
+                false);
         assertThatThrownBy(() -> MessageCodec.encode(new Envelope(0, 0, tooMany)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("entries");

@@ -109,11 +109,13 @@ public final class MessageGenerator {
             this::crossZoneReplicate,
             () -> new CrossZoneMessage.DirectAcknowledge(forwardDone(replica()), number()),
             () -> new ReplicaMessage.ForwardFailed(number(), replica(), failure()),
-            () -> new ReplicaMessage.Pull(number(), replica(), number(), dots(), dots(), upTo(1 << 24)),
-            () -> new ReplicaMessage.PullResponse(number(), replica(), dots(), dots(), entries(), flag(), flag()),
-            () -> new ReplicaMessage.Stream(number(), replica(), number(), flag() ? null : bytes(), upTo(1 << 24)),
+            () -> new ReplicaMessage.Pull(number(), replica(), number(), dots(), dots(), upTo(1 << 24), flag()),
+            () -> new ReplicaMessage.PullResponse(
+                    number(), replica(), dots(), dots(), entries(), flag(), flag(), flag()),
+            () -> new ReplicaMessage.Stream(
+                    number(), replica(), number(), flag() ? null : bytes(), upTo(1 << 24), flag() ? null : dots()),
             () -> new ReplicaMessage.StreamResponse(
-                    number(), replica(), dots(), entries(), flag() ? null : bytes(), dots()),
+                    number(), replica(), dots(), entries(), flag() ? null : bytes(), dots(), flag()),
             () -> new ReplicaMessage.ScanKeys(
                     number(),
                     replica(),

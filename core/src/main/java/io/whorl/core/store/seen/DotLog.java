@@ -17,6 +17,8 @@ import io.whorl.core.version.Record;
 import io.whorl.core.version.Sibling;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -252,11 +254,7 @@ public final class DotLog {
         long capacity = MAX_DOTS_PER_RESPONSE;
         for (DotRange range : missing.ranges()) {
             long count = Math.min(capacity, range.to() - range.from() + 1);
-            if (count <= MAX_DOTS_LOOKED_UP) {
-                lookUp(range.actor(), range.from(), count, collector);
-            } else {
-                scan(range.actor(), range.from(), count, collector);
-            }
+            read(range.actor(), range.from(), count, collector::add, collector::isDone);
             capacity -= count;
             if (capacity == 0 || collector.isDone()) {
                 break;
@@ -264,6 +262,13 @@ public final class DotLog {
         }
         boolean more = collector.hasOmitted() || missing.size() > MAX_DOTS_PER_RESPONSE;
         return new MissingRecords(collector.entries(), false, more);
+    }
+
+    /** Passes the first {@code maxDots} of the given dots to the action, each with its key. */
+    public void forEachKey(DotSet dots, int maxDots, BiConsumer<Dot, byte[]> action) {
+        for (DotRange range : first(dots, maxDots).ranges()) {
+            read(range.actor(), range.from(), range.to() - range.from() + 1, action, () -> false);
+        }
     }
 
     /**
@@ -290,22 +295,31 @@ public final class DotLog {
         return last;
     }
 
-    private void lookUp(Actor actor, long first, long count, MissingCollector collector) {
+    /** Reads consecutive entries of an actor. A long read ends early once {@code done} is true. */
+    private void read(Actor actor, long first, long count, BiConsumer<Dot, byte[]> action, BooleanSupplier done) {
+        if (count <= MAX_DOTS_LOOKED_UP) {
+            lookUp(actor, first, count, action);
+        } else {
+            scan(actor, first, count, action, done);
+        }
+    }
+
+    private void lookUp(Actor actor, long first, long count, BiConsumer<Dot, byte[]> action) {
         for (long i = 0; i < count; i++) {
             Dot dot = new Dot(actor, first + i);
             byte[] entry = storage.get(Space.DOTS, ReplicaKeys.dot(replica, dot));
             if (entry != null) {
-                collector.add(dot, StoredValueCodec.openKey(entry));
+                action.accept(dot, StoredValueCodec.openKey(entry));
             }
         }
     }
 
-    private void scan(Actor actor, long first, long count, MissingCollector collector) {
+    private void scan(Actor actor, long first, long count, BiConsumer<Dot, byte[]> action, BooleanSupplier done) {
         byte[] from = ReplicaKeys.dot(replica, actor, first);
         byte[] to = ReplicaKeys.after(ReplicaKeys.dot(replica, actor, first + count - 1));
         try (StorageEngine.Cursor cursor = storage.scan(Space.DOTS, from, to)) {
-            while (!collector.isDone() && cursor.next()) {
-                collector.add(ReplicaKeys.dotOf(cursor.key()), StoredValueCodec.openKey(cursor.value()));
+            while (!done.getAsBoolean() && cursor.next()) {
+                action.accept(ReplicaKeys.dotOf(cursor.key()), StoredValueCodec.openKey(cursor.value()));
             }
         }
     }

@@ -45,6 +45,7 @@ final class MessageProbes {
         if (message instanceof ReplicaMessage.Stream stream) {
             onStreamRequest(from, to, stream);
         } else if (message instanceof ReplicaMessage.StreamResponse response && response.upTo() == null) {
+            probes.hitIf(Probe.PARTIAL_STREAM_ENDED, response.partial());
             streams.remove(new StreamRoute(to.node(), from.self(), response.replica()));
         } else if (message instanceof ReplicaMessage.Forward) {
             probes.hit(Probe.FORWARDED);

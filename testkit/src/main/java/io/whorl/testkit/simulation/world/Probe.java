@@ -17,6 +17,7 @@ public enum Probe {
     FALLBACK_SAW_ITS_HINTS("a fallback node coordinated a write that had seen the writes in its hints"),
     READ_FROM_HINTS("a node without a replica responded to a read"),
     STREAM_BEGUN("a replica was streamed because entries that a peer lacked had been pruned from the dot log"),
+    PARTIAL_STREAM_ENDED("a replica caught up with a stream of the keys that it had missed"),
     STREAM_CONTINUED("a stream continued after its first key range"),
     STREAM_RESUMED("a stream continued over a new connection"),
     STREAM_RESTARTED("a stream restarted from the beginning before it had completed"),
