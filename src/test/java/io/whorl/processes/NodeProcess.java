@@ -21,7 +21,7 @@ import java.util.Optional;
  * points.
  */
 public final class NodeProcess {
-    private static final int PARTITIONS = 32;
+    static final int PARTITIONS = 32;
     /** Short, so that the clients of an isolated node do not spend the whole test waiting. */
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(Integer.getInteger("whorl.test.timeout", 2));
 
