@@ -152,18 +152,24 @@ public final class ConcurrencyLimit {
     }
 
     /**
-     * A sender adds its baseline to this target. A lane usually does not, so its target must also cover the round trips to
-     * other nodes.
+     * Returns the target latency. That of a lane whose requests wait for it includes the round trips to other nodes. Under
+     * overload it must still exceed them by as much as a sender's does, or too few requests would be in flight to keep the
+     * lane busy.
      */
-    private long overloadTargetNanos() {
-        return isSender ? limits.latencyNanos() / 2 : limits.latencyNanos() * 3 / 4;
+    private long targetNanos(boolean isOverloaded, boolean mayQueueElsewhere) {
+        long baseline = baselineNanos + baselineNanos / BASELINE_JITTER_DIVISOR;
+        if (!isOverloaded) {
+            return limits.latencyNanos() + (mayQueueElsewhere ? baseline : 0);
+        }
+        long ofSender = limits.latencyNanos() / 2 + baseline;
+        long ofLane = limits.latencyNanos() * 3 / 4 + (mayQueueElsewhere ? baseline : 0);
+        return isSender ? ofSender : Math.max(ofLane, ofSender);
     }
 
     private AdaptiveLimit nextLimit(IntervalStats interval, long lengthNanos) {
         boolean isOverloaded = overloaded;
         boolean mayQueueElsewhere = isSender || (isOverloaded && !limit.isQueued(interval));
-        long targetNanos = (isOverloaded ? overloadTargetNanos() : limits.latencyNanos())
-                + (mayQueueElsewhere ? baselineNanos + baselineNanos / BASELINE_JITTER_DIVISOR : 0);
+        long targetNanos = targetNanos(isOverloaded, mayQueueElsewhere);
         AdaptiveLimit next = limit.after(mayQueueElsewhere ? interval.allQueued() : interval, targetNanos);
         // Under overload, the limit falls at once to what completes within the target at the measured throughput.
         return isOverloaded && interval.limitReached() && next.requests() < limit.requests()

@@ -60,6 +60,25 @@ class ConcurrencyLimitTest {
     }
 
     @Test
+    void an_overloaded_lane_leaves_room_for_a_queue_beyond_its_round_trips() {
+        ConcurrencyLimit lane = ConcurrencyLimit.ofLane(LIMITS, 0);
+        long roundTrip = 60 * MILLISECOND;
+        long wait = 20 * MILLISECOND;
+        for (int i = 0; i < 5; i++) {
+            now += roundTrip;
+            lane.recordSuccess(now - roundTrip, now);
+        }
+        lane.setOverloaded(true, now);
+        for (int i = 0; i < 10_000; i++) {
+            now += (roundTrip + wait) / lane.requests();
+            lane.recordLimitReached();
+            lane.recordStart(wait);
+            lane.recordSuccess(now - roundTrip - wait, now);
+        }
+        assertThat(lane.requests()).isGreaterThanOrEqualTo(LIMITS.initialRequests());
+    }
+
+    @Test
     void the_limit_recovers_after_the_path_has_become_longer() {
         sendOneAtATime(200, MILLISECOND);
         saturate(40, 300 * MILLISECOND, 1_000);
