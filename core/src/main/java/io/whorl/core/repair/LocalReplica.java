@@ -15,6 +15,7 @@ final class LocalReplica {
     private long latest;
     private boolean dropped;
     private boolean sweepRefused;
+    private boolean sweepHeldBack;
 
     LocalReplica(Replica replica) {
         this.replica = replica;
@@ -41,6 +42,15 @@ final class LocalReplica {
 
     void setSweepRefused(boolean refused) {
         sweepRefused = refused;
+    }
+
+    /** Returns true if the last sweep has left expired counters, because they had not been compared with the peers. */
+    boolean isSweepHeldBack() {
+        return sweepHeldBack;
+    }
+
+    void setSweepHeldBack(boolean heldBack) {
+        sweepHeldBack = heldBack;
     }
 
     /** Returns the fingerprint of this replica's seen-set. */

@@ -108,12 +108,15 @@ final class SweepScheduler {
      * Sweeps a replica ahead of schedule if a hint, a pull, a stream or a restart has produced values that expired long
      * ago. Records that expire as a whole are checked only when they can be removed, because a failed check postpones
      * them further. They are also not checked before the first regular sweep, by which time the peers have reported
-     * their seen-sets.
+     * their seen-sets. Counters that a sweep has had to leave are overdue once they can be compared with the peers.
      */
     void sweepIfOverdue(LocalReplica local) {
         Replica replica = local.replica();
         long expiry = replica.maintenance().unsweptExpiry();
-        if (expiry == Long.MAX_VALUE || expiry > shard.clock().lower() - OVERDUE_MILLIS) {
+        boolean expiredLongAgo =
+                expiry != Long.MAX_VALUE && expiry <= shard.clock().lower() - OVERDUE_MILLIS;
+        boolean resumes = local.isSweepHeldBack() && areSourcesReachable(replica);
+        if (!expiredLongAgo && !resumes) {
             return;
         }
         if (!replica.bucket().expiresAsWholeRecord()
@@ -121,7 +124,8 @@ final class SweepScheduler {
                         && local.isRepairable()
                         && replica.maintenance().owed().isEmpty()
                         && isComplete(replica))) {
-            sweep(local, 0);
+            local.setSweepHeldBack(false);
+            sweep(local, resumes ? MAX_WAITS : 0);
         }
     }
 
@@ -184,15 +188,18 @@ final class SweepScheduler {
         long now = sweepTime();
         boolean complete = isComplete(replica);
         boolean mayWait = !complete && replica.bucket().expiresAsWholeRecord();
+        boolean heldBack = false;
         if (hasExpiredCounters(replica, now)) {
             long compared = comparedUntil(replica, now);
-            mayWait |= compared < now && refresh.test(replica.id());
+            heldBack = compared < now;
+            mayWait |= heldBack && refresh.test(replica.id());
             now = compared;
         }
         if (mayWait && waits > 0) {
             shard.schedule(WAIT_NANOS, () -> sweep(local, waits - 1));
             return;
         }
+        local.setSweepHeldBack(heldBack);
         long startedAt = shard.now();
         long asOf = now;
         // A sweep is tried even if the storage is full, because it may be the only thing that frees space.
@@ -270,6 +277,11 @@ final class SweepScheduler {
             }
         }
         return until;
+    }
+
+    private boolean areSourcesReachable(Replica replica) {
+        return exchanges.apply(replica.id()).stream()
+                .allMatch(exchange -> !exchange.isSource() || shard.isReachable(exchange.peer()));
     }
 
     private boolean isComplete(Replica replica) {

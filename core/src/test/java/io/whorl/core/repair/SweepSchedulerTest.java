@@ -88,6 +88,25 @@ class SweepSchedulerTest {
     }
 
     @Test
+    void counters_that_had_to_wait_for_a_member_are_swept_as_soon_as_it_is_back() {
+        TestWorld world = new TestWorld(4);
+        List<WorldNode> nodes = world.cluster(3);
+        WorldNode writer = nodes.get(0);
+        BucketDefinition bucket =
+                writer.bucket("b", BucketOptions.builder().counters().build());
+        writer.write(bucket, "k", Mutation.addition(1, writer.node.clock().lower() + 30_000), 3);
+        world.run(10_000);
+        nodes.get(2).kill();
+        world.run(305_000);
+        assertThat(writer.storage.entries(Space.RECORDS)).hasSize(1);
+
+        nodes.get(2).start();
+        world.run(20_000);
+
+        assertThat(writer.storage.entries(Space.RECORDS)).isEmpty();
+    }
+
+    @Test
     void a_last_write_wins_value_that_arrives_long_after_its_expiry_is_swept_early() {
         TestWorld world = new TestWorld(4);
         List<WorldNode> nodes = world.cluster(3);
