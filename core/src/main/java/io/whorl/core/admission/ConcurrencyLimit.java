@@ -153,8 +153,8 @@ public final class ConcurrencyLimit {
 
     /**
      * Returns the target latency. That of a lane whose requests wait for it includes the round trips to other nodes. Under
-     * overload it must still exceed them by as much as a sender's does, or too few requests would be in flight to keep the
-     * lane busy.
+     * overload it must still exceed them, or too few requests would be in flight to keep the lane busy. It does not rise
+     * above the usual target, because a baseline that is measured during an overload may be too high.
      */
     private long targetNanos(boolean isOverloaded, boolean mayQueueElsewhere) {
         long baseline = baselineNanos + baselineNanos / BASELINE_JITTER_DIVISOR;
@@ -163,7 +163,7 @@ public final class ConcurrencyLimit {
         }
         long ofSender = limits.latencyNanos() / 2 + baseline;
         long ofLane = limits.latencyNanos() * 3 / 4 + (mayQueueElsewhere ? baseline : 0);
-        return isSender ? ofSender : Math.max(ofLane, ofSender);
+        return isSender ? ofSender : Math.max(ofLane, Math.min(ofSender, limits.latencyNanos()));
     }
 
     private AdaptiveLimit nextLimit(IntervalStats interval, long lengthNanos) {
