@@ -13,18 +13,23 @@ import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.TransactionBucket;
 import io.whorl.core.runtime.NodeContext;
+import io.whorl.core.spi.Lane;
 import io.whorl.core.state.ClusterChange;
 import io.whorl.core.state.ClusterChange.ChangeBucket;
 import io.whorl.core.state.ClusterState;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 
 /** Submits the cluster changes that operators and applications request to the cluster lane. Callable on any thread. */
 public final class ChangeSubmitter {
+    private static final String NOT_BEGUN =
+            "this node was too busy to begin a cluster change before the deadline; nothing was done. Retrying is safe";
+
     private final NodeContext context;
     private final ClusterHost cluster;
 
@@ -42,7 +47,9 @@ public final class ChangeSubmitter {
                 timeoutNanos,
                 callback,
                 remainingNanos -> runOnClusterLane(
-                        callback, () -> cluster.membership().change(creation.change(), remainingNanos, listener)));
+                        remainingNanos,
+                        callback,
+                        leftNanos -> cluster.membership().change(creation.change(), leftNanos, listener)));
     }
 
     /**
@@ -58,11 +65,11 @@ public final class ChangeSubmitter {
             next.accept(timeoutNanos);
             return;
         }
-        long deadline = context.ports().cluster().nanoTime() + timeoutNanos;
+        long deadline = deadlineIn(timeoutNanos);
         submit(new ClusterChange.RaiseLevel(level), timeoutNanos, new Callback<>() {
             @Override
             public void onSuccess(ClusterState raised) {
-                next.accept(Math.max(1, deadline - context.ports().cluster().nanoTime()));
+                next.accept(nanosUntil(deadline));
             }
 
             @Override
@@ -92,12 +99,11 @@ public final class ChangeSubmitter {
      */
     public void createTransactionBucket(
             CoordinatorOptions options, Callback<?> callback, Consumer<CoordinatorOptions> next) {
-        long deadline = context.ports().cluster().nanoTime() + options.timeoutNanos();
+        long deadline = deadlineIn(options.timeoutNanos());
         Callback<BucketDefinition> created = new Callback<>() {
             @Override
             public void onSuccess(BucketDefinition bucket) {
-                next.accept(options.withTimeout(
-                        Math.max(1, deadline - context.ports().cluster().nanoTime())));
+                next.accept(options.withTimeout(nanosUntil(deadline)));
             }
 
             @Override
@@ -144,9 +150,9 @@ public final class ChangeSubmitter {
     }
 
     private void submit(ClusterChange change, long timeoutNanos, Callback<ClusterState> callback) {
-        runOnClusterLane(callback, () -> {
+        runOnClusterLane(timeoutNanos, callback, remainingNanos -> {
             cluster.losses().warnBeforeChange(change);
-            cluster.membership().change(change, timeoutNanos, callback);
+            cluster.membership().change(change, remainingNanos, callback);
         });
     }
 
@@ -155,9 +161,9 @@ public final class ChangeSubmitter {
      * lane, once that state is durable on this node.
      */
     public void recoverFrom(List<NodeId> survivors, long timeoutNanos, Callback<ClusterState> callback) {
-        runOnClusterLane(callback, () -> {
+        runOnClusterLane(timeoutNanos, callback, remainingNanos -> {
             cluster.losses().warnBeforeRecovery(survivors);
-            cluster.membership().recover(survivors, timeoutNanos, callback);
+            cluster.membership().recover(survivors, remainingNanos, callback);
         });
     }
 
@@ -175,18 +181,58 @@ public final class ChangeSubmitter {
     }
 
     public void findNewest(Callback<ClusterState> callback) {
-        runOnClusterLane(callback, () -> cluster.membership().findNewest(callback));
+        if (!failIfEnded(callback)) {
+            context.ports()
+                    .cluster()
+                    .execute(() ->
+                            runGuarded(callback, () -> cluster.membership().findNewest(callback)));
+        }
     }
 
-    private void runOnClusterLane(Callback<?> callback, Runnable task) {
-        if (context.hasEnded()) {
-            callback.onFailure(RequestFailures.closed(Outcome.NOT_APPLIED));
+    /**
+     * Fails the callback if the timeout passes while the task waits for the lane. A due timer overtakes the lane's queue.
+     *
+     * @param task receives the timeout that remains, in nanoseconds
+     */
+    private void runOnClusterLane(long timeoutNanos, Callback<?> callback, LongConsumer task) {
+        if (failIfEnded(callback)) {
             return;
         }
-        context.ports().cluster().execute(() -> {
-            if (!context.runGuarded(task)) {
-                callback.onFailure(RequestFailures.closed(Outcome.NOT_APPLIED));
+        long deadline = deadlineIn(timeoutNanos);
+        Lane lane = context.ports().cluster();
+        AtomicBoolean waiting = new AtomicBoolean(true);
+        Lane.Timer timer = lane.schedule(timeoutNanos, () -> {
+            if (waiting.getAndSet(false)) {
+                callback.onFailure(Failure.of(FailureType.TIMED_OUT, Outcome.NOT_APPLIED, NOT_BEGUN));
             }
         });
+        lane.execute(() -> {
+            if (waiting.getAndSet(false)) {
+                timer.cancel();
+                runGuarded(callback, () -> task.accept(nanosUntil(deadline)));
+            }
+        });
+    }
+
+    private long deadlineIn(long timeoutNanos) {
+        return context.ports().cluster().nanoTime() + timeoutNanos;
+    }
+
+    private long nanosUntil(long deadline) {
+        return Math.max(1, deadline - context.ports().cluster().nanoTime());
+    }
+
+    private boolean failIfEnded(Callback<?> callback) {
+        boolean hasEnded = context.hasEnded();
+        if (hasEnded) {
+            callback.onFailure(RequestFailures.closed(Outcome.NOT_APPLIED));
+        }
+        return hasEnded;
+    }
+
+    private void runGuarded(Callback<?> callback, Runnable task) {
+        if (!context.runGuarded(task)) {
+            callback.onFailure(RequestFailures.closed(Outcome.NOT_APPLIED));
+        }
     }
 }
