@@ -1,5 +1,6 @@
 package io.whorl.internal.request;
 
+import java.util.concurrent.atomic.AtomicReference;
 import io.whorl.api.Outcome;
 import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.WhorlException;
@@ -223,8 +224,8 @@ public final class RequestDispatcher {
 
     private <T> void dispatch(RequestSender<T> sender, Callback<T> callback) {
         UnawaitedCallback<T> unawaited = new UnawaitedCallback<>(new InFlightCallback<>(callback));
-        pending.add(unawaited);
         sender.send(gateway, unawaited);
+        unawaited.addToPending();
         if (stopped) {
             unawaited.onFailure(closedFailure());
         }
@@ -336,27 +337,52 @@ public final class RequestDispatcher {
         }
     }
 
+    private enum CallbackState {
+        SENDING,
+        PENDING,
+        COMPLETED
+    }
+
     /**
      * The callback of a request on which no thread blocks. It is invoked exactly once: by the node, or by
      * {@link #failPending}.
      */
     private final class UnawaitedCallback<T> implements Callback<T> {
         private final Callback<T> callback;
+        private final AtomicReference<CallbackState> state = new AtomicReference<>(CallbackState.SENDING);
 
         UnawaitedCallback(Callback<T> callback) {
             this.callback = callback;
         }
 
+        /** Called after sending, so that the many requests that an overload rejects at once stay out of the shared set. */
+        void addToPending() {
+            if (state.get() == CallbackState.SENDING) {
+                pending.add(this);
+                if (!state.compareAndSet(CallbackState.SENDING, CallbackState.PENDING)) {
+                    pending.remove(this);
+                }
+            }
+        }
+
+        private boolean tryComplete() {
+            CallbackState before = state.getAndSet(CallbackState.COMPLETED);
+            if (before == CallbackState.PENDING) {
+                pending.remove(this);
+            }
+            return before != CallbackState.COMPLETED;
+        }
+
         @Override
         public void onSuccess(T result) {
-            if (pending.remove(this)) {
+            if (tryComplete()) {
                 callback.onSuccess(result);
             }
         }
 
         @Override
         public void onFailure(Failure failure) {
-            if (pending.remove(this)) {
+            if (tryComplete()) {
                 callback.onFailure(failure);
             }
         }
