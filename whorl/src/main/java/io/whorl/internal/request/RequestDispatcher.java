@@ -1,6 +1,5 @@
 package io.whorl.internal.request;
 
-import java.util.concurrent.atomic.AtomicReference;
 import io.whorl.api.Outcome;
 import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.WhorlException;
@@ -16,6 +15,7 @@ import io.whorl.internal.lane.LaneGroup;
 import io.whorl.internal.platform.Platform;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
