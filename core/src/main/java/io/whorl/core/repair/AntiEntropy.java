@@ -13,6 +13,7 @@ import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.version.DotSet;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -68,7 +69,7 @@ public final class AntiEntropy {
                 shard,
                 settings,
                 throttle,
-                id -> exchanges.getOrDefault(id, Map.of()).values());
+                id -> exchanges.getOrDefault(id, Collections.emptyMap()).values());
     }
 
     /** Adds an opened replica. It has no peers until {@link #setPeers} is called. */

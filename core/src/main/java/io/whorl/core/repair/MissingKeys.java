@@ -9,7 +9,7 @@ import io.whorl.core.version.DotSet;
 import io.whorl.core.version.DotSet.DotSetBuilder;
 import io.whorl.core.version.Record;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -120,7 +120,7 @@ final class MissingKeys {
             return entries;
         }
         RecordPage scanned = replica.repair().page(first.bytes(), maxRecords, maxBytes);
-        Map<ByteKey, Record> records = new HashMap<>();
+        Map<ByteKey, Record> records = new LinkedHashMap<>();
         scanned.entries().forEach(stored -> records.put(new ByteKey(stored.key()), stored.record()));
         ByteKey end = scanned.upTo() == null ? remaining.lastKey() : new ByteKey(scanned.upTo());
         for (Map.Entry<ByteKey, DotSet> next :
