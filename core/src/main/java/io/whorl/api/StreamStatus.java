@@ -1,8 +1,8 @@
 package io.whorl.api;
 
 /**
- * The progress of a replica that is being streamed in full from another replica node. A replica is streamed if it is
- * missing too much, or was offline for too long, to be repaired record by record.
+ * The progress of a replica that is being streamed from another replica node. A replica is streamed if it is missing too
+ * much to be repaired record by record. The stream has all of its keys, or only those that it has missed.
  *
  * @param bucket the name of the bucket
  * @param partition the partition

@@ -15,7 +15,7 @@ import io.whorl.core.ring.ReplicaId;
  * @param nanosSinceExchange the nanoseconds since the peer's last response for this replica, or -1 if there was none
  * @param caughtUp whether this replica has received everything that the peer was known to have, within the current
  *     incarnations of both nodes
- * @param streaming whether the whole replica is being streamed from the peer
+ * @param streaming whether a full or partial stream from the peer is open
  * @param streamedKeys the number of keys that the stream has delivered
  * @param streamedBytes the approximate bytes of records that the stream has delivered
  */

@@ -13,8 +13,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Receives a replica from one peer, page by page in key order: all of it, or the keys that it has missed. Each page is merged in small steps, so that
- * neither a large response nor a large local key range is processed at once.
+ * Receives a replica from one peer, page by page in key order: all of it, or the keys that it has missed. Each page is
+ * merged in small steps, so that neither a large response nor a large local key range is processed at once.
  *
  * <p>The position is kept in memory only. A stream resumes after a lost connection, but not after a restart of either
  * node.

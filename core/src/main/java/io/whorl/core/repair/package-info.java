@@ -1,6 +1,7 @@
 /**
  * Anti-entropy: two replicas of a partition compare their seen-sets, and each pulls exactly the records that it lacks.
- * If the peer has pruned the missing dots from its log, the whole replica is streamed in key order.
+ * If those are many, they are streamed in key order. If the peer has pruned the missing dots from its log, the whole
+ * replica is streamed.
  *
  * <p>Two nodes exchange the changes of their seen-sets in one summary for all shared replicas. See docs/internals/replication.md,
  * "Anti-entropy".
