@@ -78,13 +78,13 @@ public final class RequestFailures {
     }
 
     public static Failure replicasFailed(SlotTally tally, Outcome outcome, String subject, String reason) {
-        return replicasFailed(
-                tally.acknowledged(), tally.required(), tally.failed(), outcome, subject, BEYOND_QUORUM, reason);
+        return replicasFailed(tally.acknowledged(), tally.required(), tally.failed(), outcome, subject, reason);
     }
 
-    public static Failure replicasFailed(ReadTally tally, Outcome outcome, String subject, String reason) {
+    /** A read has too few responses, and no further node can be asked. */
+    public static Failure replicasFailed(ReadTally tally, String reason) {
         return replicasFailed(
-                tally.responded(), tally.required(), tally.failed(), outcome, subject, "the value itself", reason);
+                tally.responded(), tally.required(), tally.failed(), Outcome.NOT_APPLIED, "the read", reason);
     }
 
     /**
@@ -104,20 +104,14 @@ public final class RequestFailures {
 
     /** No node has applied the request, and {@code failed} nodes have rejected it. */
     public static Failure rejected(int required, String subject, int failed, String reason) {
-        return replicasFailed(0, required, failed, Outcome.NOT_APPLIED, subject, BEYOND_QUORUM, reason);
+        return replicasFailed(0, required, failed, Outcome.NOT_APPLIED, subject, reason);
     }
 
     private static Failure replicasFailed(
-            int acknowledged,
-            int required,
-            int failed,
-            Outcome outcome,
-            String subject,
-            String beyondQuorum,
-            String reason) {
+            int acknowledged, int required, int failed, Outcome outcome, String subject, String reason) {
         String progress = acknowledged < required
                 ? " got " + acknowledged + " of the required " + required + " answers"
-                : " reached its quorum of " + required + ", but also needed " + beyondQuorum;
+                : " reached its quorum of " + required + ", but also needed " + BEYOND_QUORUM;
         return new GeneralFailure(
                 FailureType.REPLICAS_FAILED,
                 outcome,

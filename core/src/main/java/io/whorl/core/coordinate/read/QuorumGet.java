@@ -52,12 +52,13 @@ import java.util.Set;
  *     a node rejects, or disconnects           → ASKING the next node in the list, which may have hints
  *     a node is late                           → ASKING one more node, or another node for the values
  *     R have responded, a value is missing     → ASKING a node that reported its dot for the value
+ *     no such node can send the value          → BACKING_OFF
  *     R have responded, all values are here    → FINISHED: the caller is notified, and stale replicas are repaired
  *     a slot is about to move, or has moved    → AWAITING_EPOCH
  *     too few nodes can respond                → BACKING_OFF if a node is overloaded or catching up, else FINISHED
  * AWAITING_EPOCH   as ASKING, but too few responses do not fail the read: the epoch with the new slots is on its way
  *     a {@link HandoverCheck} succeeds         → ASKING, from the beginning, and a slot that is about to move responds
- * BACKING_OFF      the read waits for overloaded nodes to recover, or for replicas to catch up ({@link CatchUpForecast})
+ * BACKING_OFF      the read pauses, so that overloaded nodes can recover and replicas catch up ({@link CatchUpForecast})
  *     the backoff is over                      → ASKING, from the beginning
  * in any phase but FINISHED
  *     the shard learns of newer slots          → ASKING, from the beginning
@@ -589,7 +590,7 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
      */
     private Failure quorumFailure() {
         return tally.responded() < tally.required()
-                ? RequestFailures.replicasFailed(tally, Outcome.NOT_APPLIED, "the read", lastRejection)
+                ? RequestFailures.replicasFailed(tally, lastRejection)
                 : RequestFailures.noReplicaNode(tally.required(), lastRejection);
     }
 
@@ -597,12 +598,14 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
         return node != null && tally.isOutstanding(node);
     }
 
-    /** Requests the missing values from nodes that have reported their dots. */
+    /**
+     * Requests the missing values from nodes that have reported their dots. If none of those nodes can provide a value,
+     * the read starts over, because the other nodes may still form a quorum.
+     */
     private void fetchValues(Record merged) {
         for (Dot dot : responses.missingValues(merged)) {
             if (!responses.isFetching(dot) && !fetch(dot) && tally.isExhausted() && phase != GetPhase.AWAITING_EPOCH) {
-                fail(RequestFailures.replicasFailed(
-                        tally, Outcome.NOT_APPLIED, "the read", "no replica could provide a sibling's value"));
+                backOff();
                 return;
             }
         }

@@ -29,7 +29,7 @@ final class ReadResponses {
 
     /**
      * The nodes that were asked for the values of dots that they had reported. The flag is true while the response is
-     * outstanding, and false if none will come. Null until a node is asked.
+     * outstanding, and false once it has arrived or cannot arrive. Null until a node is asked.
      */
     private Map<NodeId, Boolean> fetching;
 
@@ -49,8 +49,9 @@ final class ReadResponses {
             previous.next = new NodeResponse(from, filled, next);
         }
 
-        if (fetching != null) {
-            fetching.remove(from);
+        if (fetching != null && fetching.containsKey(from)) {
+            // A fallback node cannot send a value if it has handed off the hint since it reported the dot.
+            fetching.put(from, false);
         }
     }
 

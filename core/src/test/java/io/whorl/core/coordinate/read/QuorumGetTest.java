@@ -130,6 +130,22 @@ class QuorumGetTest {
     }
 
     @Test
+    void a_read_starts_over_when_the_only_replica_that_reported_a_value_goes_down() {
+        world.loses = message -> message.to() == nodes.get(0) && message.is(ReplicaMessage.class);
+        nodes.get(1).put(bucket, "k", "v");
+        world.loses = message -> message.is(ReplicaMessage.Pull.class);
+        world.holds = message -> message.is(ReplicaMessage.Read.class)
+                && ((ReplicaMessage.Read) message.envelope().message()).values();
+        RecordingCallback<ReadResult> read = nodes.get(0).read(bucket, "k", 2);
+        world.until(() -> !world.held.isEmpty());
+        world.holds = message -> false;
+        world.held.get(0).to().kill();
+        world.until(read::isDone);
+        assertThat(read.failure).isNull();
+        assertThat(read.result.siblings()).hasSize(1);
+    }
+
+    @Test
     void a_read_fails_when_too_many_replicas_reject_it_and_times_out_when_they_are_silent() {
         nodes.get(0).put(bucket, "k", "v");
         world.run(100);

@@ -138,6 +138,38 @@ class SloppyReadTest {
     }
 
     @Test
+    void a_read_starts_over_when_a_fallback_node_hands_off_the_hint_that_it_has_reported() {
+        for (WorldNode replicaNode : replicaNodes) {
+            for (WorldNode fallback : fallbacks) {
+                world.cut(replicaNode, fallback);
+            }
+        }
+        world.run(10);
+        assertThat(fallbacks.get(0).put(bucket, "k", "v").failure).isNull();
+        world.loses = message -> message.is(HintMessage.HandoffRequest.class);
+        world.heal();
+        WorldNode caller = replicaNodes.get(0);
+        world.until(() -> fallbacks.stream().allMatch(fallback -> caller.node.isReachable(fallback.id())));
+        world.cut(caller, replicaNodes.get(1));
+        world.cut(caller, replicaNodes.get(2));
+        world.run(10);
+        world.holds = message -> message.is(ReplicaMessage.Read.class)
+                && ((ReplicaMessage.Read) message.envelope().message()).values();
+        RecordingCallback<ReadResult> read = new RecordingCallback<>();
+        caller.node.submit(bucket, new ReadRequest(WorldNode.bytes("k")), CoordinatorOptions.of(2, 10 * TIMEOUT), read);
+        world.until(() -> !world.held.isEmpty());
+
+        world.loses = message -> false;
+        world.until(() -> !caller.values(bucket, "k", 1).isEmpty());
+        world.run(10_000);
+        world.holds = message -> false;
+        world.release();
+        world.until(read::isDone);
+        assertThat(read.failure).isNull();
+        assertThat(read.result.siblings()).hasSize(1);
+    }
+
+    @Test
     void values_are_requested_from_another_node_when_the_first_one_is_slow() {
         replicaNodes.get(0).put(bucket, "k", "v");
         world.run(1_000);
