@@ -1,5 +1,6 @@
 package io.whorl.benchmarks.peers.ycsb;
 
+import io.whorl.MemoryBudget;
 import io.whorl.Whorl;
 import io.whorl.WhorlBuilder;
 import io.whorl.WhorlClient;
@@ -17,7 +18,13 @@ record WhorlDeployment(int writeQuorum, int readQuorum) implements StoreDeployme
                 .listen(YcsbPorts.HOST, ports.forClients().get(index))
                 .foundingNodes(YcsbPorts.NODES)
                 .dataDirectory(directory)
+                .memory(serverBudget())
                 .start();
+    }
+
+    /** Returns the budget that {@code whorl serve} chooses for this heap and one lane, if the machine has enough memory. */
+    private static MemoryBudget serverBudget() {
+        return MemoryBudget.of(Runtime.getRuntime().maxMemory() / 5 * 4);
     }
 
     @Override

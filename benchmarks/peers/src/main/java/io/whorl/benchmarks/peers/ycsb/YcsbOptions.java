@@ -37,7 +37,7 @@ record YcsbOptions(
         Path docs) {
     private static final String DEFAULTS =
             "--stores whorl,whorl-w3r1,hazelcast,cassandra,control --workloads a,b,c,d,e,f"
-                    + " --records 100000 --threads 16 --rounds 16 --seconds 1 --warmup 400 --heap 1g"
+                    + " --records 100000 --threads 16 --rounds 40 --seconds 0.5 --warmup 400 --heap 1g"
                     + " --cassandra ../cassandra/target/classpath.txt --output target/ycsb --write false --docs ../../docs";
 
     YcsbOptions {

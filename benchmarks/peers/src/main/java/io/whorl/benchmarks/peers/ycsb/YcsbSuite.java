@@ -96,9 +96,10 @@ public final class YcsbSuite {
                         .filter(YcsbStore::isBaseline)
                         .map(YcsbStore::toString)
                         .toList());
-        for (YcsbWorkload workload : options.workloads()) {
-            System.out.println("measuring workload " + workload);
-            for (int round = 0; round < options.rounds(); round++) {
+        // Every round has all workloads. Otherwise the first ones would pay for a store's idleness since its warm-up.
+        for (int round = 0; round < options.rounds(); round++) {
+            System.out.println("measuring round " + (round + 1) + " of " + options.rounds());
+            for (YcsbWorkload workload : options.workloads()) {
                 for (YcsbCluster cluster : TurnOrder.of(clusters, round)) {
                     takeTurn(cluster, workload, report);
                 }
