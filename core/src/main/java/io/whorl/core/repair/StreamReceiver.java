@@ -205,7 +205,7 @@ final class StreamReceiver {
                 entries.subList(mergedBefore, mergedEntries),
                 localKeys,
                 page.seen(),
-                page.replicated(),
+                dotsWithoutOwnContext(),
                 page.partial());
         try {
             replica.repair().receiveStreamed(peer, initialSeen, range);
@@ -226,6 +226,14 @@ final class StreamReceiver {
             close();
         }
         return false;
+    }
+
+    /**
+     * Returns the dots whose records may leave their contexts to the range. A full page does not say which records replace
+     * other missed writes. After a rollback, a release without ranges would repeat a full stream, but not a partial one.
+     */
+    private DotSet dotsWithoutOwnContext() {
+        return partial && !page.partial() ? DotSet.empty() : page.replicated();
     }
 
     private static boolean isWithin(byte[] key, byte[] upTo) {

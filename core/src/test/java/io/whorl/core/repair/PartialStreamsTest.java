@@ -13,9 +13,11 @@ import io.whorl.core.replica.Replica;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.WriteBatch;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -129,7 +131,19 @@ class PartialStreamsTest {
         reconnect();
         cluster.run(10);
 
-        assertThat(receiver.replica(0).repair().lastOwnContext() - before).isOne();
+        assertThat(receiver.replica(0).repair().lastOwnContext() - before).isEqualTo(1 + missedKeysInFullPages());
+        assertConverged();
+    }
+
+    @Test
+    void the_records_of_full_pages_are_stored_with_their_own_contexts() {
+        overwriteEveryFourthKey();
+        long before = receiver.replica(0).repair().lastOwnContext();
+        reconnectUntilFirstPartialPage();
+        pruneAMissedWrite();
+        cluster.run(10);
+
+        assertThat(receiver.replica(0).repair().lastOwnContext() - before).isGreaterThan(MISSED / 2);
         assertConverged();
     }
 
@@ -191,15 +205,29 @@ class PartialStreamsTest {
         overwriteEveryFourthKey();
         reconnectUntilFirstPartialPage();
         int before = cluster.sent.size();
-        for (RepairTestNode writer : List.of(source, third)) {
-            writer.delete(0, key(KEYS - 2));
-            writer.replica(0).maintenance().cutLog(0);
-        }
+        pruneAMissedWrite();
         cluster.run(10);
 
         assertThat(cluster.sent.subList(before, cluster.sent.size()))
                 .anyMatch(sent -> sent.message() instanceof StreamResponse page && !page.partial());
         assertConverged();
+    }
+
+    private void pruneAMissedWrite() {
+        for (RepairTestNode writer : List.of(source, third)) {
+            writer.delete(0, key(KEYS - 2));
+            writer.replica(0).maintenance().cutLog(0);
+        }
+    }
+
+    private long missedKeysInFullPages() {
+        return cluster.sent.stream()
+                .flatMap(sent -> sent.message() instanceof StreamResponse page && !page.partial()
+                        ? page.entries().stream()
+                        : Stream.empty())
+                .flatMap(entry -> entry.record().siblings().stream())
+                .filter(sibling -> Arrays.equals(sibling.value(), bytes("new")))
+                .count();
     }
 
     private void overwriteEveryFourthKey() {
