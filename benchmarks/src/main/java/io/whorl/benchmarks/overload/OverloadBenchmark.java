@@ -5,6 +5,7 @@ import io.whorl.WhorlClient;
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.benchmarks.embedded.BenchmarkCluster;
+import io.whorl.benchmarks.sidebyside.report.Statistics;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,9 +17,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Offers three nodes 0.5, 1, 3 and again 0.5 times their peak throughput, and then a burst. Prints the outcomes per
- * second, and whether the cluster meets the requirements for behaviour under overload. The nodes and the client run in
- * this JVM, on RocksDB and loopback TCP.
+ * Offers three nodes 0.5, 1, 3 and again 0.5 times their peak throughput, and then a burst. Then short overloads
+ * take turns with the closed loop that reached the peak. Prints the outcomes, and whether the cluster meets the
+ * requirements for behaviour under overload. The nodes and the client run in this JVM, on RocksDB and loopback TCP.
  *
  * <p>Arguments: the seconds of overload and of each warm-up (default 30); where the requests enter, which is
  * {@code client} or a number of nodes (default: all nodes, and then a client).
@@ -29,6 +30,8 @@ public final class OverloadBenchmark {
     private static final String CLIENT = "client";
     private static final int[] IN_FLIGHT_LEVELS = {64, 256, 1_024};
     private static final int PEAK_SECONDS = 3;
+    private static final int ROUNDS = 7;
+    private static final int TURN_SECONDS = 4;
     private static final int CALM_SECONDS = 4;
     private static final int IDLE_SECONDS = 2;
     private static final int BURST = 10_000;
@@ -81,10 +84,14 @@ public final class OverloadBenchmark {
         load.loadKeys();
         warmUp(load, seconds);
         double peak = 0;
+        int bestInFlight = 0;
         for (int inFlight : IN_FLIGHT_LEVELS) {
             double throughput = load.runClosedLoop(inFlight, PEAK_SECONDS);
             System.out.printf(Locale.ROOT, "closed loop, %4d in flight: %.0f requests/s%n", inFlight, throughput);
-            peak = Math.max(peak, throughput);
+            if (throughput > peak) {
+                peak = throughput;
+                bestInFlight = inFlight;
+            }
         }
         OverloadPhase before = runPhase(cluster, load, "0.5 x", 0.5 * peak, CALM_SECONDS);
         runPhase(cluster, load, "1 x", peak, CALM_SECONDS);
@@ -92,11 +99,11 @@ public final class OverloadBenchmark {
         OverloadPhase after = runPhase(cluster, load, "0.5 x", 0.5 * peak, CALM_SECONDS);
         TimeUnit.SECONDS.sleep(IDLE_SECONDS);
         OverloadRequirement burst = OverloadRequirement.ofBurst(BURST, load.runBurst(BURST));
+        double share = measureShareOfPeak(load, bestInFlight);
         OverloadRequirement.evaluate(
-                        peak, before, overloaded, after, load.audit().compare(handles.get(0)))
+                        share, before, overloaded, after, load.audit().compare(handles.get(0)))
                 .forEach(System.out::println);
         System.out.println(burst);
-        printSustainedRate(load, overloaded);
         printHeap();
     }
 
@@ -119,14 +126,34 @@ public final class OverloadBenchmark {
         return phase;
     }
 
-    /** The peak is the best of a few short runs, which may all have missed the compactions that the overload includes. */
-    private static void printSustainedRate(OverloadGenerator load, OverloadPhase overloaded) {
-        double sustained = load.runClosedLoop(IN_FLIGHT_LEVELS[IN_FLIGHT_LEVELS.length - 1], overloaded.seconds());
-        System.out.printf(
-                Locale.ROOT,
-                "closed loop for as long as the overload: %.0f requests/s, of which the overload kept %.0f %%%n",
-                sustained,
-                100 * overloaded.acceptedPerSecondFrom(OverloadRequirement.ADAPTATION_SECONDS) / sustained);
+    /**
+     * Lets overloads and closed loops take turns, because the speed of a machine varies. Returns the median of the
+     * overloads' throughputs, each as a share of the mean of the closed loops before and after it.
+     */
+    private static double measureShareOfPeak(OverloadGenerator load, int inFlight) throws InterruptedException {
+        List<Double> shares = new ArrayList<>();
+        double before = load.runClosedLoop(inFlight, TURN_SECONDS);
+        for (int round = 1; round <= ROUNDS; round++) {
+            OverloadPhase overload = new OverloadPhase(
+                    "3 x",
+                    new RequestSchedule(System.nanoTime(), 3 * before),
+                    OverloadRequirement.ADAPTATION_SECONDS + TURN_SECONDS);
+            load.runOpenLoop(overload);
+            TimeUnit.SECONDS.sleep(IDLE_SECONDS);
+            double after = load.runClosedLoop(inFlight, TURN_SECONDS);
+            double accepted = overload.acceptedPerSecondFrom(OverloadRequirement.ADAPTATION_SECONDS);
+            double share = accepted / ((before + after) / 2);
+            System.out.printf(
+                    Locale.ROOT,
+                    "round %d: %.0f requests/s under overload = %.0f %% of the peak, p99 %.0f ms%n",
+                    round,
+                    accepted,
+                    100 * share,
+                    overload.from(OverloadRequirement.ADAPTATION_SECONDS).acceptedMillis(99));
+            shares.add(share);
+            before = after;
+        }
+        return Statistics.median(shares).orElseThrow();
     }
 
     /** A full collection also shrinks the heap, so no measurement may follow: it would pay for growing the heap again. */

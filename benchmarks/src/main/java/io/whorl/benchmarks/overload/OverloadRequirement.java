@@ -24,19 +24,18 @@ record OverloadRequirement(String description, String measured, boolean isMet) {
     /**
      * Evaluates all requirements.
      *
-     * @param peak the closed-loop throughput in requests per second
+     * @param share the throughput under overload, as a share of the peak
      * @param before the phase at half of the peak, before the overload
      * @param overloaded the phase at three times the peak
      * @param after the phase at half of the peak, after the overload
      */
     static List<OverloadRequirement> evaluate(
-            double peak,
+            double share,
             OverloadPhase before,
             OverloadPhase overloaded,
             OverloadPhase after,
             PutAudit.PutAuditResult audit) {
         OutcomeStats outcomes = overloaded.from(0);
-        double share = overloaded.acceptedPerSecondFrom(ADAPTATION_SECONDS) / peak;
         double rejectionP99 = overloaded.from(ADAPTATION_SECONDS).rejectedMillis(99);
         double acceptedP99 = overloaded.from(ADAPTATION_SECONDS).acceptedMillis(99);
         OutcomeStats firstSecond = after.second(0);

@@ -57,7 +57,7 @@ class OverloadPhaseTest {
     void a_cluster_that_sheds_excess_load_and_recovers_meets_all_requirements() {
         PutAudit.PutAuditResult cleanAudit = new PutAudit.PutAuditResult(10, 0, 10, 0);
         List<OverloadRequirement> requirements = OverloadRequirement.evaluate(
-                100,
+                0.9,
                 phase(6, 50, MILLISECOND, 0),
                 phase(6, 90, 100 * MILLISECOND, 210),
                 phase(6, 50, MILLISECOND, 0),
@@ -100,8 +100,8 @@ class OverloadPhaseTest {
 
     private static List<Integer> unmetRequirements(
             OverloadPhase before, OverloadPhase overloaded, OverloadPhase after, PutAudit.PutAuditResult cleanAudit) {
-        List<OverloadRequirement> requirements =
-                OverloadRequirement.evaluate(100, before, overloaded, after, cleanAudit);
+        List<OverloadRequirement> requirements = OverloadRequirement.evaluate(
+                overloaded.acceptedPerSecondFrom(0) / 100, before, overloaded, after, cleanAudit);
         return IntStream.range(0, requirements.size())
                 .filter(i -> !requirements.get(i).isMet())
                 .boxed()
