@@ -42,12 +42,7 @@ import java.util.function.IntConsumer;
  */
 public final class DataReportExchange {
 
-    /**
-     * From this number of keys on, a bucket's count is an estimate. An estimate reads thousands of records and changes
-     * little, so it is refreshed only in every {@link #COUNTS_PER_ESTIMATE}th count.
-     */
-    private static final int MIN_ESTIMATED_KEYS = 10_000;
-
+    /** An estimate reads thousands of records and changes little, so it is refreshed only once in this many counts. */
     private static final int COUNTS_PER_ESTIMATE = 16;
 
     private final NodeContext context;
@@ -99,7 +94,7 @@ public final class DataReportExchange {
         if (batches != batchesAtLastCount || state.epoch() != epochAtLastCount) {
             boolean recountAll = state.epoch() != epochAtLastCount || ++countsSoFar % COUNTS_PER_ESTIMATE == 0;
             List<BucketKeyCount> reused = localCounts.stream()
-                    .filter(bucketKeys -> !recountAll && bucketKeys.keys() >= MIN_ESTIMATED_KEYS)
+                    .filter(bucketKeys -> !recountAll && bucketKeys.keys() >= StoredSize.MAX_COUNTED_RECORDS)
                     .toList();
             batchesAtLastCount = reused.isEmpty() ? batches : -1;
             epochAtLastCount = state.epoch();

@@ -12,8 +12,8 @@ import java.util.function.UnaryOperator;
 
 /** Estimates the size of a bucket in a storage engine, and whether a batch adds to it. */
 public final class StoredSize {
-    /** The maximum number of records that are counted individually. */
-    private static final int MAX_COUNTED_RECORDS = 2_048;
+    /** The maximum number of records that are counted individually. A larger count is an estimate. */
+    public static final int MAX_COUNTED_RECORDS = 2_048;
 
     private StoredSize() {}
 
