@@ -40,6 +40,9 @@ public final class ConfiguredBuckets {
     /** The maximum expiry of a write. */
     public static final Duration MAX_EXPIRY = Duration.ofDays(36_525);
 
+    /** Follows the name of the session bucket in the name of the index from principal names to sessions. */
+    public static final String PRINCIPAL_INDEX_SUFFIX = "-of-users";
+
     private static final Logger LOG = LoggerFactory.getLogger(ConfiguredBuckets.class);
     private static final ConfigurationPropertyName ROOT = ConfigurationPropertyName.of("whorl.buckets");
     private static final int MAX_CACHE_NAME_LENGTH = 100;
@@ -51,6 +54,7 @@ public final class ConfiguredBuckets {
     private static final DataSize MIN_SIZE = DataSize.ofKilobytes(1);
 
     private final WhorlProperties.Cache cache;
+    private final WhorlProperties.Session session;
     private final boolean hasCaches;
     private final boolean hasLocalCaches;
     private final Map<String, WhorlProperties.Bucket> buckets = new TreeMap<>();
@@ -62,6 +66,7 @@ public final class ConfiguredBuckets {
      */
     ConfiguredBuckets(WhorlProperties properties, Environment environment, boolean hasCaches) {
         this.cache = properties.cache();
+        this.session = properties.session();
         this.hasLocalCaches =
                 Binder.get(environment).bind("whorl.cache.local", Boolean.class).orElse(false);
         this.hasCaches = hasCaches;
@@ -176,7 +181,8 @@ public final class ConfiguredBuckets {
             Whorl node, String name, WhorlProperties.Bucket bucket, @Nullable BucketOptions existing, boolean isCache) {
         BucketOptions options;
         try {
-            options = bucket.options(defaults(bucket, existing, isCache));
+            BucketOptions.Builder defaults = defaults(bucket, existing, isCache);
+            options = bucket.options(existing == null && isPrincipalIndex(name) ? defaults.partitionKeys() : defaults);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("whorl.buckets." + name + ": " + e.getMessage(), e);
         }
@@ -192,6 +198,11 @@ public final class ConfiguredBuckets {
                     name,
                     e.getMessage());
         }
+    }
+
+    /** The index consists of sets, which need partition keys. */
+    private boolean isPrincipalIndex(String bucket) {
+        return session.enabled() && bucket.equals(session.bucket() + PRINCIPAL_INDEX_SUFFIX);
     }
 
     /**

@@ -5,6 +5,7 @@ import io.whorl.api.Codec;
 import io.whorl.api.Sets;
 import io.whorl.api.WhorlException;
 import io.whorl.api.WriteOptions;
+import io.whorl.spring.ConfiguredBuckets;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -27,7 +28,7 @@ import org.springframework.util.DigestUtils;
  * lookup skips entries whose session has ended or belongs to another user.
  */
 final class PrincipalIndex {
-    static final String BUCKET_SUFFIX = "-of-users";
+    static final String BUCKET_SUFFIX = ConfiguredBuckets.PRINCIPAL_INDEX_SUFFIX;
 
     /** How much longer than the session's timeout an entry is stored. An active session renews its entry once a day. */
     private static final Duration MARGIN = Duration.ofDays(2);

@@ -186,6 +186,21 @@ class WhorlSessionAutoConfigurationTest {
     }
 
     @Test
+    void a_new_principal_index_has_partition_keys_although_its_properties_do_not_mention_them() {
+        try (Whorl node =
+                Whorl.builder().requestTimeout(Waits.LIMIT).partitions(4).start()) {
+            application
+                    .withPropertyValues("whorl.session.enabled=true", "whorl.buckets.sessions-of-users.replicas=5")
+                    .withBean(Whorl.class, () -> node, definition -> definition.setDestroyMethodName(""))
+                    .run(context -> assertThat(context).hasNotFailed());
+
+            BucketOptions index = node.buckets().get("sessions-of-users");
+            assertThat(index.replicas()).isEqualTo(5);
+            assertThat(index.partitionKeys()).isTrue();
+        }
+    }
+
+    @Test
     void backs_off_without_the_property_or_with_another_repository() {
         application.run(context -> assertThat(context).doesNotHaveBean(SessionRepository.class));
         application
