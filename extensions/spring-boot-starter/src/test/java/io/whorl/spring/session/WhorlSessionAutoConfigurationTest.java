@@ -187,17 +187,13 @@ class WhorlSessionAutoConfigurationTest {
 
     @Test
     void a_new_principal_index_has_partition_keys_although_its_properties_do_not_mention_them() {
-        try (Whorl node =
-                Whorl.builder().requestTimeout(Waits.LIMIT).partitions(4).start()) {
-            application
-                    .withPropertyValues("whorl.session.enabled=true", "whorl.buckets.sessions-of-users.replicas=5")
-                    .withBean(Whorl.class, () -> node, definition -> definition.setDestroyMethodName(""))
-                    .run(context -> assertThat(context).hasNotFailed());
-
-            BucketOptions index = node.buckets().get("sessions-of-users");
-            assertThat(index.replicas()).isEqualTo(5);
-            assertThat(index.partitionKeys()).isTrue();
-        }
+        application
+                .withPropertyValues("whorl.session.enabled=true", "whorl.buckets.sessions-of-users.replicas=5")
+                .run(context -> {
+                    BucketOptions index = context.getBean(Whorl.class).buckets().get("sessions-of-users");
+                    assertThat(index.replicas()).isEqualTo(5);
+                    assertThat(index.partitionKeys()).isTrue();
+                });
     }
 
     @Test
