@@ -157,6 +157,9 @@ public final class Membership {
             onMessageAsMember(from, message);
         } else if (!currentState.isAdopting()) {
             onMessageDuringDiscovery(from, message);
+        } else if (message instanceof ChangeRequest) {
+            // The sender already counts this node as a voter, and would wait for its timeout.
+            currentState.afterSync(() -> onMessage(from, message));
         }
     }
 

@@ -76,6 +76,30 @@ class StateRefreshTest {
     }
 
     @Test
+    void a_voter_that_is_still_storing_its_first_state_responds_as_soon_as_that_is_durable() {
+        TestWorld founding = new TestWorld(4);
+        WorldNode[] founders = {founding.node(0), founding.node(1), founding.node(2)};
+        WorldNode slow = founders[2];
+        for (WorldNode founder : founders) {
+            founder.contacts(founders);
+            founder.start();
+        }
+        founding.until(() ->
+                founding.sent.stream().anyMatch(sent -> sent.from() == slow && sent.is(ClusterMessage.Vote.class)));
+        slow.storage.holdsSyncs = true;
+        founding.until(() -> founders[0].ready);
+
+        RecordingCallback<ClusterState> callback = findNewest(founders[0]);
+        founding.run(20);
+        assertThat(callback.isDone()).isFalse();
+        slow.storage.holdsSyncs = false;
+        slow.storage.finishSyncs();
+        founding.run(20);
+
+        assertThat(callback.result).isNotNull();
+    }
+
+    @Test
     void fails_with_node_closed_when_the_node_closes() {
         world.loses = sent -> sent.to() != last;
         RecordingCallback<ClusterState> callback = findNewest(last);
