@@ -16,9 +16,18 @@ final class PowerLossMachine implements RequestTargets, AutoCloseable {
     private static final long SMALL_BUFFER = 64 << 10;
     private static final long LARGE_BUFFER = 8 << 20;
 
+    /** Selects whether RocksDB flushes tables under a test's load. A flush makes writes durable without a log sync. */
+    enum Flushes {
+        /** Every second start has a small buffer, so that RocksDB flushes tables and switches logs within a second. */
+        EVERY_SECOND_START,
+        /** The buffer holds the whole load, so a write survives only if its log was synced. */
+        NEVER
+    }
+
     private final Path directory;
     private final ReservedPorts ports = new ReservedPorts(NODES);
     private final SplittableRandom random;
+    private final Flushes flushes;
     private final byte[][] marks = new byte[NODES][0];
     private Path disk;
     private int starts;
@@ -26,9 +35,10 @@ final class PowerLossMachine implements RequestTargets, AutoCloseable {
     private int tornLogs;
     private volatile ChildProcess process;
 
-    PowerLossMachine(Path directory, SplittableRandom random) {
+    PowerLossMachine(Path directory, SplittableRandom random, Flushes flushes) {
         this.directory = directory;
         this.random = random;
+        this.flushes = flushes;
         this.disk = directory.resolve("disk-0");
     }
 
@@ -45,8 +55,8 @@ final class PowerLossMachine implements RequestTargets, AutoCloseable {
             Path mark = disk.resolve("node-" + i).resolve("DURABLE");
             marks[i] = Files.exists(mark) ? Files.readAllBytes(mark) : new byte[0];
         }
-        // A small buffer makes RocksDB flush tables and switch logs within a second.
-        long buffer = starts++ % 2 == 0 ? SMALL_BUFFER : LARGE_BUFFER;
+        long buffer = flushes == Flushes.EVERY_SECOND_START && starts % 2 == 0 ? SMALL_BUFFER : LARGE_BUFFER;
+        starts++;
         process = ChildProcess.start(
                 List.of(),
                 PowerLossProcess.class,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.history.HistoryCheck;
 import io.whorl.history.HistoryEntry;
 import io.whorl.history.HistoryEntry.Outcome;
+import io.whorl.processes.PowerLossMachine.Flushes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,7 +44,7 @@ class PowerLossTest {
     @Test
     void writes_acknowledged_after_fsync_survive_a_power_loss_on_all_nodes() throws Exception {
         long start = System.nanoTime();
-        try (PowerLossMachine machine = new PowerLossMachine(directory, random.split())) {
+        try (PowerLossMachine machine = new PowerLossMachine(directory, random.split(), Flushes.EVERY_SECOND_START)) {
             machine.start();
             for (int loss = 0; loss < LOSSES; loss++) {
                 LoadDriver load = new LoadDriver(machine);
@@ -66,7 +67,7 @@ class PowerLossTest {
 
     @Test
     void detects_lost_writes_if_fsync_is_skipped() throws Exception {
-        try (PowerLossMachine machine = new PowerLossMachine(directory, random.split())) {
+        try (PowerLossMachine machine = new PowerLossMachine(directory, random.split(), Flushes.NEVER)) {
             machine.start();
             LoadDriver load = skipSyncsUnderLoad(machine);
             machine.losePower(DiskImage.SurvivingData.SYNCED_WITH_OLD_MARK);
@@ -80,7 +81,7 @@ class PowerLossTest {
 
     @Test
     void a_node_does_not_start_on_a_disk_that_lost_synced_data() throws Exception {
-        try (PowerLossMachine machine = new PowerLossMachine(directory, random.split())) {
+        try (PowerLossMachine machine = new PowerLossMachine(directory, random.split(), Flushes.NEVER)) {
             machine.start();
             LoadDriver load = skipSyncsUnderLoad(machine);
             machine.losePower(DiskImage.SurvivingData.SYNCED_WITH_NEW_MARK);
