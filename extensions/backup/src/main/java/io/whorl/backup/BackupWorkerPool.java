@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -13,6 +14,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Runs the tasks of a backup or a restore on a few threads. */
@@ -72,7 +74,13 @@ final class BackupWorkerPool implements AutoCloseable {
      */
     void runWithFollowUps(List<Callable<Callable<Void>>> tasks) throws IOException {
         List<Future<Future<Void>>> futures = new ArrayList<>();
-        tasks.forEach(task -> futures.add(executor.submit(() -> ioExecutor.submit(task.call()))));
+        AtomicBoolean failed = new AtomicBoolean();
+        for (Callable<Callable<Void>> task : tasks) {
+            // The calling thread learns of a failure only after all earlier tasks, so the workers check for themselves.
+            futures.add(executor.submit(() -> failed.get()
+                    ? CompletableFuture.completedFuture(null)
+                    : submitFollowUp(call(task, failed), failed)));
+        }
         try {
             for (Future<Future<Void>> future : futures) {
                 future.get().get();
@@ -84,6 +92,19 @@ final class BackupWorkerPool implements AutoCloseable {
             futures.forEach(future -> future.cancel(true));
             Thread.currentThread().interrupt();
             throw new BackupException("the calling thread was interrupted; repeat the call to continue", e);
+        }
+    }
+
+    private Future<Void> submitFollowUp(Callable<Void> followUp, AtomicBoolean failed) {
+        return ioExecutor.submit(() -> call(followUp, failed));
+    }
+
+    private static <T> T call(Callable<T> task, AtomicBoolean failed) throws Exception {
+        try {
+            return task.call();
+        } catch (Exception | Error e) {
+            failed.set(true);
+            throw e;
         }
     }
 
