@@ -140,8 +140,9 @@ public interface ClusterOperations extends ClusterPlans {
      * always overlap.
      *
      * @param name the name of the bucket
-     * @param options all options of the bucket. {@code conflicts} and {@code durability} cannot be changed
-     * @throws io.whorl.api.BucketMismatchException if {@code conflicts} or {@code durability} differs from the bucket's
+     * @param options all options of the bucket. Its conflict policy, its durability, and the kind of its keys and values
+     *     cannot be changed
+     * @throws io.whorl.api.BucketMismatchException if an option that cannot be changed differs from the bucket's
      * @throws ChangeRefusedException if there is no such bucket, or an earlier change of its N is still in progress
      */
     void changeBucket(String name, BucketOptions options);

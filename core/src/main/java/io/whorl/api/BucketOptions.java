@@ -290,7 +290,7 @@ public record BucketOptions(
 
         /**
          * Sets the time to live of values whose write does not specify one. An expired value is absent from reads
-         * immediately, and is removed from disk a minute later. By default values never expire.
+         * immediately, and is removed from disk one to three minutes later. By default values never expire.
          *
          * @throws IllegalArgumentException if the time is not between 1 millisecond and 100 years
          */

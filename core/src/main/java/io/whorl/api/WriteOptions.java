@@ -126,7 +126,7 @@ public record WriteOptions(
 
     /**
      * Returns a copy of these options with a time to live. When that time has passed, the value becomes absent on all
-     * nodes at once, and is removed from disk a minute later. Every write, including an {@link Bucket#update update},
+     * nodes at once, and is removed from disk one to three minutes later. Every write, including an {@link Bucket#update update},
      * sets the expiry again; deletes ignore it.
      *
      * <p>Expiry uses the cluster time, which is the median of the members' clocks. A single wrong clock therefore

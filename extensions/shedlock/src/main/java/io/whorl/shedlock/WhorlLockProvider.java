@@ -30,7 +30,7 @@ import net.javacrumbs.shedlock.core.SimpleLock;
  *
  * <p>Times are those of {@link BucketOperations#clusterTime}, so one wrong clock does not shorten a lock.
  * While a majority of the register's replicas is unreachable, the methods throw a {@link WhorlException}, and ShedLock does
- * not run the job. Only {@code unlock} first keeps trying for a minute.
+ * not run the job. Only {@code unlock} first keeps trying for 15 seconds.
  *
  * <p>{@link io.whorl.api.Locks} would not do here, because it renews a lock beyond {@code lockAtMostFor}, and releases it
  * when its node stops.
