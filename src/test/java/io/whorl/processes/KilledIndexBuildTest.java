@@ -39,11 +39,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class KilledIndexBuildTest {
     private static final int KEYS = Integer.getInteger("whorl.test.keys", 2_000);
-    private static final int KEYS_PER_PUT_ALL = 250;
+    private static final int KEYS_PER_PUT_ALL = 100;
     private static final long SLOW_BYTES_PER_SECOND = 1 << 20;
 
-    /** Makes the slow join last for seconds. */
-    private static final String PADDING = " ".repeat(4_000);
+    /** Makes the slow join last for 15 s, which is far longer than the new node needs to start. */
+    private static final String PADDING = " ".repeat(10_000);
 
     private static final IndexField<Number> TOTAL = IndexField.number("/total");
 

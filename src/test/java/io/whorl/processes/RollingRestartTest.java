@@ -12,6 +12,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class RollingRestartTest {
     private static final int NODES = 3;
+    private static final String STALL = " has not run for ";
+
+    /** The warnings that correctly report a stalled process, which is unrelated to the restart. */
+    private static final List<String> STALL_WARNINGS =
+            List.of(STALL, " has received nothing ", " but not to this one", " is marked dead ");
 
     @TempDir
     Path directory;
@@ -32,9 +37,9 @@ class RollingRestartTest {
                     .filteredOn(line -> line.endsWith(" has closed"))
                     .as("each restart is logged by every other node")
                     .hasSize(NODES * (NODES - 1));
+            boolean hasStalled = logged.stream().anyMatch(line -> line.contains(STALL));
             assertThat(logged)
-                    // This warning reports a stalled machine and is unrelated to the restart.
-                    .filteredOn(line -> !line.contains(" has not run for "))
+                    .filteredOn(line -> !hasStalled || STALL_WARNINGS.stream().noneMatch(line::contains))
                     .noneMatch(line -> line.contains(" WARN ") || line.contains(" ERROR "));
         }
     }

@@ -21,6 +21,7 @@ public final class StorageProcess {
     static final byte[] LAST = {'l', 'a', 's', 't'};
     private static final int VALUE_BYTES = 500;
     private static final int LARGE_BYTES = 8_000;
+    private static final int MAX_FAILURES_WITH_SPACE = 20;
 
     private StorageProcess() {}
 
@@ -147,16 +148,20 @@ public final class StorageProcess {
         int applied = 0;
         StorageErrorType failureKind = null;
         try (StorageEngine engine = openToFill(directory)) {
-            while (failureKind == null) {
+            // A flush that ends just after a failure deletes logs, and RocksDB then accepts a few more writes.
+            boolean hasSpace = true;
+            for (int failures = 0; hasSpace && failures < MAX_FAILURES_WITH_SPACE; ) {
                 try {
                     engine.apply(large(applied + 1));
                     applied++;
                 } catch (StorageException e) {
+                    failures++;
                     failureKind = e.kind();
+                    hasSpace = engine.hasSpace();
                     out.println(e.getMessage());
                 }
             }
-            out.println("has space while full: " + engine.hasSpace());
+            out.println("has space while full: " + hasSpace);
             for (int number = 1; number <= applied; number++) {
                 if (engine.get(Space.RECORDS, key(number)) == null) {
                     out.println("lost while full: " + number);

@@ -35,7 +35,8 @@ class DirectoryWatcherTest {
         Path directory = temporary.resolve("data");
         try (StorageEngine engine = StorageProcess.open(directory)) {
             engine.apply(StorageProcess.batch(1));
-            remove(directory);
+            // The move is atomic. A check during the removal would report a single missing file instead.
+            remove(Files.move(directory, temporary.resolve("away")));
             assertDetected(engine, "was removed or moved");
         }
         assertThat(directory).doesNotExist();

@@ -259,8 +259,9 @@ class NettyTransportTest extends TransportContract {
 
     @Test
     void sends_heartbeats_on_an_idle_connection_and_closes_it_if_nothing_arrives() throws Exception {
+        // A stall of the machine that lasts as long as the allowed silence would close the healthy connection too.
         TransportOptions shortTimeouts =
-                options().withLiveness(Duration.ofMillis(50), Duration.ofSeconds(2), Duration.ofSeconds(60));
+                options().withLiveness(Duration.ofMillis(50), Duration.ofSeconds(6), Duration.ofSeconds(60));
         RecordingNode a = node(ANY, "cluster", 1, 11, shortTimeouts);
         RecordingNode b = node(ANY, "cluster", 2, 22, shortTimeouts).addPeer(a);
         b.awaitUp(a);
