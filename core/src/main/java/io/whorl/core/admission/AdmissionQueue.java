@@ -155,7 +155,7 @@ public final class AdmissionQueue {
         deadlines.watch();
         if (!detecting) {
             detecting = true;
-            detector.resume(backlog());
+            detector.resume(backlog(), now);
             lane.schedule(OverloadDetector.PERIOD_NANOS, this::endPeriod);
         }
     }
@@ -180,7 +180,7 @@ public final class AdmissionQueue {
     }
 
     private void endPeriod() {
-        setShedding(detector.endPeriod(backlog()));
+        setShedding(detector.endPeriod(backlog(), lane.nanoTime()));
         detecting = size.get() > 0 || admission.inFlight() >= MIN_WATCHED_REQUESTS || !detector.isCalm();
         if (detecting) {
             lane.schedule(OverloadDetector.PERIOD_NANOS, this::endPeriod);

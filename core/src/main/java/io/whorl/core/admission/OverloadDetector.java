@@ -6,9 +6,12 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Distinguishes overload from a burst. Both make requests queue, but a burst ends.
  *
  * <p>The detector is evaluated twice a second. It reports overload once asynchronous requests have arrived faster than
- * they completed in five consecutive periods. A long queue alone is no sign of overload: it may be what remains of a
+ * they completed for 2.5 s. A long queue alone is no sign of overload: it may be what remains of a
  * burst, or belong to an application that keeps a fixed number of requests in flight. The overload is over when no
  * request has been rejected for two periods. An empty queue would not show that, because shedding keeps the queue short.
+ *
+ * <p>A period is longer if the JVM pauses, and a growing queue makes garbage collections long. The 2.5 s are therefore
+ * measured by the clock. They must span three periods, because a burst before a pause can touch two.
  *
  * <p>{@link #recordArrival} and {@link #recordRejection} can be called on any thread, the other methods only on the lane.
  */
@@ -16,7 +19,8 @@ final class OverloadDetector {
     static final long PERIOD_NANOS = 500_000_000L;
 
     private static final int PERIODS_TO_SUSPECT = 2;
-    private static final int PERIODS_TO_BEGIN = 5;
+    private static final int MIN_PERIODS_TO_BEGIN = 3;
+    private static final long NANOS_TO_BEGIN = 5 * PERIOD_NANOS;
     private static final int PERIODS_TO_END = 2;
 
     /** A backlog that grows by less than this fraction of the arrivals may only be fluctuating. */
@@ -33,6 +37,9 @@ final class OverloadDetector {
 
     /** The number of consecutive periods that contradict {@link #overloaded}. */
     private int periods;
+
+    /** When the first of these periods began, or the current period if there are none. */
+    private long periodsStartedAt;
 
     /** Records an asynchronous request that could not be admitted at once. */
     void recordArrival() {
@@ -54,7 +61,7 @@ final class OverloadDetector {
      *
      * @param backlog the number of requests that are queued or in flight
      */
-    boolean endPeriod(int backlog) {
+    boolean endPeriod(int backlog, long now) {
         int arrived = arrivals.getAndSet(0);
         boolean hasRejected = rejections.getAndSet(0) > 0;
         boolean hasGrown = backlog - previousBacklog + expired > Math.max(MIN_GROWTH, arrived / GROWTH_DIVISOR);
@@ -62,11 +69,18 @@ final class OverloadDetector {
         expired = 0;
         boolean contradicts = overloaded ? !hasRejected : hasRejected || hasGrown;
         periods = contradicts ? periods + 1 : 0;
-        if (periods == (overloaded ? PERIODS_TO_END : PERIODS_TO_BEGIN)) {
+        if (overloaded ? periods == PERIODS_TO_END : hasGrownForLong(now)) {
             overloaded = !overloaded;
             periods = 0;
         }
+        if (periods == 0) {
+            periodsStartedAt = now;
+        }
         return overloaded;
+    }
+
+    private boolean hasGrownForLong(long now) {
+        return periods >= MIN_PERIODS_TO_BEGIN && now - periodsStartedAt >= NANOS_TO_BEGIN;
     }
 
     /** Returns true if there is overload, or if the backlog has already grown for a second. */
@@ -75,7 +89,8 @@ final class OverloadDetector {
     }
 
     /** Begins the first period after a pause in the evaluation. */
-    void resume(int backlog) {
+    void resume(int backlog, long now) {
+        periodsStartedAt = now;
         previousBacklog = backlog;
     }
 

@@ -2,18 +2,25 @@ package io.whorl.core.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class OverloadDetectorTest {
     private final OverloadDetector detector = new OverloadDetector();
     private int backlog;
+    private long now;
 
     private boolean period(int arrived, int completed, int rejected) {
         IntStream.range(0, arrived).forEach(i -> detector.recordArrival());
         IntStream.range(0, rejected).forEach(i -> detector.recordRejection());
         backlog += arrived - completed - rejected;
-        return detector.endPeriod(backlog);
+        now += OverloadDetector.PERIOD_NANOS;
+        return detector.endPeriod(backlog, now);
+    }
+
+    private void pauseJvm(Duration pause) {
+        now += pause.toNanos();
     }
 
     private void overload() {
@@ -41,6 +48,23 @@ class OverloadDetectorTest {
         while (backlog > 0) {
             assertThat(period(50, 100, 0)).isFalse();
         }
+    }
+
+    @Test
+    void pauses_of_the_jvm_do_not_delay_the_detection() {
+        assertThat(period(300, 100, 0)).isFalse();
+        assertThat(period(300, 100, 0)).isFalse();
+        pauseJvm(Duration.ofSeconds(1));
+        assertThat(period(300, 100, 0)).isTrue();
+    }
+
+    @Test
+    void a_burst_across_a_pause_of_the_jvm_is_no_overload() {
+        assertThat(period(5_000, 100, 0)).isFalse();
+        pauseJvm(Duration.ofSeconds(10));
+        assertThat(period(5_000, 100, 0)).isFalse();
+        assertThat(period(50, 100, 0)).isFalse();
+        overload();
     }
 
     @Test
