@@ -7,6 +7,7 @@ import io.whorl.benchmarks.traffic.AuditedBucket;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Loads three node processes through a client with {@code putAll}, and then runs the selected {@linkplain GrowPhase
@@ -75,6 +76,10 @@ public final class GrowBenchmark {
 
     private void runPhases(GrowCluster cluster) throws IOException, InterruptedException {
         try (WhorlClient client = cluster.connect()) {
+            if (options.bandwidth().isPresent()) {
+                client.node(cluster.oldest().awaitMember())
+                        .limitMoveBandwidth(OptionalLong.of(options.bandwidth().getAsInt() * 1_000_000L));
+            }
             GrowPhaseRunner runner = runner(cluster, client);
             if (options.phases().stream().anyMatch(GrowPhase::hasRequests)) {
                 runner.measureAtRest();

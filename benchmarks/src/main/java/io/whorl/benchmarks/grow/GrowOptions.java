@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * The options of the suite {@code grow}. A MB is a million bytes of values.
@@ -15,6 +16,7 @@ import java.util.Optional;
  * @param phases {@code --phases}: the phases that follow the load, in this order, or {@code none}. They may repeat
  * @param requestsPerSecond {@code --rate}: the rate of the small requests
  * @param restSeconds {@code --rest}: how long the small requests are measured at rest, and the length of a round of their warm-up
+ * @param bandwidth {@code --bandwidth}: the cluster's limit on moves and repair in MB/s, or {@code none}
  * @param jvmFlags {@code --jvm}: further flags for the nodes, separated by spaces. In them, {@code {node}} is replaced by
  *     a name that is unique to the process
  * @param keep {@code --keep}: a directory that keeps the loaded nodes. If it has them already, the load is skipped
@@ -26,6 +28,7 @@ record GrowOptions(
         List<GrowPhase> phases,
         int requestsPerSecond,
         int restSeconds,
+        OptionalInt bandwidth,
         List<String> jvmFlags,
         Optional<Path> keep,
         Path output) {
@@ -33,7 +36,7 @@ record GrowOptions(
     private static final int MIN_KEYS = 100;
     private static final String DEFAULTS = "--mb 500 --value 1000"
             + " --phases count,catch-up,join,disk,leave,idle-join,rebuild,verify"
-            + " --rate 1000 --rest 10 --jvm none --keep none --output target/grow";
+            + " --rate 1000 --rest 10 --bandwidth none --jvm none --keep none --output target/grow";
 
     GrowOptions {
         if (valueBytes < AuditedBucket.MIN_VALUE_BYTES || requestsPerSecond < 1 || restSeconds < 1) {
@@ -78,6 +81,9 @@ record GrowOptions(
                         .toList(),
                 values.integer("--rate"),
                 values.integer("--rest"),
+                values.text("--bandwidth").equals(NONE)
+                        ? OptionalInt.empty()
+                        : OptionalInt.of(values.integer("--bandwidth")),
                 split(values.text("--jvm"), "\\s+"),
                 values.text("--keep").equals(NONE) ? Optional.empty() : Optional.of(values.path("--keep")),
                 values.path("--output"));
