@@ -99,6 +99,11 @@ public final class AdmissionQueue {
         schedule();
     }
 
+    /** Records that another limit has rejected a request that would have come here, which is a sign of overload too. */
+    public void recordRejection() {
+        detector.recordRejection();
+    }
+
     private boolean tryReserveAsync(long bytes) {
         detector.recordArrival();
         int count = asyncRequests.incrementAndGet();

@@ -104,7 +104,12 @@ public final class ConnectedClient implements WhorlClient, OnPlatform, IndexDire
         this.requests = new RequestDispatcher(
                 platform,
                 bugs,
-                new RemoteGateway(connections, lanes.cluster(), config.get(NodeOptions.SKIPPED_TIME), clock),
+                new RemoteGateway(
+                        connections,
+                        lanes.cluster(),
+                        config.get(NodeOptions.SKIPPED_TIME),
+                        clock,
+                        platform.maxHeapBytes()),
                 lanes,
                 callbacks,
                 inFlight,

@@ -43,13 +43,20 @@ final class RemoteGateway implements Gateway {
 
     private final MemberConnections connections;
     private final ReplicaReads replicaReads;
+    private final AsyncHeapLimit heapLimit;
     private final Lane timer;
     private final ClusterClock clock;
     private final ClientClock clusterTime;
     private final Meters meters = new Meters();
     private final AtomicLong newestTimestamp = new AtomicLong();
 
-    RemoteGateway(MemberConnections connections, Lane timer, SkippedTime skipped, ClientClock clusterTime) {
+    RemoteGateway(
+            MemberConnections connections,
+            Lane timer,
+            SkippedTime skipped,
+            ClientClock clusterTime,
+            long maxHeapBytes) {
+        this.heapLimit = new AsyncHeapLimit(maxHeapBytes);
         this.clusterTime = clusterTime;
         this.connections = connections;
         this.replicaReads = new ReplicaReads(connections);
@@ -125,16 +132,24 @@ final class RemoteGateway implements Gateway {
                 .zone()
                 .preferred(ring.primaries(partition, bucket.options().replicas()), options.isLocal());
         AdmissionController admission = connections.admissionOf(replicaNodes);
+        Callback<R> caller = callback.isAwaited() ? callback : heapLimit.tryReserve(request.bytes(), callback);
+        if (caller == null) {
+            if (admission != null) {
+                admission.queue().recordRejection();
+            }
+            callback.onFailure(heapLimit.failure());
+            return;
+        }
         if (admission == null || admission.tryAdmit(request.bytes())) {
-            send(bucket, partition, options, replicaNodes, new SentRequest<>(request, admission, callback), true);
+            send(bucket, partition, options, replicaNodes, new SentRequest<>(request, admission, caller), true);
             return;
         }
         long deadline = timer.nanoTime() + options.timeoutNanos();
         Runnable start = () -> {
             CoordinatorOptions remaining = options.withTimeout(Math.max(1, deadline - timer.nanoTime()));
-            send(bucket, partition, remaining, replicaNodes, new SentRequest<>(request, admission, callback), false);
+            send(bucket, partition, remaining, replicaNodes, new SentRequest<>(request, admission, caller), false);
         };
-        admission.queue().add(request.bytes(), deadline, callback, start, () -> admission.overloadFailure(EXPIRED));
+        admission.queue().add(request.bytes(), deadline, caller, start, () -> admission.overloadFailure(EXPIRED));
     }
 
     /**
