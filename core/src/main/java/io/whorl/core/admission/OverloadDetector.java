@@ -8,7 +8,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * <p>The detector is evaluated twice a second. It reports overload once asynchronous requests have arrived faster than
  * they completed for 2.5 s. A long queue alone is no sign of overload: it may be what remains of a
  * burst, or belong to an application that keeps a fixed number of requests in flight. The overload is over when no
- * request has been rejected for two periods. An empty queue would not show that, because shedding keeps the queue short.
+ * request has been rejected for two periods, or when none has had to queue in a period and none is left. An empty queue would not
+ * show that, because shedding keeps the queue short.
  *
  * <p>A period is longer if the JVM pauses, and a growing queue makes garbage collections long. The 2.5 s are therefore
  * measured by the clock. They must span three periods, because a burst before a pause can touch two.
@@ -65,11 +66,12 @@ final class OverloadDetector {
         int arrived = arrivals.getAndSet(0);
         boolean hasRejected = rejections.getAndSet(0) > 0;
         boolean hasGrown = backlog - previousBacklog + expired > Math.max(MIN_GROWTH, arrived / GROWTH_DIVISOR);
+        boolean wasIdle = !hasRejected && arrived == 0 && backlog == 0;
         previousBacklog = backlog;
         expired = 0;
         boolean contradicts = overloaded ? !hasRejected : hasRejected || hasGrown;
         periods = contradicts ? periods + 1 : 0;
-        if (overloaded ? periods == PERIODS_TO_END : hasGrownForLong(now)) {
+        if (overloaded ? periods == PERIODS_TO_END || wasIdle : hasGrownForLong(now)) {
             overloaded = !overloaded;
             periods = 0;
         }

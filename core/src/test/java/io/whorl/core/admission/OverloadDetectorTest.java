@@ -43,6 +43,14 @@ class OverloadDetectorTest {
     }
 
     @Test
+    void overload_ends_after_one_idle_period() {
+        overload();
+        assertThat(period(100, backlog, 100)).isTrue();
+        assertThat(period(0, 0, 0)).isFalse();
+        assertThat(period(10_000, 100, 0)).isFalse();
+    }
+
+    @Test
     void a_burst_is_no_overload_however_long_it_takes_to_drain() {
         assertThat(period(10_000, 100, 0)).isFalse();
         while (backlog > 0) {
