@@ -20,7 +20,8 @@ import java.util.OptionalLong;
  * @param bytesMoved the bytes received since the moves began
  * @param bytesLeft an estimate of the remaining bytes, from the size of the slots so far; empty while unknown
  * @param bytesPerSecond the rate during the last ten seconds
- * @param left the time remaining at that rate; empty while unknown, or while nothing is being transferred
+ * @param left the time remaining at that rate; empty while unknown, while nothing is being transferred, and while
+ *     a node that receives a slot is disconnected
  */
 public record MoveProgress(
         int slotsLeft, long bytesMoved, OptionalLong bytesLeft, long bytesPerSecond, Optional<Duration> left) {
@@ -50,10 +51,8 @@ public record MoveProgress(
      * @return empty if no slot has to move, or if no member has reported any progress
      */
     public static Optional<MoveProgress> ofCluster(Collection<NodeStatus> members) {
-        int slots = members.stream()
-                .max(Comparator.comparingLong(NodeStatus::epoch))
-                .map(NodeStatus::slotsLeft)
-                .orElse(0);
+        Optional<NodeStatus> newest = members.stream().max(Comparator.comparingLong(NodeStatus::epoch));
+        int slots = newest.map(NodeStatus::slotsLeft).orElse(0);
         List<MoveProgress> parts =
                 members.stream().flatMap(member -> member.incoming().stream()).toList();
         if (slots == 0 || parts.isEmpty()) {
@@ -67,13 +66,26 @@ public record MoveProgress(
                 estimatedBytes += part.bytesLeft.getAsLong();
             }
         }
+        OptionalLong bytesLeft = estimatedSlots == 0
+                ? OptionalLong.empty()
+                : OptionalLong.of(Math.round(estimatedBytes * slots / estimatedSlots));
+        long bytesPerSecond =
+                parts.stream().mapToLong(MoveProgress::bytesPerSecond).sum();
         return Optional.of(new MoveProgress(
                 slots,
                 parts.stream().mapToLong(MoveProgress::bytesMoved).sum(),
-                estimatedSlots == 0
-                        ? OptionalLong.empty()
-                        : OptionalLong.of(Math.round(estimatedBytes * slots / estimatedSlots)),
-                parts.stream().mapToLong(MoveProgress::bytesPerSecond).sum()));
+                bytesLeft,
+                bytesPerSecond,
+                waitsForReceiver(newest.orElseThrow()) ? Optional.empty() : timeFor(bytesLeft, bytesPerSecond)));
+    }
+
+    /** Returns true if a slot is moving to a disconnected member. The other members' rates then predict nothing. */
+    private static boolean waitsForReceiver(NodeStatus status) {
+        return status.members().stream()
+                .filter(member -> !member.local() && !member.connected())
+                .map(member -> Optional.of(member.nodeId()))
+                .anyMatch(
+                        id -> status.moves().stream().anyMatch(move -> move.to().equals(id)));
     }
 
     /** Returns a description such as {@code 1.2 GiB of about 4.8 GiB moved (25%), 40.0 MiB/s, 2 min left}. */

@@ -32,13 +32,27 @@ class MoveBandwidthTest {
     private static final int VALUE_BYTES = 32 << 10;
 
     private static SimulatedCluster start(World world, int level) throws InterruptedException {
+        return start(world, level, 4);
+    }
+
+    private static SimulatedCluster start(World world, int level, int movesAtOnce) throws InterruptedException {
         return world.cluster("shop")
                 .options(config -> config.with(NodeOptions.LEVEL, level)
                         .with(NodeOptions.PARTITIONS, 64)
-                        .with(NodeOptions.MOVES_AT_ONCE, 4)
+                        .with(NodeOptions.WEIGHT, 20)
+                        .with(NodeOptions.MOVES_AT_ONCE, movesAtOnce)
                         .with(NodeOptions.REPAIR_BATCH_BYTES, 64 << 10)
                         .with(NodeOptions.REPAIR_BYTES_PER_SECOND, OWN_LIMIT))
                 .start();
+    }
+
+    private static Bucket<String, byte[]> fill(SimulatedCluster cluster) throws InterruptedException {
+        cluster.node(0)
+                .createBucket("photos", BucketOptions.builder().replicas(1).build());
+        Bucket<String, byte[]> photos = cluster.node(0).bucket("photos", Codec.utf8(), Codec.bytes());
+        IntStream.range(0, KEYS).forEach(key -> photos.put("photo-" + key, new byte[VALUE_BYTES]));
+        cluster.settle();
+        return photos;
     }
 
     private static List<NodeStatus> statuses(SimulatedCluster cluster) {
@@ -51,11 +65,7 @@ class MoveBandwidthTest {
         VirtualTime.run(world -> {
             SimulatedCluster cluster = start(world, ClusterLevel.LATEST);
             NodeOperations node = cluster.node(0);
-            cluster.node(0)
-                    .createBucket("photos", BucketOptions.builder().replicas(1).build());
-            Bucket<String, byte[]> photos = cluster.node(0).bucket("photos", Codec.utf8(), Codec.bytes());
-            IntStream.range(0, KEYS).forEach(key -> photos.put("photo-" + key, new byte[VALUE_BYTES]));
-            cluster.settle();
+            Bucket<String, byte[]> photos = fill(cluster);
             node.limitMoveBandwidth(OptionalLong.of(MIB));
 
             node.reweigh(1_000);
@@ -77,6 +87,45 @@ class MoveBandwidthTest {
             cluster.settle();
             assertThat(statuses(cluster)).allMatch(status -> status.incoming().isEmpty());
             assertThat(photos.scan().count()).isEqualTo(KEYS);
+        });
+    }
+
+    @Test
+    @Tag("slow")
+    void one_source_that_sends_to_several_nodes_uses_most_of_its_limit() {
+        VirtualTime.run(world -> {
+            SimulatedCluster cluster = start(world, ClusterLevel.LATEST, 32);
+            fill(cluster);
+            cluster.node(0).limitMoveBandwidth(OptionalLong.of(MIB));
+
+            cluster.node(0).reweigh(1);
+            world.sleep(Duration.ofSeconds(8));
+
+            assertThat(MoveProgress.ofCluster(statuses(cluster)).orElseThrow().bytesMoved())
+                    .isBetween(6 * MIB, 9 * MIB);
+        });
+    }
+
+    @Test
+    @Tag("slow")
+    void no_remaining_time_is_predicted_while_a_receiver_is_down() {
+        VirtualTime.run(world -> {
+            SimulatedCluster cluster = start(world, ClusterLevel.LATEST, 32);
+            fill(cluster);
+            cluster.node(0).limitMoveBandwidth(OptionalLong.of(MIB));
+            cluster.node(0).reweigh(1);
+            world.sleep(Duration.ofSeconds(4));
+            assertThat(MoveProgress.ofCluster(statuses(cluster)).orElseThrow().left())
+                    .isPresent();
+
+            cluster.stop(2);
+            world.sleep(Duration.ofSeconds(1));
+
+            MoveProgress progress = MoveProgress.ofCluster(
+                            List.of(cluster.node(0).status(), cluster.node(1).status()))
+                    .orElseThrow();
+            assertThat(progress.bytesPerSecond()).isPositive();
+            assertThat(progress.left()).isEmpty();
         });
     }
 

@@ -424,8 +424,7 @@ final class PeerRepair {
         }
         exchange.onRejected();
         if (rejection.reason() == RejectionReason.OVERLOADED) {
-            backingOff = true;
-            backoffUntil = shard.now() + settings.interval();
+            backOff(exchange);
             exchange.receiver().onThrottled(shard.now());
         } else if (exchange.receiver().isOpen()) {
             abandonStream(exchange);
@@ -434,6 +433,24 @@ final class PeerRepair {
             permits.release(exchange.replica().id(), peer);
         }
         sendDueRequests();
+    }
+
+    /**
+     * Pauses all requests to a peer that is overloaded or has reached its rate limit. They resume without waiting for a
+     * round, because the peer's unused bandwidth accumulates only briefly.
+     */
+    private void backOff(RepairExchange rejected) {
+        long pause = Math.min(settings.interval(), RepairRateLimiter.BURST_NANOS);
+        backingOff = true;
+        backoffUntil = shard.now() + pause;
+        shard.schedule(pause, () -> {
+            if (shard.isReachable(peer)) {
+                if (exchanges.get(rejected.replica().id()) == rejected) {
+                    enqueueIfDue(rejected, true);
+                }
+                sendDueRequests();
+            }
+        });
     }
 
     private void abandonStream(RepairExchange exchange) {

@@ -8,9 +8,10 @@ import java.util.function.LongSupplier;
  */
 final class RepairRateLimiter {
     private static final long SECOND = 1_000_000_000L;
-
-    /** Unused capacity accumulates for at most this fraction of a second (4: a quarter). */
     private static final int BURST_DIVISOR = 4;
+
+    /** The time for which unused capacity accumulates. */
+    static final long BURST_NANOS = SECOND / BURST_DIVISOR;
 
     /** A waiting transfer checks again after this time at the latest, because an operator may have raised the rate. */
     private static final long MAX_DELAY_NANOS = SECOND;

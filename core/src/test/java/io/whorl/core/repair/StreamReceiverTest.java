@@ -262,8 +262,8 @@ class StreamReceiverTest {
         source.rateDivisor = 16;
         cluster.run(10);
         assertThat(source.count(Counter.REPAIR_REFUSED))
-                .as("one per round, since the receiver backs off for an interval")
-                .isBetween(1L, 12L);
+                .as("at most four per second, since the receiver backs off")
+                .isBetween(1L, 40L);
         assertThat(receiver.repair.status().get(0).streaming()).isTrue();
         source.rateDivisor = 1;
         cluster.run(20);
