@@ -35,7 +35,7 @@ record GrowOptions(
     private static final String NONE = "none";
     private static final int MIN_KEYS = 100;
     private static final String DEFAULTS = "--mb 500 --value 1000"
-            + " --phases count,catch-up,join,disk,leave,idle-join,rebuild,verify"
+            + " --phases count,count,catch-up,join,disk,leave,join,disk,leave,idle-join,disk,rebuild,verify"
             + " --rate 1000 --rest 10 --bandwidth none --jvm none --keep none --output target/grow";
 
     GrowOptions {

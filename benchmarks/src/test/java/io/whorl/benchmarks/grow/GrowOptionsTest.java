@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class GrowOptionsTest {
     @Test
     void runs_every_phase_by_default() {
-        assertThat(GrowOptions.parse().phases()).containsExactly(GrowPhase.values());
+        assertThat(GrowOptions.parse().phases()).containsOnly(GrowPhase.values());
     }
 
     @Test
