@@ -20,8 +20,8 @@ import java.util.OptionalLong;
  * @param bytesMoved the bytes received since the moves began
  * @param bytesLeft an estimate of the remaining bytes, from the size of the slots so far; empty while unknown
  * @param bytesPerSecond the rate during the last ten seconds
- * @param left the time remaining at that rate; empty while unknown, while nothing is being transferred, and while
- *     a node that receives a slot is disconnected
+ * @param left the time remaining at that rate; empty while unknown, or while nothing is being transferred. For the
+ *     whole cluster, it is also empty while a node that receives a slot is disconnected
  */
 public record MoveProgress(
         int slotsLeft, long bytesMoved, OptionalLong bytesLeft, long bytesPerSecond, Optional<Duration> left) {

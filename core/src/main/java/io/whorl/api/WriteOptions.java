@@ -126,8 +126,8 @@ public record WriteOptions(
 
     /**
      * Returns a copy of these options with a time to live. When that time has passed, the value becomes absent on all
-     * nodes at once, and is removed from disk one to three minutes later. Every write, including an {@link Bucket#update update},
-     * sets the expiry again; deletes ignore it.
+     * nodes at once, and is removed from disk one to three minutes later. Every write, including an
+     * {@link Bucket#update update}, sets the expiry again; deletes ignore it.
      *
      * <p>Expiry uses the cluster time, which is the median of the members' clocks. A single wrong clock therefore
      * neither expires a value early nor keeps it alive.

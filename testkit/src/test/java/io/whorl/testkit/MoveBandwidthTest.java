@@ -55,6 +55,15 @@ class MoveBandwidthTest {
         return photos;
     }
 
+    /** Returns a cluster whose first node has begun to send its data to both others, limited to 1 MiB per second. */
+    private static SimulatedCluster startSlowMovesFromFirstNode(World world) throws InterruptedException {
+        SimulatedCluster cluster = start(world, ClusterLevel.LATEST, 32);
+        fill(cluster);
+        cluster.node(0).limitMoveBandwidth(OptionalLong.of(MIB));
+        cluster.node(0).reweigh(1);
+        return cluster;
+    }
+
     private static List<NodeStatus> statuses(SimulatedCluster cluster) {
         return IntStream.range(0, 3).mapToObj(i -> cluster.node(i).status()).toList();
     }
@@ -94,11 +103,7 @@ class MoveBandwidthTest {
     @Tag("slow")
     void one_source_that_sends_to_several_nodes_uses_most_of_its_limit() {
         VirtualTime.run(world -> {
-            SimulatedCluster cluster = start(world, ClusterLevel.LATEST, 32);
-            fill(cluster);
-            cluster.node(0).limitMoveBandwidth(OptionalLong.of(MIB));
-
-            cluster.node(0).reweigh(1);
+            SimulatedCluster cluster = startSlowMovesFromFirstNode(world);
             world.sleep(Duration.ofSeconds(8));
 
             assertThat(MoveProgress.ofCluster(statuses(cluster)).orElseThrow().bytesMoved())
@@ -110,10 +115,7 @@ class MoveBandwidthTest {
     @Tag("slow")
     void no_remaining_time_is_predicted_while_a_receiver_is_down() {
         VirtualTime.run(world -> {
-            SimulatedCluster cluster = start(world, ClusterLevel.LATEST, 32);
-            fill(cluster);
-            cluster.node(0).limitMoveBandwidth(OptionalLong.of(MIB));
-            cluster.node(0).reweigh(1);
+            SimulatedCluster cluster = startSlowMovesFromFirstNode(world);
             world.sleep(Duration.ofSeconds(4));
             assertThat(MoveProgress.ofCluster(statuses(cluster)).orElseThrow().left())
                     .isPresent();

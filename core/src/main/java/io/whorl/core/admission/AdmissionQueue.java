@@ -99,7 +99,7 @@ public final class AdmissionQueue {
         schedule();
     }
 
-    /** Records that another limit has rejected a request that would have come here, which is a sign of overload too. */
+    /** Records that a limit outside this queue has rejected a request, so that it counts toward the overload. */
     public void recordRejection() {
         detector.recordRejection();
     }

@@ -6,13 +6,15 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Distinguishes overload from a burst. Both make requests queue, but a burst ends.
  *
  * <p>The detector is evaluated twice a second. It reports overload once asynchronous requests have arrived faster than
- * they completed for 2.5 s. A long queue alone is no sign of overload: it may be what remains of a
- * burst, or belong to an application that keeps a fixed number of requests in flight. The overload is over when no
- * request has been rejected for two periods, or when none has had to queue in a period and none is left. An empty queue would not
- * show that, because shedding keeps the queue short.
+ * they completed for 2.5 s. A long queue alone is no sign of overload: it may be what remains of a burst, or belong to
+ * an application that keeps a fixed number of requests in flight.
  *
  * <p>A period is longer if the JVM pauses, and a growing queue makes garbage collections long. The 2.5 s are therefore
- * measured by the clock. They must span three periods, because a burst before a pause can touch two.
+ * measured by the clock. They must also span three periods, because a single burst can fall into two.
+ *
+ * <p>The overload is over when no request has been rejected for two periods. One period is enough if no request arrived
+ * at the queue during it, and all requests have completed. An empty queue alone would not show the end, because shedding
+ * keeps the queue short.
  *
  * <p>{@link #recordArrival} and {@link #recordRejection} can be called on any thread, the other methods only on the lane.
  */
