@@ -44,8 +44,14 @@ public final class ClusterLevel {
      */
     public static final int CROSS_ZONE_WRITES = TRANSACTIONS;
 
+    /**
+     * Adds the messages that keep the order of writes. They change nothing that is stored, so nodes that support this
+     * level use them whatever the cluster's level is.
+     */
+    public static final int WRITE_ORDER = 9;
+
     /** The highest level that this version supports. */
-    public static final int LATEST = TRANSACTIONS;
+    public static final int LATEST = WRITE_ORDER;
 
     /**
      * A cluster without zones is bootstrapped at this level if all its initial members support it. The levels above it

@@ -62,6 +62,13 @@ class LocalWriteLevelTest {
     }
 
     @Test
+    void a_new_cluster_with_zones_starts_at_the_lowest_level_that_has_local_writes() {
+        start(ClusterLevel.LATEST);
+
+        assertThat(level()).isEqualTo(ClusterLevel.LOCAL_WRITES);
+    }
+
+    @Test
     void a_new_cluster_without_zones_can_be_rolled_back() {
         nodes = world.cluster(3);
 
