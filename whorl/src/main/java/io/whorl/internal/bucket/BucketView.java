@@ -320,7 +320,8 @@ public record BucketView<K, V>(
                 binding(key).context(result.history()),
                 lastExpiry(result.siblings()),
                 FetchedValues.expiriesOf(result.siblings()),
-                result.siblings().size() > 1 ? resolver : Optional.empty());
+                result.siblings().size() > 1 ? resolver : Optional.empty(),
+                result.siblings());
     }
 
     private static Optional<Instant> lastExpiry(List<Sibling> siblings) {

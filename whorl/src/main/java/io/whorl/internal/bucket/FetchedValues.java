@@ -3,6 +3,7 @@ package io.whorl.internal.bucket;
 import io.whorl.api.CausalContext;
 import io.whorl.api.Resolver;
 import io.whorl.api.Versioned;
+import io.whorl.core.version.Dot;
 import io.whorl.core.version.Sibling;
 import java.time.Instant;
 import java.util.List;
@@ -13,14 +14,35 @@ import java.util.Optional;
  * The result of a fetch.
  *
  * @param resolver the resolver of the handle; empty if it has none, or if there are no siblings
+ * @param latestDot the dot of the latest value, by which a mirror recognizes a write; null if the key is absent
+ * @param latestTimestamp the timestamp of the latest value; 0 if the key is absent
  */
 public record FetchedValues<V>(
         List<V> values,
         CausalContext context,
         Optional<Instant> expiry,
         List<Optional<Instant>> siblingExpiries,
-        Optional<Resolver<V>> resolver)
+        Optional<Resolver<V>> resolver,
+        Dot latestDot,
+        long latestTimestamp)
         implements Versioned<V> {
+    /** Creates the result for some siblings, the newest first. It does not retain their encoded values. */
+    public FetchedValues(
+            List<V> values,
+            CausalContext context,
+            Optional<Instant> expiry,
+            List<Optional<Instant>> siblingExpiries,
+            Optional<Resolver<V>> resolver,
+            List<Sibling> siblings) {
+        this(
+                values,
+                context,
+                expiry,
+                siblingExpiries,
+                resolver,
+                siblings.isEmpty() ? null : siblings.get(0).dot(),
+                siblings.isEmpty() ? 0 : siblings.get(0).timestamp());
+    }
 
     /** Returns the expiry of each sibling; or an empty list if there is just one, whose expiry is that of the key. */
     static List<Optional<Instant>> expiriesOf(List<Sibling> siblings) {

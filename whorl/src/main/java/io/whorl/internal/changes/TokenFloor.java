@@ -4,6 +4,7 @@ import io.whorl.api.Changes;
 import io.whorl.core.changes.ChangeToken;
 import io.whorl.core.changes.FollowPosition;
 import io.whorl.core.state.ClusterState;
+import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.RetiredIncarnations;
 import io.whorl.internal.request.RequestDispatcher;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 
 /**
  * The writes that a subscriber has applied to its copy, and that its stream's latest token does not cover.
@@ -82,6 +84,19 @@ public final class TokenFloor {
             }
         });
         return withPositions(token, positions);
+    }
+
+    /**
+     * Returns a test whether a token's position contains a write to an encoded key.
+     *
+     * @throws IllegalArgumentException if the token is damaged, or belongs to another bucket
+     */
+    public BiPredicate<byte[], Dot> deliveredBefore(String text) {
+        Optional<ChangeToken> parsed = resolved(text);
+        return (key, dot) -> parsed.map(
+                        token -> token.positions().get(bucket.partitionOf(key) - token.firstPartition()))
+                .filter(position -> position.known() && position.dots().contains(dot))
+                .isPresent();
     }
 
     /** Returns true if no token has covered some write that was added before the previous call. */

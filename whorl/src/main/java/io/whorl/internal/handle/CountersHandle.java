@@ -84,7 +84,8 @@ public final class CountersHandle<K> implements Counters<K> {
                 view.binding(key).context(state.history()),
                 expiry,
                 List.of(),
-                Optional.empty());
+                Optional.empty(),
+                state.siblings());
     }
 
     private static Optional<Long> total(ReadResult state) {
