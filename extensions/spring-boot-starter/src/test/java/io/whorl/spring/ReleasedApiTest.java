@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.spring.cache.WhorlCaches;
 import io.whorl.spring.console.ConsoleProperties;
+import io.whorl.spring.lock.WhorlLockRegistry;
 import io.whorl.spring.session.WhorlSessionRepository;
 import io.whorl.testkit.release.ReleasedApi;
 import org.junit.jupiter.api.Test;
@@ -15,6 +16,7 @@ class ReleasedApiTest {
         assertThat(ReleasedApi.check(
                         WhorlProperties.class,
                         WhorlCaches.class,
+                        WhorlLockRegistry.class,
                         WhorlSessionRepository.class,
                         ConsoleProperties.class))
                 .isPositive();
