@@ -219,6 +219,19 @@
               <outputDirectory>${project.build.directory}/released/protobuf-96d9f88f</outputDirectory>
             </configuration>
           </execution>
+          <execution>
+            <id>released-2e3a8da8</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>generate-test</goal>
+            </goals>
+            <configuration>
+              <sourceDirectories>
+                <sourceDirectory>${project.basedir}/released/2e3a8da8</sourceDirectory>
+              </sourceDirectories>
+              <outputDirectory>${project.build.directory}/released/protobuf-2e3a8da8</outputDirectory>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>

@@ -35,6 +35,7 @@ final class ProcessCluster implements RequestTargets, AutoCloseable {
     private final String[] classPaths;
     private final AtomicReferenceArray<ChildProcess> serving;
     private final List<Path> logs = new ArrayList<>();
+    private Class<?> program = NodeProcess.class;
     private Duration requestTimeout;
     private boolean keepsLogs;
     private boolean direct;
@@ -71,6 +72,11 @@ final class ProcessCluster implements RequestTargets, AutoCloseable {
     /** Sets the class path, and thereby the version, with which a node runs from its next start. */
     void setClassPath(int node, String classPath) {
         classPaths[node] = classPath;
+    }
+
+    /** Sets the main class of the processes that are started from now on. It gets the arguments of {@link NodeProcess}. */
+    void setProgram(Class<?> main) {
+        program = main;
     }
 
     /** Sets the request timeout of the processes that are started from now on. The default is two seconds. */
@@ -173,8 +179,8 @@ final class ProcessCluster implements RequestTargets, AutoCloseable {
         if (requestTimeout != null) {
             jvmOptions.add("-Dwhorl.test.timeout=" + requestTimeout.toSeconds());
         }
-        processes[node] = ChildProcess.start(
-                jvmOptions, classPaths[node], NodeProcess.class.getName(), arguments.toArray(String[]::new));
+        processes[node] =
+                ChildProcess.start(jvmOptions, classPaths[node], program.getName(), arguments.toArray(String[]::new));
     }
 
     /**
@@ -215,6 +221,14 @@ final class ProcessCluster implements RequestTargets, AutoCloseable {
     @Override
     public Optional<ChildProcess> serving(int node) {
         return Optional.ofNullable(serving.get(node)).filter(process -> !process.hasExited());
+    }
+
+    /** Returns the processes of the nodes that are ready. */
+    List<ChildProcess> allServing() {
+        return IntStream.range(0, size())
+                .mapToObj(this::serving)
+                .flatMap(Optional::stream)
+                .toList();
     }
 
     void kill(int node) throws InterruptedException {

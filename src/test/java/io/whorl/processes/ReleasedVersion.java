@@ -49,7 +49,12 @@ enum ReleasedVersion {
             List.of(
                     "extensions/backup/src/main/java",
                     "extensions/json/src/main/java/io/whorl/json",
-                    "src/test/java/io/whorl/processes/LockOwner.java"));
+                    "src/test/java/io/whorl/processes/LockOwner.java")),
+    FOURTH(
+            "2e3a8da8baf69a0574c346b9a68266fd03dd5797",
+            "2e3a8da8",
+            FourthReleaseDataWriter.class,
+            List.of("extensions/backup/src/main/java", "extensions/json/src/main/java/io/whorl/json"));
 
     private static final Path TARGET = Path.of("target", "released");
     private static final List<String> SOURCES = List.of(

@@ -73,6 +73,10 @@ public final class SecondReleaseDataWriter {
     }
 
     static List<Whorl> start(Path directory) {
+        return start(directory, false);
+    }
+
+    static List<Whorl> start(Path directory, boolean hasZones) {
         List<Whorl> nodes = new ArrayList<>();
         for (int i = 0; i < NODES; i++) {
             nodes.add(Whorl.builder()
@@ -81,6 +85,7 @@ public final class SecondReleaseDataWriter {
                     .contactPoints(
                             HOST + ":" + FIRST_PORT, HOST + ":" + (FIRST_PORT + 1), HOST + ":" + (FIRST_PORT + 2))
                     .partitions(16)
+                    .zone(hasZones ? "zone" + i : "")
                     .requestTimeout(TIMEOUT)
                     .dataDirectory(directory.resolve("node-" + i))
                     .startAsync());

@@ -18,9 +18,11 @@ import io.whorl.api.CausalContext;
 import io.whorl.api.Codec;
 import io.whorl.api.CompositeKey;
 import io.whorl.api.Held;
+import io.whorl.api.IndexField;
 import io.whorl.api.KeyEvent;
 import io.whorl.api.Lock;
 import io.whorl.api.Operation;
+import io.whorl.api.Registers;
 import io.whorl.api.Subscription;
 import io.whorl.backup.Backup;
 import io.whorl.backup.Import;
@@ -43,6 +45,8 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Tag;
@@ -149,7 +153,7 @@ class StoredByReleaseTest {
                             .applied())
                     .as("a retry with a saved token reports the first attempt's result")
                     .isTrue();
-            assertStreamResumes(bucket(node, "feed"), saved.getProperty("stream"));
+            assertStreamResumes(bucket(node, "feed").changes().after(saved.getProperty("stream"))::subscribe);
             assertMirrorResumes(node);
         } finally {
             nodes.forEach(Whorl::close);
@@ -160,6 +164,55 @@ class StoredByReleaseTest {
         }
     }
 
+    @Test
+    void reads_the_transactions_indexes_expiring_registers_and_groups_of_a_released_version() throws Exception {
+        unpack(ReleasedVersion.FOURTH.archive());
+        Properties saved = savedProperties();
+        try {
+            open(true);
+            nodes.forEach(StoredByReleaseTest::assertTransactionsAndIndexes);
+            Whorl node = nodes.get(1);
+            assertThat(bucket(node, "orders")
+                            .index(IndexField.number("/total"))
+                            .from(10)
+                            .scan()
+                            .after(saved.getProperty("page"))
+                            .keys())
+                    .hasSize(30)
+                    .startsWith("o20");
+            assertThat(node.registers("names", TEXT, TEXT)
+                            .with(Operation.parse(saved.getProperty("operation")))
+                            .update("updated", old -> "second")
+                            .value())
+                    .as("a retry with a saved token reports the first attempt's result")
+                    .isEqualTo("first");
+            assertStreamResumes(handler -> bucket(node, "feed").changes().consume("indexer", handler));
+            assertMirrorResumes(node);
+        } finally {
+            nodes.forEach(Whorl::close);
+        }
+        try (Whorl node = Whorl.builder().requestTimeout(Duration.ofSeconds(30)).start()) {
+            Restore.from(directory.resolve("full")).withRegisters().into(node);
+            assertTransactionsAndIndexes(node);
+        }
+    }
+
+    private static void assertTransactionsAndIndexes(Whorl node) {
+        Registers<String, Long> wallets = node.registers("wallets", TEXT, Codec.int64());
+        Map<String, Long> credit = Map.copyOf(wallets.asMap());
+        assertThat(credit).isNotEmpty();
+        for (int pair = 0; pair < FourthReleaseDataWriter.ACCOUNT_PAIRS; pair++) {
+            assertThat(credit.getOrDefault("payee" + pair, 0L)).isEqualTo(-credit.getOrDefault("payer" + pair, 0L));
+        }
+        Registers<String, String> holds = node.registers("holds", TEXT, TEXT);
+        assertThat(holds.expiry("long")).isPresent();
+        await("the register has expired").until(() -> holds.get("short").isEmpty());
+        Bucket<String, String> orders = bucket(node, "orders");
+        assertThat(orders.indexes()).hasSize(2);
+        assertThat(orders.index(IndexField.text("/customer")).find("Zoë 3").count())
+                .isEqualTo(10);
+    }
+
     private static void assertJsonAndRegisters(Whorl node) {
         for (int i = 0; i < KEYS; i++) {
             assertThat(node.bucket("readings", METER_ID, READING).get(meter(i))).contains(reading(i));
@@ -168,9 +221,9 @@ class StoredByReleaseTest {
         }
     }
 
-    private static void assertStreamResumes(Bucket<String, String> feed, String token) {
+    private static void assertStreamResumes(Function<Consumer<KeyEvent<String, String>>, Subscription> subscribe) {
         Set<String> changed = ConcurrentHashMap.newKeySet();
-        Subscription subscription = feed.changes().after(token).subscribe(event -> {
+        Subscription subscription = subscribe.apply(event -> {
             if (event instanceof KeyEvent.Changed<String, String> change
                     && change.key().startsWith("k")) {
                 changed.add(change.key());
@@ -221,10 +274,15 @@ class StoredByReleaseTest {
     }
 
     private void open() {
+        open(false);
+    }
+
+    private void open(boolean hasZones) {
         for (int i = 0; i < NODES; i++) {
             nodes.add(Whorl.builder()
                     .clusterName("released")
                     .listen("127.0.0.1", 0)
+                    .zone(hasZones ? "zone" + i : "")
                     .contactPoints(nodes.stream().map(Whorl::address).toArray(String[]::new))
                     .requestTimeout(Duration.ofSeconds(30))
                     .dataDirectory(directory.resolve("node-" + i))

@@ -49,7 +49,7 @@ class TwoVersionsTest {
      * level.
      */
     @ParameterizedTest
-    @EnumSource(names = {"SECOND", "THIRD"})
+    @EnumSource(names = {"SECOND", "THIRD", "FOURTH"})
     void clients_of_both_versions_use_counters_touch_registers_and_locks_during_an_upgrade(ReleasedVersion version)
             throws Exception {
         String released = version.classPath();
@@ -87,6 +87,61 @@ class TwoVersionsTest {
             for (ChildProcess client : clients) {
                 client.kill();
             }
+        }
+    }
+
+    /**
+     * The released version does not keep the order of a key's writes while a node restarts, so the load runs between the
+     * restarts. The last step rolls a node back from a cluster that was upgraded completely.
+     */
+    @Test
+    void hot_keys_stay_exact_in_each_mix_of_versions_and_after_a_rollback() throws Exception {
+        String released = ReleasedVersion.FOURTH.classPathWithTests();
+        String current = ClassDataArchive.INSTANCE.classPath();
+        List<ChildProcess> clients = new ArrayList<>();
+        try (ProcessCluster cluster = new ProcessCluster(NODES, directory)) {
+            cluster.connectDirectly();
+            cluster.setProgram(HotKeyProcess.class);
+            cluster.setClassPath(1, released);
+            cluster.setClassPath(2, released);
+            cluster.startUntilServing(0, 1, 2);
+            clients.add(
+                    ChildProcess.start(List.of(), released, HotKeyProcess.class.getName(), cluster.contactPoints()));
+            clients.add(ChildProcess.start(List.of(), HotKeyProcess.class, cluster.contactPoints()));
+            clients.forEach(client -> client.expect("ready"));
+            List<HotKeyLoad> loads = new ArrayList<>(List.of(runHotKeys("start-", cluster, clients)));
+            int[] nodes = {1, 2, 0};
+            List<String> classPaths = List.of(current, current, released);
+            for (int step = 0; step < nodes.length; step++) {
+                cluster.close(nodes[step]);
+                cluster.setClassPath(nodes[step], classPaths.get(step));
+                cluster.startUntilServing(nodes[step]);
+                loads.add(runHotKeys("step" + step + "-", cluster, clients));
+            }
+            for (HotKeyLoad load : loads) {
+                assertThat(load.check(cluster.allServing())).isEmpty();
+            }
+        } finally {
+            for (ChildProcess client : clients) {
+                client.kill();
+            }
+        }
+    }
+
+    /** Runs a load through all nodes and clients of a healthy cluster, and returns it stopped. */
+    private static HotKeyLoad runHotKeys(String prefix, ProcessCluster cluster, List<ChildProcess> clients)
+            throws InterruptedException {
+        for (int node = 0; node < NODES; node++) {
+            cluster.awaitConnected(node);
+            cluster.awaitNextMayStop(node);
+        }
+        List<ChildProcess> targets = new ArrayList<>(cluster.allServing());
+        targets.addAll(clients);
+        try (HotKeyLoad load = new HotKeyLoad(prefix, targets)) {
+            load.awaitProgress();
+            load.awaitProgress();
+            load.stop();
+            return load;
         }
     }
 
