@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.testkit.simulation.PlantedBugCatalog.CatalogEntry;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -49,6 +50,16 @@ class PlantedBugTest {
         assertThat(seedsUntilCaught(bug, seed - 1, MAX_SEEDS_FROM_RECORDED))
                 .as("seeds needed to catch " + bug + ", starting at seed " + seed)
                 .isLessThanOrEqualTo(MAX_SEEDS_FROM_RECORDED);
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "record", matches = "true")
+    void records_a_seed_for_each_bug() {
+        Path catalog = Path.of("../..").resolve(PlantedBugCatalog.SOURCE);
+
+        assertThat(PlantedBugSearch.ofSimulator(catalog).run())
+                .as("the bugs that no seed catches")
+                .isEmpty();
     }
 
     /** Searches for each bug again, with seeds that were not selected for it. Takes minutes. */

@@ -83,22 +83,9 @@ final class CampaignSummary {
             lines.add("meaningful runs by scenario: " + meaningfulRunsByScenario());
         }
         lines.add("faults: " + faultCounts());
-        lines.add(format(
-                "excused: %.2f %% of the runs lost acknowledged writes because enough disks failed (%d writes);"
-                        + " of %d reads covered by P5, %d missed a write because a copy was lost",
-                100.0 * count(result -> result.excused() > 0) / Math.max(1, simulationCount),
-                sum(SimulationResult::excused),
-                sum(SimulationResult::regularReads),
-                sum(SimulationResult::excusedReads)));
-        if (excusedSeeds().length() > 0) {
-            lines.add("seeds with excused losses:" + excusedSeeds());
+        if (count(result -> !isScenario(result)) > 0) {
+            addProtocolLines(lines);
         }
-        lines.add(format(
-                "probes: %d of %d hit%s",
-                Probe.values().length - neverHit().size(),
-                Probe.values().length,
-                neverHit().isEmpty() ? "" : "; never hit: " + neverHit()));
-        lines.add(PlantedBugCatalog.summary());
         lines.add(format("speed: %.0f times real time on each of %d threads", speed(), threads));
         lines.add(format("combined trace hash: %016x", traceHash()));
         if (violations() > 0) {
@@ -107,6 +94,26 @@ final class CampaignSummary {
         lines.add(format(
                 "simulation: %d seeds, %.1f cluster-hours, %d violations", seedCount(), clusterHours(), violations()));
         return String.join(System.lineSeparator(), lines);
+    }
+
+    /** Only the runs of the protocol count excuses, and observe the disks that most probes concern. */
+    private void addProtocolLines(List<String> lines) {
+        lines.add(format(
+                "excused: %d of %d runs of the protocol lost acknowledged writes because enough disks failed (%d writes);"
+                        + " of %d reads covered by P5, %d missed a write because a copy was lost",
+                count(result -> result.excused() > 0),
+                count(result -> !isScenario(result)),
+                sum(SimulationResult::excused),
+                sum(SimulationResult::regularReads),
+                sum(SimulationResult::excusedReads)));
+        if (!excusedSeeds().isEmpty()) {
+            lines.add("seeds with excused losses:" + excusedSeeds());
+        }
+        lines.add(format(
+                "probes: %d of %d hit%s",
+                Probe.values().length - neverHit().size(),
+                Probe.values().length,
+                neverHit().isEmpty() ? "" : "; never hit: " + neverHit()));
     }
 
     /** Returns the number of seeds. A seed may have several runs. */

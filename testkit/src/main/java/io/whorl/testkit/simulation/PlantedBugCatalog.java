@@ -7,7 +7,8 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -18,12 +19,16 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * Reads {@code planted-bugs.txt}, which lists for each planted bug the checkers that may catch it, a seed that catches
- * it, and how many seeds past searches needed to catch it.
+ * Reads {@code planted-bugs.txt}, which lists for each planted bug the checkers that may catch it, and a seed that
+ * catches it.
  */
 final class PlantedBugCatalog {
     private static final String FILE = "planted-bugs.txt";
-    private static final int FIELD_COUNT = 4;
+
+    /** The source of the file, relative to the repository's root. */
+    static final Path SOURCE = Path.of("testkit/src/main/resources/io/whorl/testkit/simulation", FILE);
+
+    private static final int FIELD_COUNT = 3;
     private static final String SCRIPTED = "scripted";
     /** The prefix that marks a seed of the register exploration, as opposed to a seed of the simulator. */
     private static final String EXPLORATION_PREFIX = "x";
@@ -37,27 +42,13 @@ final class PlantedBugCatalog {
      * @param scenario the scenario to which that seed belongs; empty for the protocol's own run
      * @param explorationSeed the first of a range of register exploration seeds that catches the bug; empty if the
      *     exploration has not caught it
-     * @param seedsNeeded the number of seeds that each search needed, in ascending order
      */
     record CatalogEntry(
-            Set<Checker> checkers,
-            OptionalLong seed,
-            Optional<String> scenario,
-            OptionalLong explorationSeed,
-            List<Integer> seedsNeeded) {
+            Set<Checker> checkers, OptionalLong seed, Optional<String> scenario, OptionalLong explorationSeed) {
         /** Returns the kind of simulation that catches the bug, with the given seed and without the bug. */
         Simulation simulation(long otherSeed) {
             Simulation simulation = Simulation.seed(otherSeed);
             return scenario.map(simulation::scenario).orElse(simulation);
-        }
-
-        boolean hasSeed() {
-            return seed.isPresent() || explorationSeed.isPresent();
-        }
-
-        /** Returns the median number of seeds that a search needed. */
-        int median() {
-            return seedsNeeded.get(seedsNeeded.size() / 2);
         }
     }
 
@@ -65,8 +56,24 @@ final class PlantedBugCatalog {
 
     /** Returns all entries, by bug. */
     static Map<PlantedBug, CatalogEntry> entries() {
+        return parse(lines());
+    }
+
+    /** Returns the entries of the given file, which may be newer than the one on the class path. */
+    static Map<PlantedBug, CatalogEntry> entries(Path file) {
+        try {
+            return parse(Files.readAllLines(file));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static Map<PlantedBug, CatalogEntry> parse(List<String> lines) {
         Map<PlantedBug, CatalogEntry> entries = new EnumMap<>(PlantedBug.class);
-        for (String line : lines()) {
+        for (String line : lines) {
+            if (line.isBlank() || line.startsWith("#")) {
+                continue;
+            }
             String[] fields = line.split("\\s+");
             if (fields.length >= 2 && fields[1].equals(SCRIPTED)) {
                 entries.put(
@@ -75,8 +82,7 @@ final class PlantedBugCatalog {
                                 EnumSet.noneOf(Checker.class),
                                 OptionalLong.empty(),
                                 Optional.empty(),
-                                OptionalLong.empty(),
-                                List.of()));
+                                OptionalLong.empty()));
                 continue;
             }
             if (fields.length != FIELD_COUNT) {
@@ -91,10 +97,7 @@ final class PlantedBugCatalog {
             }
             int colon = fields[1].indexOf(':');
             boolean isExplorationSeed = fields[1].startsWith(EXPLORATION_PREFIX);
-            List<Integer> seedsNeeded = Arrays.stream(fields[3].split(","))
-                    .map(Integer::valueOf)
-                    .sorted()
-                    .toList();
+
             entries.put(
                     PlantedBug.valueOf(fields[0]),
                     new CatalogEntry(
@@ -103,8 +106,7 @@ final class PlantedBugCatalog {
                             colon < 0 ? Optional.empty() : Optional.of(fields[1].substring(0, colon)),
                             isExplorationSeed
                                     ? seed(fields[1].substring(EXPLORATION_PREFIX.length()))
-                                    : OptionalLong.empty(),
-                            seedsNeeded));
+                                    : OptionalLong.empty()));
         }
         return entries;
     }
@@ -113,34 +115,22 @@ final class PlantedBugCatalog {
         return OptionalLong.of(Long.parseLong(field));
     }
 
-    /** Returns the line about planted bugs for a campaign's summary. */
-    static String summary() {
-        Map<PlantedBug, CatalogEntry> entries = entries();
-        StringBuilder medians = new StringBuilder();
-        List<PlantedBug> scripted = new ArrayList<>();
-        for (PlantedBug bug : PlantedBug.values()) {
-            if (entries.containsKey(bug) && entries.get(bug).hasSeed()) {
-                medians.append(medians.isEmpty() ? "" : ", ")
-                        .append(bug)
-                        .append(' ')
-                        .append(entries.get(bug).median());
-            } else {
-                scripted.add(bug);
-            }
+    /** Replaces the seed of a bug, and keeps its prefix and the rest of the file. */
+    static void recordSeed(Path file, PlantedBug bug, long seed) {
+        try {
+            Files.writeString(
+                    file,
+                    Files.readString(file)
+                            .replaceFirst("(?m)^(?<head>" + bug + " \\S*?)\\d+ ", "${head}" + seed + " "));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        int caught = PlantedBug.values().length - scripted.size();
-        return "planted bugs: " + caught + " of " + PlantedBug.values().length
-                + " caught by seeds; median number of seeds needed: "
-                + medians + (scripted.isEmpty() ? "" : "; caught by scripted schedules: " + scripted)
-                + " (recorded figures; PlantedBugTest reproduces them)";
     }
 
     private static List<String> lines() {
         try (InputStream in = PlantedBugCatalog.class.getResourceAsStream(FILE);
                 BufferedReader reader = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8))) {
-            return reader.lines()
-                    .filter(line -> !line.isBlank() && !line.startsWith("#"))
-                    .toList();
+            return reader.lines().toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

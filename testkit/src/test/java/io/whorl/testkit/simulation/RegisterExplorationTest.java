@@ -3,6 +3,7 @@ package io.whorl.testkit.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.core.bugs.PlantedBug;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -59,6 +60,20 @@ class RegisterExplorationTest {
         assertThat(seedsUntilCaught(bug, first)).isLessThanOrEqualTo(MAX_SEEDS);
     }
 
+    @Test
+    @EnabledIfSystemProperty(named = "record", matches = "true")
+    void records_a_seed_for_each_bug() {
+        Path catalog = Path.of("..").resolve(PlantedBugCatalog.SOURCE);
+
+        assertThat(new PlantedBugSearch(
+                                catalog,
+                                PlantedBugCatalog.CatalogEntry::explorationSeed,
+                                RegisterExplorationTest::isCaught)
+                        .run())
+                .as("the bugs that no seed catches")
+                .isEmpty();
+    }
+
     /** Searches for each bug again, with seeds that were not selected for it. Takes minutes. */
     @Test
     @EnabledIfSystemProperty(named = "deep", matches = "true")
@@ -75,18 +90,22 @@ class RegisterExplorationTest {
     }
 
     private static int seedsUntilCaught(PlantedBug bug, long first) {
-        boolean breaksAvailability =
-                PlantedBugCatalog.entries().get(bug).checkers().contains(Checker.UNAVAILABLE);
         for (int tried = 1; tried <= 2 * MAX_SEEDS; tried++) {
-            RegisterExploration exploration = new RegisterExploration(first + tried - 1, bug);
-            run(exploration, SCAN_BUGS.contains(bug));
-            if (breaksAvailability
-                    ? !exploration.failuresAfterHealing.isEmpty()
-                    : !exploration.violations().isEmpty()) {
+            if (isCaught(bug, first + tried - 1)) {
                 return tried;
             }
         }
         return 2 * MAX_SEEDS + 1;
+    }
+
+    private static boolean isCaught(PlantedBug bug, long seed) {
+        RegisterExploration exploration = new RegisterExploration(seed, bug);
+        run(exploration, SCAN_BUGS.contains(bug));
+        boolean breaksAvailability =
+                PlantedBugCatalog.entries().get(bug).checkers().contains(Checker.UNAVAILABLE);
+        return breaksAvailability
+                ? !exploration.failuresAfterHealing.isEmpty()
+                : !exploration.violations().isEmpty();
     }
 
     private static void run(RegisterExploration exploration, boolean withScans) {
