@@ -26,6 +26,11 @@ public abstract class InboxRequest<R> extends DeadlineWatcher.ExpiringTask imple
     /** Returns the request's timeout, which starts when it arrives at the inbox. */
     protected abstract long timeoutNanos();
 
+    /** Gives a request that has started on its lane an earlier deadline. */
+    protected final void advanceDeadline(long nanos) {
+        setDeadline(nanos);
+    }
+
     /** Records that the lane has capacity for the request. Its latency is measured from this instant. */
     final void admitted(Inbox<?> admittedBy, long now) {
         inbox = admittedBy;

@@ -217,9 +217,9 @@ public final class FailureDetectorHost {
 
     private void send(NodeId to, long incarnation, ClusterMessage message) {
         if (!context.hasEnded()) {
-            context.ports()
-                    .transport()
-                    .ifPresent(transport -> transport.send(to, new Envelope(incarnation, context.epoch(), message)));
+            Envelope envelope = new Envelope(
+                    incarnation, context.epoch(), 0, context.deadlineClock().now(), message);
+            context.ports().transport().ifPresent(transport -> transport.send(to, envelope));
         }
     }
 

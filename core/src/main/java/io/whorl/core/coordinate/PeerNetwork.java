@@ -50,6 +50,16 @@ public interface PeerNetwork {
      */
     SendResult send(NodeId to, long epoch, Message message);
 
+    /**
+     * Like {@link #send}, for a message that asks the node to write.
+     *
+     * @param deadlineNanos the time of this node's monotonic clock after which the write must not begin
+     */
+    SendResult forward(NodeId to, long epoch, Message message, long deadlineNanos);
+
+    /** Returns the clock on which peers and clients state the deadlines of their writes. */
+    DeadlineClock deadlineClock();
+
     /** Sends a response to the given incarnation of a node, and never to another incarnation. */
     SendResult respond(NodeId to, long incarnation, long epoch, Message message);
 

@@ -17,6 +17,8 @@ public final class RequestFailures {
     /** What a write can lack although W slots have acknowledged it. */
     private static final String BEYOND_QUORUM = "a replica that is being moved, or a node in another zone";
 
+    private static final long TOO_LATE_RETRY_NANOS = 1_000_000L;
+
     private RequestFailures() {}
 
     public static Failure unavailable(RequestParameters params, int required, int reachable, String subject) {
@@ -232,6 +234,11 @@ public final class RequestFailures {
     /** The node is overloaded, and the caller may retry after the given time. */
     public static Failure overloaded(long retryAfterNanos, String detail) {
         return new OverloadFailure(Outcome.NOT_APPLIED, retryAfterNanos, detail);
+    }
+
+    /** A write has not begun by its deadline. */
+    public static Failure tooLate(String subject) {
+        return overloaded(TOO_LATE_RETRY_NANOS, subject + " could not begin before its deadline; nothing was done");
     }
 
     /** The node is closing or closed. */

@@ -28,6 +28,8 @@ import java.util.function.Consumer;
  * @param deadlineNanos the deadline, in the time of {@link Lane#nanoTime}
  * @param synced whether a copy of a write counts only once it is synced to disk, whatever the bucket's durability
  * @param origin the node in another zone that has forwarded the write; null for most requests
+ * @param beginBy the instant of the {@link DeadlineClock} by which each step of the write must begin, because its caller in
+ *     another process may then stop waiting; {@link DeadlineClock#NONE} for a caller in this process
  */
 public record RequestParameters(
         ReplicaId replicaId,
@@ -39,9 +41,10 @@ public record RequestParameters(
         int zones,
         long deadlineNanos,
         boolean synced,
-        ForwardOrigin origin) {
+        ForwardOrigin origin,
+        long beginBy) {
 
-    /** Creates the parameters of a request that has no {@link #origin}. */
+    /** Creates the parameters of a request that has no {@link #origin} and no {@link #beginBy}. */
     public RequestParameters(
             ReplicaId replicaId,
             BucketDefinition bucket,
@@ -52,7 +55,18 @@ public record RequestParameters(
             int zones,
             long deadlineNanos,
             boolean synced) {
-        this(replicaId, bucket, key, quorum, strict, allowsSingleReplica, zones, deadlineNanos, synced, null);
+        this(
+                replicaId,
+                bucket,
+                key,
+                quorum,
+                strict,
+                allowsSingleReplica,
+                zones,
+                deadlineNanos,
+                synced,
+                null,
+                DeadlineClock.NONE);
     }
 
     /** Creates the parameters of a read, or of a write that is as durable as its bucket. */
@@ -74,7 +88,7 @@ public record RequestParameters(
      */
     public RequestParameters withoutFallbacks() {
         return new RequestParameters(
-                replicaId, bucket, key, quorum, true, allowsSingleReplica, zones, deadlineNanos, synced);
+                replicaId, bucket, key, quorum, true, allowsSingleReplica, zones, deadlineNanos, synced, null, beginBy);
     }
 
     /** Returns these parameters with the given origin, which may be null. */
@@ -91,7 +105,8 @@ public record RequestParameters(
                         zones,
                         deadlineNanos,
                         synced,
-                        other);
+                        other,
+                        beginBy);
     }
 
     /** Returns these parameters for another partition of the bucket. */
@@ -234,5 +249,10 @@ public record RequestParameters(
     /** Returns true if the deadline has passed. */
     public boolean isExpired(ShardContext shard) {
         return deadlineNanos - shard.now() <= 0;
+    }
+
+    /** Returns true if no step of the write may begin, because its caller may have been told of a timeout. */
+    public boolean isTooLate(ShardContext shard) {
+        return isExpired(shard) || shard.deadlineClock().hasReached(beginBy);
     }
 }

@@ -164,6 +164,20 @@ public final class ShardContext implements ReplicaContext {
         return node.network.send(to, epoch(), message);
     }
 
+    /** Asks another node to coordinate a write, which it will begin only while the caller waits. */
+    public SendResult forward(NodeId to, Message message, RequestParameters params) {
+        return forward(to, message, deadlineClock().limit(params.deadlineNanos(), params.beginBy()));
+    }
+
+    /** See {@link PeerNetwork#forward}. */
+    public SendResult forward(NodeId to, Message message, long deadlineNanos) {
+        return node.network.forward(to, epoch(), message, deadlineNanos);
+    }
+
+    public DeadlineClock deadlineClock() {
+        return node.network.deadlineClock();
+    }
+
     @Override
     public SendResult respond(NodeId to, long incarnation, Message message) {
         return node.network.respond(to, incarnation, epoch(), message);

@@ -22,4 +22,12 @@ public interface Callback<T> {
     default boolean isAwaited() {
         return false;
     }
+
+    /**
+     * If the caller is a client, returns the instant of this node's deadline clock by which its write must begin.
+     * Otherwise returns 0.
+     */
+    default long beginBy() {
+        return 0;
+    }
 }

@@ -49,6 +49,11 @@ public record Delivery(DeliverySource source, Envelope envelope) {
         return envelope.asOf();
     }
 
+    /** For a message that {@linkplain Envelope#asksToWrite asks to write}, returns the instant by which the write must begin. */
+    public long beginBy() {
+        return envelope.instant();
+    }
+
     public Message message() {
         return envelope.message();
     }
@@ -57,7 +62,8 @@ public record Delivery(DeliverySource source, Envelope envelope) {
     public Delivery withMessage(Message other) {
         return other == message()
                 ? this
-                : new Delivery(source, new Envelope(envelope.toIncarnation(), epoch(), asOf(), other));
+                : new Delivery(
+                        source, new Envelope(envelope.toIncarnation(), epoch(), asOf(), envelope.instant(), other));
     }
 
     /** Returns true if the request's timeout has elapsed, so that the requester has stopped waiting for a response. */

@@ -9,11 +9,28 @@ package io.whorl.core.message;
  * @param asOf the newest freeze of actor retirement that the sender had durably reported on when it sent the message,
  *     or 0 if none. The dots of those frozen incarnations in the message cannot be lost, and are the same on all nodes
  *     if the actors are retired
+ * @param instant if the message {@linkplain #asksToWrite asks to write}, the instant of the receiver's deadline clock by
+ *     which the write must begin; otherwise a reading of the sender's deadline clock. 0 for none
  * @param message the message
  */
-public record Envelope(long toIncarnation, long epoch, long asOf, Message message) {
+public record Envelope(long toIncarnation, long epoch, long asOf, long instant, Message message) {
+
+    /** Creates an envelope without an instant. */
+    public Envelope(long toIncarnation, long epoch, long asOf, Message message) {
+        this(toIncarnation, epoch, asOf, 0, message);
+    }
     /** Creates an envelope for a sender that has not reported on any freeze. */
     public Envelope(long toRun, long epoch, Message message) {
         this(toRun, epoch, 0, message);
+    }
+
+    /** Returns true if the message asks its receiver to coordinate a write, or to be the writer of a register. */
+    public boolean asksToWrite() {
+        return message instanceof ReplicaMessage.ForwardRequest
+                || message instanceof RegisterMessage.RegisterWriterRequest;
+    }
+
+    public Envelope withInstant(long other) {
+        return new Envelope(toIncarnation, epoch, asOf, other, message);
     }
 }

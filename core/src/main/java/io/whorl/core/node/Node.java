@@ -10,6 +10,7 @@ import io.whorl.core.cluster.DataReportExchange;
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.coordinate.CoordinatorOptions;
+import io.whorl.core.coordinate.DeadlineClock;
 import io.whorl.core.coordinate.TimestampSource;
 import io.whorl.core.eviction.BucketUsages;
 import io.whorl.core.handoff.HintBudget;
@@ -148,6 +149,11 @@ public final class Node implements Gateway, ShutdownControl {
     @Override
     public ClusterClock clock() {
         return context.clock();
+    }
+
+    /** Returns the clock on which clients state the deadlines of their writes. */
+    public DeadlineClock deadlineClock() {
+        return context.deadlineClock();
     }
 
     @Override

@@ -179,7 +179,7 @@ final class RequestRouter {
                             route(context.newestState(), bucket, request, options.withTimeout(remaining), callback));
         }
         shard.inbox.submit(
-                new PendingRequest<>(bucket, partition, request, options, counted),
+                new PendingRequest<>(bucket, partition, request, options, callback.beginBy(), counted),
                 isStoredThenSent(request.type(), bucket));
     }
 

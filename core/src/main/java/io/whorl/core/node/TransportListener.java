@@ -3,6 +3,7 @@ package io.whorl.core.node;
 import io.whorl.core.cluster.MembershipHost;
 import io.whorl.core.cluster.ReadinessTracker;
 import io.whorl.core.config.NodeOptions;
+import io.whorl.core.coordinate.DeadlineClock;
 import io.whorl.core.message.ChangeMessage.ChangeApplied;
 import io.whorl.core.message.ClientMessage;
 import io.whorl.core.message.ClusterMessage;
@@ -20,6 +21,7 @@ import io.whorl.core.message.handshake.HandshakeRejection.HandshakeRejectionType
 import io.whorl.core.message.handshake.Hello;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.ring.Address;
+import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.runtime.ConnectionTable;
@@ -49,6 +51,7 @@ final class TransportListener implements Transport.Sink {
     private final ShardGroup shards;
     private final MembershipHost membershipHost;
     private final ReadinessTracker readiness;
+    private final PauseDetector pauses;
     private final AtomicInteger queuedClusterMessages = new AtomicInteger();
     private volatile long highestPeerEpoch;
 
@@ -63,6 +66,7 @@ final class TransportListener implements Transport.Sink {
         this.shards = shards;
         this.membershipHost = membershipHost;
         this.readiness = readiness;
+        this.pauses = new PauseDetector(context.deadlineClock(), context.ports().cluster());
     }
 
     @Override
@@ -82,7 +86,8 @@ final class TransportListener implements Transport.Sink {
                 context.options().get(NodeOptions.LEVEL),
                 true,
                 false,
-                context.startPosition());
+                context.startPosition(),
+                context.deadlineClock().now());
     }
 
     @Override
@@ -94,7 +99,10 @@ final class TransportListener implements Transport.Sink {
                 .or(() -> membershipHost.identityGuard().checkHandshake(peer, reachedAt))
                 .or(() -> membershipHost.rollbackGuard().checkHandshake(peer));
         if (rejection.isEmpty()) {
-            connections.onHandshake(peer);
+            connections.onHandshake(peer, context.ports().cluster().nanoTime());
+            if (peer.clock() == DeadlineClock.NONE) {
+                pauses.start();
+            }
         }
         if (rejection.isEmpty() && knownState != null) {
             // The address is part of a node's configuration, not of its identity, so it may have changed since the
@@ -112,6 +120,9 @@ final class TransportListener implements Transport.Sink {
 
     @Override
     public Optional<HandshakeRejection> checkClient(Hello client, Optional<List<String>> names) {
+        if (client.level() < ClusterLevel.WRITE_ORDER) {
+            pauses.start();
+        }
         return ClientAdmission.check(client, hello(), context.bugs())
                 .or(() -> context.listener()
                         .clientRejection(names)
@@ -121,8 +132,24 @@ final class TransportListener implements Transport.Sink {
     @Override
     public void onCall(Transport.ClientSession client, ClientMessage.Call call) {
         if (!context.hasEnded()) {
-            context.listener().onClientCall(client, call);
+            context.listener()
+                    .onClientCall(client, client.level() < ClusterLevel.WRITE_ORDER ? withDeadline(call) : call);
         }
+    }
+
+    private ClientMessage.Call withDeadline(ClientMessage.Call call) {
+        return new ClientMessage.Call(
+                call.request(),
+                call.timeoutNanos(),
+                call.body(),
+                call.fingerprint(),
+                pauses.beginBy(call.timeoutNanos()));
+    }
+
+    private Envelope withDeadline(Envelope write) {
+        return write.instant() == DeadlineClock.NONE
+                ? write.withInstant(pauses.beginBy(write.message().timeoutNanos()))
+                : write;
     }
 
     @Override
@@ -219,6 +246,11 @@ final class TransportListener implements Transport.Sink {
         try {
             for (int i = 0; i < envelopes.size(); i++) {
                 Envelope envelope = envelopes.get(i);
+                if (envelope.asksToWrite()) {
+                    envelope = withDeadline(envelope);
+                } else if (envelope.instant() != DeadlineClock.NONE) {
+                    connections.onClockReading(from, fromIncarnation, envelope.instant(), now);
+                }
                 if (envelope.toIncarnation() == 0 || envelope.toIncarnation() == context.incarnation()) {
                     dispatch(from, fromIncarnation, envelope, batch);
                 }

@@ -138,7 +138,7 @@ final class RegisterChange implements RegisterRequestTable.ResponseListener {
         writer = candidates.get(failedAttempts % candidates.size());
         long number = context.requests().add(this);
         attempts.add(number);
-        context.send(
+        context.sendToWriter(
                 writer,
                 new RegisterWriterRequest(
                         number,
@@ -149,7 +149,8 @@ final class RegisterChange implements RegisterRequestTable.ResponseListener {
                         command.operationId(),
                         command.value(),
                         Math.max(1, command.deadlineNanos() - sentAt),
-                        command.attributes()));
+                        command.attributes()),
+                command.deadlineNanos());
     }
 
     /** Returns the preferred nodes, or all if none is preferred. */

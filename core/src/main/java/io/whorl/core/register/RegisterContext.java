@@ -91,6 +91,11 @@ public interface RegisterContext {
     /** Sends a message, possibly to this node itself. The message may be lost. */
     void send(NodeId to, RegisterMessage message);
 
+    /** Like {@link #send}, for a request that the writer must not begin after the given time of {@link #now}. */
+    default void sendToWriter(NodeId writer, RegisterMessage.RegisterWriterRequest request, long deadlineNanos) {
+        send(writer, request);
+    }
+
     /**
      * Sends a response to the given incarnation of a node. Another incarnation would mistake it for the response to one
      * of its own requests.

@@ -56,7 +56,7 @@ final class RegisterExecution implements WriterTask {
                 RegisterAttributes attributes);
     }
 
-    /** @param deadline the lane's time after which the execution does not start */
+    /** @param deadline the lane's time after which neither the execution nor its change starts */
     RegisterExecution(
             RegisterContext context,
             TermWriter writer,
@@ -174,6 +174,10 @@ final class RegisterExecution implements WriterTask {
     }
 
     private void change(TermWriter.KnownVersion previous) {
+        if (context.now() - deadline >= 0) {
+            end(RegisterWriterStatus.REFUSED, 0, null);
+            return;
+        }
         changing = true;
         RegisterRecord record = new RegisterRecord(
                 writer.term(), writer.nextVersion(), request.operation(), request.value(), request.attributes());

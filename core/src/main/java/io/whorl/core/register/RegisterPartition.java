@@ -349,9 +349,8 @@ final class RegisterPartition {
 
     // ---- as the writer
 
-    void onWriterRequest(NodeId from, long incarnation, RegisterWriterRequest request) {
-        PendingOperation operation =
-                new PendingOperation(from, incarnation, request, context.now() + request.timeoutNanos());
+    void onWriterRequest(NodeId from, long incarnation, RegisterWriterRequest request, long deadlineNanos) {
+        PendingOperation operation = new PendingOperation(from, incarnation, request, deadlineNanos);
         reservations.admit(request, () -> accept(operation));
     }
 

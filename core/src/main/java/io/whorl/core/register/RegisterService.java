@@ -131,23 +131,28 @@ public final class RegisterService {
                 }
             }
         } else if (message instanceof RegisterWriterRequest request) {
-            boolean isNew = receivedRequests.record(incarnation, request.request()) == ForwardStatus.NEW;
-            PlantedBugs bugs = context.bugs();
-            if (bugs.has(PlantedBug.REQUEST_EXECUTED_TWICE)) {
-                isNew = true;
-            }
-            if (isNew) {
-                onWriterRequest(from, incarnation, request, partition);
-            }
+            onWriterRequest(from, incarnation, request, context.now() + request.timeoutNanos());
         } else {
             context.requests().onResponse(from, message);
         }
     }
 
-    private void onWriterRequest(
-            NodeId from, long incarnation, RegisterWriterRequest request, RegisterPartition partition) {
+    /** Handles a request to the writer, which changes no register after the given time of the lane. */
+    public void onWriterRequest(NodeId from, long incarnation, RegisterWriterRequest request, long deadlineNanos) {
+        boolean isNew = receivedRequests.record(incarnation, request.request()) == ForwardStatus.NEW;
+        PlantedBugs bugs = context.bugs();
+        if (bugs.has(PlantedBug.REQUEST_EXECUTED_TWICE)) {
+            isNew = true;
+        }
+        if (isNew) {
+            passToPartition(from, incarnation, request, deadlineNanos);
+        }
+    }
+
+    private void passToPartition(NodeId from, long incarnation, RegisterWriterRequest request, long deadlineNanos) {
+        RegisterPartition partition = partitions.get(request.replica());
         if (partition != null) {
-            partition.onWriterRequest(from, incarnation, request);
+            partition.onWriterRequest(from, incarnation, request, deadlineNanos);
         } else {
             String reason = "node " + context.self() + " has no replica of these registers";
             context.respond(

@@ -2,7 +2,9 @@ package io.whorl.core.request;
 
 import io.whorl.core.admission.InboxRequest;
 import io.whorl.core.coordinate.CoordinatorOptions;
+import io.whorl.core.coordinate.DeadlineClock;
 import io.whorl.core.message.Callback;
+import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ReplicaId;
 
@@ -19,23 +21,41 @@ public final class PendingRequest<R> extends InboxRequest<R> {
 
     private final KeyRequest<R> request;
     private final int partition;
+    private final long beginBy;
 
+    /** @param beginBy see {@link Callback#beginBy} */
     public PendingRequest(
             BucketDefinition bucket,
             int partition,
             KeyRequest<R> request,
             CoordinatorOptions options,
+            long beginBy,
             Callback<R> caller) {
         super(request.bytes(), caller);
         this.bucket = bucket;
         this.partition = partition;
         this.request = request;
         this.options = options;
+        this.beginBy = beginBy;
     }
 
     @Override
     protected long timeoutNanos() {
         return options.timeoutNanos();
+    }
+
+    @Override
+    public long beginBy() {
+        return beginBy;
+    }
+
+    /** Changes of registers have a single deadline, which therefore must not be later than {@link #beginBy}. */
+    void limitRegisterChange(DeadlineClock clock) {
+        if (request instanceof KeyRequest.CommitRequest
+                || request instanceof KeyRequest.RegisterRequest register
+                        && register.operation().type() != RegisterOperationType.GET) {
+            advanceDeadline(clock.limit(deadline(), beginBy));
+        }
     }
 
     KeyRequest<R> request() {

@@ -8,6 +8,7 @@ import io.whorl.core.message.Delivery;
 import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.RegisterMessage;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
+import io.whorl.core.message.RegisterMessage.RegisterWriterRequest;
 import io.whorl.core.message.consensus.RegisterAttributes;
 import io.whorl.core.register.RegisterCommand;
 import io.whorl.core.register.RegisterContext;
@@ -137,7 +138,13 @@ public final class RegisterHost implements RegisterContext {
     }
 
     public void onMessage(Delivery delivery, RegisterMessage message) {
-        registers.onMessage(delivery.from(), delivery.incarnation(), message);
+        if (message instanceof RegisterWriterRequest request) {
+            long deadline =
+                    shard.deadlineClock().limit(delivery.receivedNanos() + request.timeoutNanos(), delivery.beginBy());
+            registers.onWriterRequest(delivery.from(), delivery.incarnation(), request, deadline);
+        } else {
+            registers.onMessage(delivery.from(), delivery.incarnation(), message);
+        }
     }
 
     void begin(RegisterCommand command, Callback<RegisterResult> callback) {
@@ -316,6 +323,15 @@ public final class RegisterHost implements RegisterContext {
             respond(to, context.incarnation(), message);
         } else {
             shard.send(to, message);
+        }
+    }
+
+    @Override
+    public void sendToWriter(NodeId writer, RegisterWriterRequest request, long deadlineNanos) {
+        if (writer.equals(self())) {
+            shard.execute(() -> registers.onWriterRequest(writer, context.incarnation(), request, deadlineNanos));
+        } else {
+            shard.forward(writer, request, deadlineNanos);
         }
     }
 

@@ -31,6 +31,7 @@ public final class ShardRequests {
     }
 
     public <R> void start(PendingRequest<R> pending) {
+        pending.limitRegisterChange(shard.deadlineClock());
         pending.request().start(this, pending);
     }
 
@@ -59,7 +60,17 @@ public final class ShardRequests {
         BucketDefinition newest = shard.slots(id, pending.bucket).bucket().orElse(pending.bucket);
         boolean strict = options.isStrict(newest);
         return new RequestParameters(
-                id, newest, key, options.quorum(), strict, !strict, options.zones(), pending.deadline(), synced);
+                id,
+                newest,
+                key,
+                options.quorum(),
+                strict,
+                !strict,
+                options.zones(),
+                pending.deadline(),
+                synced,
+                null,
+                pending.beginBy());
     }
 
     /**

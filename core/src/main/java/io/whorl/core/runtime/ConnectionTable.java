@@ -1,5 +1,7 @@
 package io.whorl.core.runtime;
 
+import io.whorl.core.coordinate.DeadlineClock;
+import io.whorl.core.coordinate.PeerClock;
 import io.whorl.core.message.handshake.Hello;
 import io.whorl.core.ring.NodeId;
 import java.util.List;
@@ -10,8 +12,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Tracks which incarnation of each node is connected, what it supports, and whether it is draining. Written by the
- * transport's threads and read by the lanes.
+ * Tracks which incarnation of each node is connected, what it supports, its clock, and whether it is draining.
+ * Written by the transport's threads and read by the lanes.
  */
 public final class ConnectionTable {
     private final Map<NodeId, Long> incarnations = new ConcurrentSkipListMap<>();
@@ -22,6 +24,8 @@ public final class ConnectionTable {
     /** When the last message of each node arrived. */
     private final Map<NodeId, AtomicLong> lastMessageAt = new ConcurrentSkipListMap<>();
 
+    /** Has no entry for a node of an older release. */
+    private final Map<NodeId, PeerClock> clocks = new ConcurrentSkipListMap<>();
     /** When each node last connected. */
     private final Map<NodeId, Long> connectedAt = new ConcurrentSkipListMap<>();
 
@@ -31,8 +35,25 @@ public final class ConnectionTable {
     private record DrainingPeer(long incarnation, boolean avoided) {}
 
     /** Records the handshake of an accepted node, which may be connected soon. */
-    public void onHandshake(Hello peer) {
+    public void onHandshake(Hello peer, long now) {
         handshakes.put(peer.node(), peer);
+        if (peer.clock() != DeadlineClock.NONE) {
+            clocks.put(peer.node(), new PeerClock(peer.incarnation(), peer.clock(), now));
+        }
+    }
+
+    /** See {@link PeerClock#onReading}. */
+    public void onClockReading(NodeId node, long incarnation, long reading, long now) {
+        PeerClock clock = clocks.get(node);
+        if (clock != null) {
+            clock.onReading(incarnation, reading, now);
+        }
+    }
+
+    /** See {@link PeerClock#earliestAt}. */
+    long onClockOf(NodeId node, long incarnation, long nanoTime) {
+        PeerClock clock = clocks.get(node);
+        return clock == null ? DeadlineClock.NONE : clock.earliestAt(incarnation, nanoTime);
     }
 
     public void onConnected(NodeId node, long incarnation, long now) {

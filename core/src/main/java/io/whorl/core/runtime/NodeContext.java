@@ -5,6 +5,7 @@ import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
+import io.whorl.core.coordinate.DeadlineClock;
 import io.whorl.core.meter.Meters;
 import io.whorl.core.replica.ClusterClock;
 import io.whorl.core.ring.NodeId;
@@ -25,6 +26,7 @@ public final class NodeContext {
     private final NodeListener listener;
     private final Meters meters;
     private final ClusterClock clock;
+    private final DeadlineClock deadlineClock;
     private final Ports ports;
     private final NodeLifecycle lifecycle = new NodeLifecycle(this);
     private final DiskSpace diskSpace;
@@ -41,6 +43,7 @@ public final class NodeContext {
         this.meters = new Meters(ports.lanes().size());
         this.clock = new ClusterClock(
                 ports.cluster()::nanoTime, ports.cluster()::wallMillis, options.get(NodeOptions.SKIPPED_TIME));
+        this.deadlineClock = new DeadlineClock(ports.cluster()::nanoTime, ports.cluster()::wallMillis);
         // Enough for the requests that this node's callers may have in flight, and as much again for responses to
         // peers.
         long maxBufferedBytes =
@@ -96,6 +99,10 @@ public final class NodeContext {
     /** Returns the cluster's time, by which values expire. */
     public ClusterClock clock() {
         return clock;
+    }
+
+    public DeadlineClock deadlineClock() {
+        return deadlineClock;
     }
 
     public NodeListener listener() {

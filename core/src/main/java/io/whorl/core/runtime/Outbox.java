@@ -1,9 +1,12 @@
 package io.whorl.core.runtime;
 
 import io.whorl.core.config.NodeOptions;
+import io.whorl.core.coordinate.DeadlineClock;
 import io.whorl.core.coordinate.PeerNetwork;
 import io.whorl.core.message.Envelope;
 import io.whorl.core.message.Message;
+import io.whorl.core.message.RegisterMessage;
+import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Transport;
 import io.whorl.core.spi.Transport.SendResult;
@@ -112,21 +115,43 @@ public final class Outbox implements PeerNetwork {
     @Override
     public SendResult send(NodeId to, long epoch, Message message) {
         Long incarnation = connections.availableIncarnation(to);
-        return incarnation == null ? SendResult.UNREACHABLE : send(to, incarnation, epoch, message);
+        return incarnation == null ? SendResult.UNREACHABLE : send(to, incarnation, epoch, DeadlineClock.NONE, message);
+    }
+
+    @Override
+    public SendResult forward(NodeId to, long epoch, Message message, long deadlineNanos) {
+        Long incarnation = connections.availableIncarnation(to);
+        return incarnation == null
+                ? SendResult.UNREACHABLE
+                : send(to, incarnation, epoch, connections.onClockOf(to, incarnation, deadlineNanos), message);
+    }
+
+    @Override
+    public DeadlineClock deadlineClock() {
+        return context.deadlineClock();
     }
 
     @Override
     public SendResult respond(NodeId to, long incarnation, long epoch, Message message) {
         return connections.isConnected(to, incarnation)
-                ? send(to, incarnation, epoch, message)
+                ? send(to, incarnation, epoch, readingFor(message), message)
                 : SendResult.UNREACHABLE;
     }
 
-    private SendResult send(NodeId to, long incarnation, long epoch, Message message) {
+    /** A node that forwards writes gets this node's time with their responses, and with that of a reachability check. */
+    private long readingFor(Message response) {
+        boolean isNeeded = response instanceof ReplicaMessage.ForwardDone
+                || response instanceof ReplicaMessage.ForwardFailed
+                || response instanceof ReplicaMessage.ReadResponse
+                || response instanceof RegisterMessage.RegisterWriterResponse;
+        return isNeeded ? deadlineClock().reading() : DeadlineClock.NONE;
+    }
+
+    private SendResult send(NodeId to, long incarnation, long epoch, long instant, Message message) {
         Optional<Transport> transport = context.ports().transport();
         return context.hasEnded() || transport.isEmpty()
                 ? SendResult.UNREACHABLE
-                : transport.get().send(to, new Envelope(incarnation, epoch, asOf, message));
+                : transport.get().send(to, new Envelope(incarnation, epoch, asOf, instant, message));
     }
 
     @Override

@@ -510,7 +510,9 @@ public final class ReplicaService {
                 !forward.strict(),
                 forward.zones(),
                 deadline,
-                forward instanceof ReplicaMessage.Forward single && single.synced());
+                forward instanceof ReplicaMessage.Forward single && single.synced(),
+                null,
+                delivery.beginBy());
     }
 
     /** Returns true if this node currently coordinates writes for the replica. Otherwise rejects the request. */

@@ -165,7 +165,8 @@ public final class WorldNode implements NodeListener {
                 hello.level(),
                 supportsGoodbye,
                 hello.client(),
-                hello.position());
+                hello.position(),
+                hello.clock());
     }
 
     public String waitingFor() {

@@ -123,7 +123,8 @@ public final class HandshakeCodec {
                         wire.getLevel() == 0 ? ClusterLevel.FIRST : FieldCodec.nonNegative(wire.getLevel(), "a level"),
                         wire.getAnswersGoodbye(),
                         wire.getClient(),
-                        FieldCodec.nonNegative(wire.getPosition(), "a position")),
+                        FieldCodec.nonNegative(wire.getPosition(), "a position"),
+                        0),
                 List.copyOf(wire.getVersionsList()),
                 wire.getAnswersClients());
     }

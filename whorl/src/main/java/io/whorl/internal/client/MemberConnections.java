@@ -3,6 +3,8 @@ package io.whorl.internal.client;
 import io.whorl.core.admission.AdmissionController;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.coordinate.CoordinatorOptions;
+import io.whorl.core.coordinate.DeadlineClock;
+import io.whorl.core.coordinate.PeerClock;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.ClientMessage;
 import io.whorl.core.message.Envelope;
@@ -69,6 +71,9 @@ public final class MemberConnections implements Transport.Sink {
     private final Map<Long, ReplicaRead> replicaReads = new ConcurrentHashMap<>();
     /** The members whose last handshake showed a release that serves a {@link ReplicaRead} and local requests. */
     private final Set<NodeId> replicaReaders = ConcurrentHashMap.newKeySet();
+
+    /** Has no entry for a member of an older release. */
+    private final Map<NodeId, PeerClock> clocks = new ConcurrentHashMap<>();
 
     private final AtomicLong requestIds = new AtomicLong();
     private final AtomicBoolean refreshing = new AtomicBoolean();
@@ -294,6 +299,7 @@ public final class MemberConnections implements Transport.Sink {
                 transport.removePeer(member.id());
                 awaitedSince.remove(member.id());
                 replicaReaders.remove(member.id());
+                clocks.remove(member.id());
             }
         }
         progressListener.run();
@@ -346,6 +352,13 @@ public final class MemberConnections implements Transport.Sink {
             scheduleProbes();
         }
         return transport.send(member, new Envelope(peerIncarnation, 0, call));
+    }
+
+    /** See {@link PeerClock#earliestAt}. */
+    long onClockOf(NodeId member, long nanoTime) {
+        PeerClock clock = clocks.get(member);
+        Long incarnation = connected.get(member);
+        return clock == null || incarnation == null ? DeadlineClock.NONE : clock.earliestAt(incarnation, nanoTime);
     }
 
     private void scheduleProbes() {
@@ -428,6 +441,9 @@ public final class MemberConnections implements Transport.Sink {
     public Optional<HandshakeRejection> checkPeer(Hello peer, Optional<Address> reachedAt) {
         Optional<HandshakeRejection> rejection = binding.admit(peer);
         rejection.ifPresent(this::onRejected);
+        if (rejection.isEmpty() && peer.clock() != DeadlineClock.NONE) {
+            clocks.put(peer.node(), new PeerClock(peer.incarnation(), peer.clock(), timer.nanoTime()));
+        }
         if (rejection.isEmpty() && peer.level() >= ClusterLevel.TRANSACTIONS) {
             replicaReaders.add(peer.node());
         } else {
@@ -466,6 +482,10 @@ public final class MemberConnections implements Transport.Sink {
     public void onReceived(NodeId from, long peerIncarnation, Envelope envelope) {
         if (envelope.message() instanceof ClientMessage.CallResponse response) {
             unresponsive.clear(from);
+            PeerClock clock = clocks.get(from);
+            if (clock != null) {
+                clock.onReading(peerIncarnation, envelope.instant(), timer.nanoTime());
+            }
             if (response.request() == ClientMessage.GOODBYE) {
                 unresponsive.setClosing(from, true);
                 release(from, peerIncarnation);

@@ -3,6 +3,7 @@ package io.whorl.internal.client;
 import io.whorl.api.Outcome;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.coordinate.DeadlineClock;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.ClientMessage;
 import io.whorl.core.message.Failure;
@@ -64,6 +65,9 @@ final class OutgoingCall<R> {
     private boolean wasConnecting;
 
     private NodeId target;
+    /** The deadline that the target was sent, on the target's clock. */
+    private long beginBy;
+
     private Lane.Timer timeoutTimer;
 
     OutgoingCall(
@@ -178,10 +182,11 @@ final class OutgoingCall<R> {
     private boolean sendTo(NodeId member) {
         long remaining = remainingNanos();
         target = member; // set before the connection can be lost
+        beginBy = connections.onClockOf(member, deadline);
         boolean sent = connections.send(
                         member,
                         new ClientMessage.Call(
-                                number, remaining - remaining / RESPONSE_MARGIN_DIVISOR, body, fingerprint),
+                                number, remaining - remaining / RESPONSE_MARGIN_DIVISOR, body, fingerprint, beginBy),
                         call instanceof DataCall.FollowCall follow
                                 && follow.query().isWatch())
                 == SendResult.SENT;
@@ -309,7 +314,9 @@ final class OutgoingCall<R> {
         }
         if (result instanceof Failure reported) {
             Failure failure = asSeenByClient(reported);
-            if (!tryNextMember(from, failure)) {
+            if (wasDeadlineTooEarly(from, failure)) {
+                send();
+            } else if (!tryNextMember(from, failure)) {
                 fail(failure);
             }
         } else if (finish()) {
@@ -351,6 +358,22 @@ final class OutgoingCall<R> {
                 0,
                 1,
                 "the connection with the first node was lost, and the retry failed: " + failure.detail());
+    }
+
+    /**
+     * Returns true if the member took a change to be late although its caller is still waiting. The client's bound of the
+     * member's clock was then too low, for example after a suspension, and the response has corrected it.
+     */
+    private synchronized boolean wasDeadlineTooEarly(NodeId from, Failure failure) {
+        if (failure.outcome() != Outcome.NOT_APPLIED
+                || beginBy == DeadlineClock.NONE
+                || !from.equals(target)
+                || call.isReadOnly()) {
+            return false;
+        }
+        long now = connections.timer().nanoTime();
+        long memberNow = connections.onClockOf(from, now);
+        return deadline - now > RETRY_NANOS && memberNow != DeadlineClock.NONE && memberNow - beginBy >= 0;
     }
 
     private boolean tryNextMember(NodeId from, Failure failure) {

@@ -6,6 +6,7 @@ import io.whorl.api.Outcome;
 import io.whorl.api.WhorlException;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.coordinate.DeadlineClock;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.ClientMessage;
 import io.whorl.core.message.Envelope;
@@ -50,8 +51,13 @@ final class ClientCallServer {
             + " because its members were started from older copies of their data directories: close the client and"
             + " connect a new one";
 
+    private static final String TOO_LATE =
+            "the call may have reached the node after its deadline, because a process was"
+                    + " paused or the network is slow; nothing was done. Retry it";
+
     private final Whorl whorl;
     private final Gateway node;
+    private final DeadlineClock clock;
     private final LongConsumer observeTimestamp;
     private final RequestDispatcher requests;
     private final Platform platform;
@@ -71,6 +77,7 @@ final class ClientCallServer {
     ClientCallServer(
             Whorl whorl,
             Gateway node,
+            DeadlineClock clock,
             LongConsumer observeTimestamp,
             RequestDispatcher requests,
             Lane timer,
@@ -78,6 +85,7 @@ final class ClientCallServer {
             AccessGate gate) {
         this.whorl = whorl;
         this.node = node;
+        this.clock = clock;
         this.observeTimestamp = observeTimestamp;
         this.requests = requests;
         this.platform = requests.platform();
@@ -102,7 +110,7 @@ final class ClientCallServer {
                             + " does not know this call, because the client runs a newer version: upgrade the node");
             respond(client, message.request(), LazyCallFormat.FORMAT.encodeFailure(unknown), deadline);
         } else {
-            start(new IncomingCall<>(client, message.request(), message.fingerprint(), call.get(), deadline));
+            start(new IncomingCall<>(client, message, call.get(), deadline));
         }
     }
 
@@ -116,7 +124,10 @@ final class ClientCallServer {
     }
 
     private <R> void dispatch(IncomingCall<R> incoming) {
-        if (incoming.call instanceof NodeCall<R> call) {
+        if (clock.hasReached(incoming.beginBy) && !incoming.call.isReadOnly()) {
+            // After this kind of failure, a client of any release that is still waiting tries again.
+            incoming.respond(LazyCallFormat.FORMAT.encodeFailure(notApplied(FailureType.QUORUM_UNAVAILABLE, TOO_LATE)));
+        } else if (incoming.call instanceof NodeCall<R> call) {
             if (incoming.authorize(Optional.empty())) {
                 run(call, incoming);
             }
@@ -232,7 +243,8 @@ final class ClientCallServer {
     private void respond(ClientSession client, long request, byte[] body, long deadline) {
         Optional<ClusterState> state = node.state();
         long epoch = state.isPresent() ? state.get().epoch() : 0;
-        SendResult sent = client.respond(new Envelope(0, epoch, new ClientMessage.CallResponse(request, body)));
+        SendResult sent = client.respond(
+                new Envelope(0, epoch, 0, clock.reading(), new ClientMessage.CallResponse(request, body)));
         if (sent == SendResult.FULL && deadline - platform.nanoTime() > 0) {
             timer.schedule(RETRY_NANOS, () -> respond(client, request, body, deadline));
         }
@@ -243,14 +255,16 @@ final class ClientCallServer {
         private final ClientSession client;
         private final long request;
         private final long fingerprint;
+        private final long beginBy;
         private final ClientCall<R> call;
         private final long deadline;
         private Optional<String> authorizedBucket = Optional.empty();
 
-        IncomingCall(ClientSession client, long request, long fingerprint, ClientCall<R> call, long deadline) {
+        IncomingCall(ClientSession client, ClientMessage.Call message, ClientCall<R> call, long deadline) {
             this.client = client;
-            this.request = request;
-            this.fingerprint = fingerprint;
+            this.request = message.request();
+            this.fingerprint = message.fingerprint();
+            this.beginBy = message.beginBy();
             this.call = call;
             this.deadline = deadline;
         }
@@ -292,6 +306,11 @@ final class ClientCallServer {
         public void onFailure(Failure failure) {
             audit.completed(client, call, failure.outcome() + ", " + failure.detail());
             respond(LazyCallFormat.FORMAT.encodeFailure(failure));
+        }
+
+        @Override
+        public long beginBy() {
+            return beginBy;
         }
 
         private void respond(byte[] body) {

@@ -55,4 +55,9 @@ record ClientRequestRecorder<R>(RequestRecorder recorder, RequestKind kind, long
         recorder.failed(kind, FailureTranslator.exception(failure));
         callback.onFailure(failure);
     }
+
+    @Override
+    public long beginBy() {
+        return callback.beginBy();
+    }
 }

@@ -154,7 +154,14 @@ public final class EmbeddedNode extends ClusterOperationsDelegate implements OnP
         this.supervisor =
                 new NodeSupervisor(this, config, threads, resources, callbacks, shutdown, rollingRestart, admitted);
         this.clients = new ClientCallServer(
-                this, node, node::observeTimestamp, requests, lane, threads.named("client"), gate());
+                this,
+                node,
+                node.deadlineClock(),
+                node::observeTimestamp,
+                requests,
+                lane,
+                threads.named("client"),
+                gate());
         this.moveMeter = new MoveProgressMeter(node.monitor(), lane);
         this.status = new StatusCollector(
                 node.monitor(),

@@ -66,9 +66,14 @@ final class BlockingCallback<T> implements Callback<T> {
      * @param hasNodeEnded tests whether the node has stopped, in which case no response will arrive
      */
     T await(long timeoutNanos, String name, BooleanSupplier hasNodeEnded) {
-        long deadline = platform.nanoTime() + timeoutNanos + GRACE_NANOS;
+        long remainingNanos = timeoutNanos + GRACE_NANOS;
+        long checkedAt = platform.nanoTime();
         while (outcome == null) {
-            long remainingNanos = deadline - platform.nanoTime();
+            // A pause of the whole process does not count. The node may be about to send the write, and reports the
+            // timeout itself.
+            long now = platform.nanoTime();
+            remainingNanos -= Math.min(now - checkedAt, 2 * END_CHECK_NANOS);
+            checkedAt = now;
             if (remainingNanos <= 0) {
                 throw new RequestTimedOutException(
                         0,

@@ -68,6 +68,9 @@ public final class BulkSender<T> {
     // Accessed only by the sending thread.
     private final Queue<Integer> retries = new ArrayDeque<>();
     private int nextIndex;
+    /** When the timeouts of all sent keys have passed. That is after the deadline if the sender was paused in a send. */
+    private long lastTimeout;
+
     private int limit = MAX_IN_FLIGHT;
 
     private volatile long backoffEnd;
@@ -94,6 +97,7 @@ public final class BulkSender<T> {
         long now = platform.nanoTime();
         this.backoffEnd = now;
         this.deadline = now + timeoutNanos;
+        this.lastTimeout = deadline;
         this.outcomes = new AtomicReferenceArray<>(count);
     }
 
@@ -135,7 +139,7 @@ public final class BulkSender<T> {
             if (resumeAt == RESUME_AFTER_BACKOFF) {
                 window.await(resumeAt, backoffEnd);
             } else {
-                stuck = !window.await(resumeAt, deadline + GRACE_NANOS);
+                stuck = !window.await(resumeAt, lastTimeout + GRACE_NANOS);
             }
         }
         if (caller.isInterrupted()) {
@@ -210,12 +214,15 @@ public final class BulkSender<T> {
             return RESUME_AFTER_BACKOFF;
         }
         int allowed = throttled ? throttle.window(limit) : limit;
+        long now = platform.nanoTime();
         for (int sent = 0;
                 sent < MAX_IN_FLIGHT && hasNext() && window.inFlight() < allowed && rejected.isEmpty();
                 sent++) {
-            long remainingNanos = deadline - platform.nanoTime();
+            long remainingNanos = deadline - now;
             if (remainingNanos > 0) {
                 sendNext(remainingNanos);
+                now = platform.nanoTime();
+                lastTimeout += Math.max(0, now + remainingNanos - lastTimeout);
             } else {
                 failUnsent(new OverloadedException(
                         Duration.ofMillis(1),

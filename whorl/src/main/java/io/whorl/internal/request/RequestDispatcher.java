@@ -386,6 +386,11 @@ public final class RequestDispatcher {
                 callback.onFailure(failure);
             }
         }
+
+        @Override
+        public long beginBy() {
+            return callback.beginBy();
+        }
     }
 
     private final class InFlightCallback<T> implements Callback<T> {
@@ -414,6 +419,11 @@ public final class RequestDispatcher {
         @Override
         public boolean isAwaited() {
             return callback.isAwaited();
+        }
+
+        @Override
+        public long beginBy() {
+            return callback.beginBy();
         }
 
         private Failure lostInCrash() {

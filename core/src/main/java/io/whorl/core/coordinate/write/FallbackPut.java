@@ -147,6 +147,11 @@ final class FallbackPut implements LocalWrite {
             return;
         }
         long timestamp = shard.nextTimestamp(shard.timestamps().highestReturned());
+        // The check follows the timestamp, which is thus from before the deadline even if this process is paused.
+        if (params.isTooLate(shard)) {
+            replication.reject(RequestFailures.tooLate(SUBJECT));
+            return;
+        }
         WritePlan plan = replication.plan();
         List<NodeId> targets = hintTargets(plan);
         FallbackWrite outcome = write instanceof AddMutation add

@@ -331,7 +331,7 @@ public final class WriteForwarder
                     params.remainingNanos(shard),
                     shard.timestamps().highestReturned());
             forwardedAt = shard.now();
-            SendResult result = shard.send(coordinator, forward);
+            SendResult result = shard.forward(coordinator, forward, params);
             if (result == SendResult.SENT) {
                 shard.meters().add(Counter.FORWARDS);
                 return;

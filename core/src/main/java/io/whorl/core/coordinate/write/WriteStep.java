@@ -63,7 +63,7 @@ abstract sealed class WriteStep implements LocalWrite, GroupCommit.Step
      */
     final void start() {
         replication.start();
-        if (!hasSpace()) {
+        if (!isInTime() || !hasSpace()) {
             return;
         }
         try {
@@ -76,6 +76,22 @@ abstract sealed class WriteStep implements LocalWrite, GroupCommit.Step
                 throw e;
             }
         }
+    }
+
+    /**
+     * Rejects the step and returns false if its deadline has passed. The step already has its timestamp and the replicas'
+     * reports, and no other task changes the replica before it does. So even after a pause that follows this check, the
+     * step replaces only what was written before the deadline.
+     */
+    private boolean isInTime() {
+        if (!params.isTooLate(shard)) {
+            return true;
+        }
+        replication.reject(
+                isFollowUp()
+                        ? RequestFailures.unfinished(params.writeQuorum(shard), subject(), "its deadline has passed")
+                        : RequestFailures.tooLate(subject()));
+        return false;
     }
 
     /** Rejects the step and returns false if the storage engine has no space for it. */

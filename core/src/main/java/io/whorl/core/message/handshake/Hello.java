@@ -23,6 +23,7 @@ import java.util.Optional;
  * @param client true if the sender is a client rather than a node
  * @param position the sender's storage position ({@link io.whorl.core.spi.StorageEngine#position}) when this
  *     incarnation started, or 0 if not reported
+ * @param clock a reading of the sender's deadline clock; 0 from a client or an older release
  */
 public record Hello(
         String clusterName,
@@ -36,7 +37,8 @@ public record Hello(
         int level,
         boolean supportsGoodbye,
         boolean client,
-        long position) {
+        long position,
+        long clock) {
 
     /** Creates the hello of a node. */
     public Hello(
@@ -62,6 +64,7 @@ public record Hello(
                 level,
                 supportsGoodbye,
                 false,
+                0,
                 0);
     }
 
@@ -114,6 +117,7 @@ public record Hello(
                 ClusterLevel.LATEST,
                 true,
                 true,
+                0,
                 0);
     }
 
