@@ -702,6 +702,8 @@ public sealed interface ReplicaMessage extends Message
      * @param descending true to start at the end of the range; requires cluster level 7
      * @param count if not null, the replica responds with a {@link CountReport} instead of keys. An older node ignores it
      * @param despiteStop as in {@link Read}
+     * @param maxValueBytes if positive, the response ends before the specific key whose values exceed this total, even if
+     *     that is the first. With 0, and on an older node, it ends behind the key that exceeds a default limit
      */
     record ScanKeys(
             long request,
@@ -716,7 +718,8 @@ public sealed interface ReplicaMessage extends Message
             boolean presenceOnly,
             boolean descending,
             CountQuery count,
-            boolean despiteStop)
+            boolean despiteStop,
+            int maxValueBytes)
             implements ReplicaRequest {
         @Override
         public long bytes() {

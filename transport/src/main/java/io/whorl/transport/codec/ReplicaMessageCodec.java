@@ -174,6 +174,7 @@ final class ReplicaMessageCodec {
                 .setValues(m.values())
                 .setPresenceOnly(m.presenceOnly())
                 .setDescending(m.descending())
+                .setMaxValueBytes(m.maxValueBytes())
                 .setDespiteStop(m.despiteStop())
                 .setTimeoutNanos(m.timeoutNanos());
         if (m.to() != null) {
@@ -291,7 +292,8 @@ final class ReplicaMessageCodec {
                 m.getPresenceOnly(),
                 m.getDescending(),
                 m.hasCount() ? decode(m.getCount()) : null,
-                m.getDespiteStop());
+                m.getDespiteStop(),
+                FieldCodec.nonNegative(m.getMaxValueBytes(), "a number of bytes"));
     }
 
     private static ScanResponse decode(Wire.ScanAnswer m) {

@@ -129,7 +129,8 @@ public final class MessageGenerator {
                     flag(),
                     flag(),
                     flag() ? null : new ReplicaMessage.CountQuery(flag(), number()),
-                    flag()),
+                    flag(),
+                    upTo(1 << 20)),
             () -> new ReplicaMessage.ReplicateAll(
                     number(), replica(), number(), entriesInOrder(), dots(), positive(), flag()),
             () -> new ReplicaMessage.AcknowledgeAll(number(), replica(), entries(), dots()),

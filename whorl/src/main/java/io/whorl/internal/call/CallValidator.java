@@ -68,6 +68,7 @@ final class CallValidator {
         require(range != null && range.from() != null && range.from().length <= MAX_KEY_BYTES + 1, "no first key");
         require(range.maxKeys() >= 1 && range.maxKeys() <= MAX_SCAN_KEYS, "an invalid number of keys");
         require(range.keys() != null && range.keys().size() <= Batch.MAX_WRITES, "too many keys");
+        require(range.maxValueBytes() >= 0, "a negative number of bytes");
         require(!range.descending() || range.keys().isEmpty(), "a descending scan of listed keys");
         for (int i = 0; i < range.keys().size(); i++) {
             validateKey(range.keys().get(i));

@@ -2,7 +2,6 @@ package io.whorl.internal.index;
 
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
-import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.read.QuorumScan.ScanRange;
 import io.whorl.core.coordinate.read.QuorumScan.ScanResult;
 import io.whorl.core.coordinate.read.QuorumScan.ScannedKey;
@@ -12,7 +11,8 @@ import io.whorl.core.message.CandidateRange;
 import io.whorl.core.request.Gateway;
 import io.whorl.core.request.KeyRequest.ScanRequest;
 import io.whorl.core.version.ByteKey;
-import io.whorl.core.version.DotSet;
+import io.whorl.core.version.Sibling;
+import io.whorl.internal.index.CandidateMerger.CandidateRefill;
 import io.whorl.internal.index.CandidateMerger.IndexCandidate;
 import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.RequestSender;
@@ -40,32 +40,33 @@ import java.util.TreeSet;
  *   <li>It keeps a candidate only if the values that it has read put the key at exactly that entry. This removes the
  *       candidates of stale replicas and of expired values, and all but the first of a key's terms.
  * </ol>
+ *
+ * <p>It holds only the values that it may still return, and does not read a key again for its further terms.
  */
 final class IndexPageFetcher {
-    /** A page ends once this many bytes of values have been read, or twice as many while candidates are selected. */
+    /** A page ends once this many bytes of values are held, or twice as many while candidates are selected. */
     private static final long MAX_PAGE_BYTES = 4 << 20;
+
+    /** The concurrent reads share this limit, because small values say nothing about the size of the next ones. */
+    private static final int MAX_ROUND_BYTES = 8 << 20;
+
+    /** Beyond this many keys, the page forgets those that it has ruled out. */
+    private static final int MAX_CHECKED_KEYS = 32_768;
 
     private static final int MAX_CONCURRENT_PARTITIONS = 32;
 
-    /** The number of candidates that are selected before anything is known about the size of the values. */
+    /** The number of candidates that are selected before the page has read any value. */
     private static final int FIRST_SELECTION = 32;
-
-    private static final CheckedKey ABSENT = new CheckedKey(new ReadResult(List.of(), DotSet.empty()), null);
-
-    /** A key that matches the query, and the entry that determines its place. */
-    record IndexMatch(byte[] entry, byte[] key, ReadResult result) {}
 
     /** @param last the entry behind which the query continues; empty on the last page */
     record MatchPage(List<IndexMatch> matches, Optional<byte[]> last) {}
 
     private record SelectedKey(IndexCandidate candidate, ByteKey key) {}
 
-    /** @param firstEntry see {@link IndexQuery#firstEntry} */
-    private record CheckedKey(ReadResult result, byte[] firstEntry) {}
-
     private final IndexQuery<?, ?> query;
     private final byte[] behind;
     private final int limit;
+    private final ReturnedKeys returned;
     private final Gateway gateway;
     private final Callback<MatchPage> callback;
     private final Platform platform;
@@ -73,10 +74,15 @@ final class IndexPageFetcher {
     private final long halfTime;
     private final CandidateMerger merger;
     private final Queue<SelectedKey> selected = new ArrayDeque<>();
-    private final Map<ByteKey, CheckedKey> checked = new HashMap<>();
+    /** The keys that were read. Empty for a key that cannot be on this page. */
+    private final Map<ByteKey, Optional<IndexMatch>> checked = new HashMap<>();
+
     private final List<IndexMatch> matches = new ArrayList<>();
     private int mismatches;
-    private long readBytes;
+    private long heldBytes;
+
+    /** How many keys the next round may read. It starts again at 1 if the first value has exceeded its request's limit. */
+    private int maxRoundKeys = ScanHandle.MAX_PAGE_KEYS;
 
     /** The last candidate that was kept or ruled out; null if there is none yet. */
     private byte[] last;
@@ -85,11 +91,19 @@ final class IndexPageFetcher {
      * The page's timeout starts now.
      *
      * @param behind the entry behind which the page begins; null for the first page
+     * @param returned the keys to skip; null for none
      */
-    IndexPageFetcher(IndexQuery<?, ?> query, byte[] behind, int limit, Gateway gateway, Callback<MatchPage> callback) {
+    IndexPageFetcher(
+            IndexQuery<?, ?> query,
+            byte[] behind,
+            int limit,
+            ReturnedKeys returned,
+            Gateway gateway,
+            Callback<MatchPage> callback) {
         this.query = query;
         this.behind = behind;
         this.limit = limit;
+        this.returned = returned;
         this.gateway = gateway;
         this.callback = callback;
         this.platform = query.view().requests().platform();
@@ -121,22 +135,42 @@ final class IndexPageFetcher {
         int wanted = selectionSize();
         while (selected.size() < wanted && merger.hasNext()) {
             IndexCandidate candidate = merger.next();
-            selected.add(new SelectedKey(candidate, new ByteKey(TermCodec.keyOf(candidate.entry()))));
+            ByteKey key = new ByteKey(TermCodec.keyOf(candidate.entry()));
+            if (!isRuledOut(key, candidate.entry())) {
+                selected.add(new SelectedKey(candidate, key));
+            } else if (selected.isEmpty()) {
+                last = candidate.entry();
+            }
         }
-        if (merger.isBlocked() && selected.size() < wanted && (selected.isEmpty() || !isLate())) {
-            fetchCandidates(List.of(merger.blockingPartition()), merger.continuation(query));
+        if (merger.isBlocked() && selected.size() < wanted && !isLate()) {
+            CandidateRefill refill = merger.refill(query);
+            fetchCandidates(refill.partitions(), refill.range());
         } else {
             proceed();
         }
     }
 
+    /** Returns true if a candidate is known not to be a result, without another read. */
+    private boolean isRuledOut(ByteKey key, byte[] entry) {
+        Optional<IndexMatch> match = checked.get(key);
+        if (match == null) {
+            return returned != null && returned.contains(key.bytes());
+        }
+        return match.isEmpty() || !Arrays.equals(match.get().entry(), entry);
+    }
+
     /** The selection grows with the mismatches, so that skipping many expired values takes few rounds. */
     private int selectionSize() {
         long wanted = Math.min(ScanHandle.MAX_PAGE_KEYS, Math.max(limit - matches.size(), mismatches));
-        long fitting = checked.isEmpty()
-                ? FIRST_SELECTION
-                : 1 + (MAX_PAGE_BYTES - readBytes) * checked.size() / Math.max(1, readBytes);
-        return (int) Math.max(1, Math.min(wanted, fitting));
+        return (int)
+                Math.min(checked.isEmpty() ? Math.min(wanted, FIRST_SELECTION) : wanted, fittingKeys(MAX_PAGE_BYTES));
+    }
+
+    /** Returns how many more values of the recent size take the page to a limit; at least 1. */
+    private long fittingKeys(long maxBytes) {
+        return 1
+                + Math.max(0, maxBytes - heldBytes)
+                        / Math.max(1, query.recentValueBytes().get());
     }
 
     private void proceed() {
@@ -145,15 +179,18 @@ final class IndexPageFetcher {
                 && checked.containsKey(selected.peek().key())) {
             judge(selected.remove());
         }
-        boolean isLarge = readBytes >= (selected.isEmpty() ? MAX_PAGE_BYTES : 2 * MAX_PAGE_BYTES);
+        boolean isLarge = heldBytes >= (selected.isEmpty() ? MAX_PAGE_BYTES : 2 * MAX_PAGE_BYTES);
         if (selected.isEmpty() && merger.isExhausted()) {
             callback.onSuccess(new MatchPage(matches, Optional.empty()));
         } else if (matches.size() == limit || (last != null && (isLarge || isLate()))) {
             callback.onSuccess(new MatchPage(matches, Optional.of(last)));
         } else if (selected.isEmpty()) {
+            if (checked.size() > MAX_CHECKED_KEYS) {
+                checked.values().removeIf(Optional::isEmpty);
+            }
             select();
         } else {
-            read(unreadKeys(isLarge ? 1 : selected.size()));
+            read(unreadKeys(Math.min(maxRoundKeys, fittingKeys(2 * MAX_PAGE_BYTES))));
         }
     }
 
@@ -163,65 +200,94 @@ final class IndexPageFetcher {
     }
 
     private void judge(SelectedKey candidate) {
-        CheckedKey key = checked.get(candidate.key());
         last = candidate.candidate().entry();
-        boolean isMatch = Arrays.equals(key.firstEntry(), last);
-        PlantedBugs bugs = query.view().requests().bugs();
-        if (bugs.has(PlantedBug.CANDIDATE_UNCHECKED)) {
-            isMatch |= key.firstEntry() == null && !key.result().siblings().isEmpty();
-        }
-        if (isMatch) {
-            matches.add(new IndexMatch(last, candidate.key().bytes(), key.result()));
-        } else {
+        if (isRuledOut(candidate.key(), last)) {
             mismatches++;
+        } else {
+            matches.add(checked.get(candidate.key()).orElseThrow());
         }
     }
 
     // ---- reading the keys
 
-    /** Returns the unread keys among the first selected ones, of the partitions that come first. */
-    private Map<Integer, Set<ByteKey>> unreadKeys(int maxCandidates) {
+    /** Returns the first unread keys among the selected ones, of the partitions that come first. */
+    private Map<Integer, Set<ByteKey>> unreadKeys(long maxKeys) {
         Map<Integer, Set<ByteKey>> byPartition = new LinkedHashMap<>();
-        selected.stream().limit(maxCandidates).forEach(next -> {
-            int partition = next.candidate().partition();
-            if ((byPartition.size() < MAX_CONCURRENT_PARTITIONS || byPartition.containsKey(partition))
-                    && !checked.containsKey(next.key())) {
-                byPartition.computeIfAbsent(partition, first -> new TreeSet<>()).add(next.key());
-            }
-        });
+        selected.stream()
+                .filter(next -> !checked.containsKey(next.key()))
+                .limit(maxKeys)
+                .forEach(next -> {
+                    int partition = next.candidate().partition();
+                    if (byPartition.size() < MAX_CONCURRENT_PARTITIONS || byPartition.containsKey(partition)) {
+                        byPartition
+                                .computeIfAbsent(partition, first -> new TreeSet<>())
+                                .add(next.key());
+                    }
+                });
         return byPartition;
     }
 
     private void read(Map<Integer, Set<ByteKey>> byPartition) {
         long timeoutNanos = remainingNanos();
+        // A single request has the default limit, with which it returns at least one value.
+        int maxValueBytes = byPartition.size() == 1 ? 0 : MAX_ROUND_BYTES / byPartition.size();
         List<RequestSender<ScanResult>> requests = new ArrayList<>();
         byPartition.forEach((partition, keys) -> {
             ScanRequest request = new ScanRequest(
-                    partition, ScanRange.of(keys.stream().map(ByteKey::bytes).toList()));
+                    partition, ScanRange.of(keys.stream().map(ByteKey::bytes).toList(), maxValueBytes));
             requests.add((node, reply) ->
                     query.view().submit(node, request, query.view().reading(timeoutNanos), reply));
         });
         ConcurrentRequests.send(requests, gateway, callback, responses -> {
+            int checkedBefore = checked.size();
+            long bytes = 0;
             int index = 0;
             for (Set<ByteKey> keys : byPartition.values()) {
-                add(keys, responses.get(index++));
+                bytes += add(keys, responses.get(index++));
             }
+            if (checked.size() > checkedBefore) {
+                query.recentValueBytes().set(bytes / (checked.size() - checkedBefore));
+            }
+            boolean hasReadFirst = checked.containsKey(selected.element().key());
+            maxRoundKeys = hasReadFirst ? Math.min(ScanHandle.MAX_PAGE_KEYS, 4 * maxRoundKeys) : 1;
             proceed();
         });
     }
 
-    /** A response with large values may end early. The keys behind its end stay unread. */
-    private void add(Set<ByteKey> keys, ScanResult response) {
+    /** Adds a response, and returns the size of its values. If it ends early, the keys behind its end stay unread. */
+    private long add(Set<ByteKey> keys, ScanResult response) {
+        long total = 0;
         for (ScannedKey entry : response.entries()) {
-            checked.put(
-                    new ByteKey(entry.key()),
-                    new CheckedKey(entry.result(), query.firstEntry(entry.key(), entry.result())));
-            entry.result().siblings().forEach(sibling -> readBytes += sibling.value().length);
+            long bytes = 0;
+            for (Sibling sibling : entry.result().siblings()) {
+                bytes += sibling.value().length;
+            }
+            Optional<IndexMatch> match = matchAhead(entry);
+            checked.put(new ByteKey(entry.key()), match);
+            heldBytes += match.isPresent() ? bytes : 0;
+            total += bytes;
         }
         for (ByteKey key : keys) {
             if (response.upTo() == null || Arrays.compareUnsigned(key.bytes(), response.upTo()) <= 0) {
-                checked.putIfAbsent(key, ABSENT);
+                checked.putIfAbsent(key, Optional.empty());
             }
         }
+        return total;
+    }
+
+    /** Returns the key's match, unless it has none or the query has passed its place. */
+    private Optional<IndexMatch> matchAhead(ScannedKey read) {
+        IndexMatch match = query.match(read.key(), read.result());
+        PlantedBugs bugs = query.view().requests().bugs();
+        if (bugs.has(PlantedBug.CANDIDATE_UNCHECKED)
+                && match == null
+                && !read.result().siblings().isEmpty()) {
+            return selected.stream()
+                    .filter(next -> Arrays.equals(next.key().bytes(), read.key()))
+                    .findFirst()
+                    .map(next -> new IndexMatch(next.candidate().entry(), read.key(), read.result(), false));
+        }
+        byte[] position = selected.element().candidate().entry();
+        return match == null || query.compare(match.entry(), position) < 0 ? Optional.empty() : Optional.of(match);
     }
 }

@@ -12,12 +12,14 @@ import io.whorl.internal.bucket.BucketView;
 import io.whorl.internal.request.RequestSender;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 /**
  * A range of terms of an index, and the direction in which it is read.
  *
  * @param partitions all partitions of the cluster
+ * @param recentValueBytes the mean size of the values that the queries of this handle have read last
  * @param from the first {@linkplain TermCodec exact term}, inclusive
  * @param to the exact term at which the range ends, exclusive; null for no limit
  */
@@ -26,21 +28,23 @@ record IndexQuery<K, V>(
         List<Integer> partitions,
         IndexDefinition index,
         JsonFieldReader reader,
+        AtomicLong recentValueBytes,
         byte[] from,
         byte[] to,
         boolean descending) {
 
     static <K, V> IndexQuery<K, V> all(BucketView<K, V> view, int partitions, IndexDefinition index) {
         List<Integer> all = IntStream.range(0, partitions).boxed().toList();
-        return new IndexQuery<>(view, all, index, new JsonFieldReader(index.field()), new byte[0], null, false);
+        return new IndexQuery<>(
+                view, all, index, new JsonFieldReader(index.field()), new AtomicLong(), new byte[0], null, false);
     }
 
     IndexQuery<K, V> startingAt(byte[] term) {
-        return new IndexQuery<>(view, partitions, index, reader, later(from, term), to, descending);
+        return new IndexQuery<>(view, partitions, index, reader, recentValueBytes, later(from, term), to, descending);
     }
 
     IndexQuery<K, V> endingAt(byte[] term) {
-        return new IndexQuery<>(view, partitions, index, reader, from, earlier(to, term), descending);
+        return new IndexQuery<>(view, partitions, index, reader, recentValueBytes, from, earlier(to, term), descending);
     }
 
     IndexQuery<K, V> only(byte[] term) {
@@ -48,7 +52,11 @@ record IndexQuery<K, V>(
     }
 
     IndexQuery<K, V> reversed() {
-        return new IndexQuery<>(view, partitions, index, reader, from, to, true);
+        return new IndexQuery<>(view, partitions, index, reader, recentValueBytes, from, to, true);
+    }
+
+    boolean hasOneTerm() {
+        return Arrays.equals(to, successor(from));
     }
 
     private static byte[] later(byte[] first, byte[] second) {
@@ -85,20 +93,22 @@ record IndexQuery<K, V>(
                 gateway, new CandidateRequest(index, asked, range, false), view.reading(timeoutNanos), callback);
     }
 
-    /** Returns the entry at which the results have a key with these values, or null if the key does not match. */
-    byte[] firstEntry(byte[] key, ReadResult result) {
+    /** Returns the result for a key with these values, or null if the key does not match. */
+    IndexMatch match(byte[] key, ReadResult result) {
         List<Sibling> siblings = result.siblings();
         int counted = view.resolver().isPresent() ? siblings.size() : Math.min(1, siblings.size());
         byte[] first = null;
+        int entries = 0;
         for (Sibling sibling : siblings.subList(0, counted)) {
             for (byte[] term : reader.terms(sibling.value())) {
                 if (Arrays.compareUnsigned(term, from) >= 0 && (to == null || Arrays.compareUnsigned(term, to) < 0)) {
                     byte[] entry = TermCodec.entry(term, key);
                     first = first == null || compare(entry, first) < 0 ? entry : first;
+                    entries++;
                 }
             }
         }
-        return first;
+        return first == null ? null : new IndexMatch(first, key, result, entries > 1);
     }
 
     /** Leaves out the terms, which must not appear in logs. */

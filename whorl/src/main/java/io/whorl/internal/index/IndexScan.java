@@ -1,17 +1,17 @@
 package io.whorl.internal.index;
 
-import io.whorl.api.AsyncScan;
 import io.whorl.api.CodecException;
 import io.whorl.api.KeyPage;
 import io.whorl.api.Page;
 import io.whorl.api.RequestKind;
 import io.whorl.api.Scan;
 import io.whorl.internal.bucket.BucketView;
-import io.whorl.internal.index.IndexPageFetcher.IndexMatch;
 import io.whorl.internal.index.IndexPageFetcher.MatchPage;
+import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.Op;
 import io.whorl.internal.request.RequestSender;
 import io.whorl.internal.request.SingleRequest;
+import io.whorl.internal.scan.PagedScan;
 import io.whorl.internal.scan.ScanHandle;
 import io.whorl.internal.scan.ScanSpliterator;
 import java.util.ArrayList;
@@ -26,11 +26,13 @@ import java.util.stream.Stream;
  *
  * @param position where the query resumes; null to start at the beginning
  * @param limit the maximum number of keys per page
+ * @param returned the keys of the earlier pages of one pass; null if each page stands alone
  */
-record IndexScan<K, V>(IndexQuery<K, V> query, IndexToken position, int limit) implements Scan<K, V> {
+record IndexScan<K, V>(IndexQuery<K, V> query, IndexToken position, int limit, ReturnedKeys returned)
+        implements PagedScan<K, V> {
 
     static <K, V> IndexScan<K, V> of(IndexQuery<K, V> query) {
-        return new IndexScan<>(query, null, ScanHandle.MAX_PAGE_KEYS);
+        return new IndexScan<>(query, null, ScanHandle.MAX_PAGE_KEYS, null);
     }
 
     @Override
@@ -55,18 +57,18 @@ record IndexScan<K, V>(IndexQuery<K, V> query, IndexToken position, int limit) i
 
     @Override
     public IndexScan<K, V> descending() {
-        return new IndexScan<>(query.reversed(), position, limit).withTokenDirectionChecked();
+        return new IndexScan<>(query.reversed(), position, limit, returned).withTokenDirectionChecked();
     }
 
     @Override
     public IndexScan<K, V> limit(int keys) {
-        return new IndexScan<>(query, position, ScanHandle.requirePageSize(keys));
+        return new IndexScan<>(query, position, ScanHandle.requirePageSize(keys), returned);
     }
 
     /** An ascending scan may still become a descending one, so its token is checked only when it is read. */
     @Override
     public IndexScan<K, V> after(String token) {
-        IndexScan<K, V> resumed = new IndexScan<>(query, IndexToken.parse(token, query), limit);
+        IndexScan<K, V> resumed = new IndexScan<>(query, IndexToken.parse(token, query), limit, returned);
         return query.descending() ? resumed.withTokenDirectionChecked() : resumed;
     }
 
@@ -78,11 +80,7 @@ record IndexScan<K, V>(IndexQuery<K, V> query, IndexToken position, int limit) i
     }
 
     @Override
-    public Page<K, V> page() {
-        return pageOp().await();
-    }
-
-    Op<Page<K, V>> pageOp() {
+    public Op<Page<K, V>> pageOp() {
         return fetch(page -> {
             List<Map.Entry<K, V>> entries = new ArrayList<>(page.matches().size());
             Optional<String> next = decode(
@@ -95,11 +93,7 @@ record IndexScan<K, V>(IndexQuery<K, V> query, IndexToken position, int limit) i
     }
 
     @Override
-    public KeyPage<K> keyPage() {
-        return keyPageOp().await();
-    }
-
-    Op<KeyPage<K>> keyPageOp() {
+    public Op<KeyPage<K>> keyPageOp() {
         return fetch(page -> {
             List<K> keys = new ArrayList<>(page.matches().size());
             Optional<String> next = decode(page, this::key, keys);
@@ -112,8 +106,8 @@ record IndexScan<K, V>(IndexQuery<K, V> query, IndexToken position, int limit) i
         return Op.counted(view.requests(), RequestKind.GET, () -> {
             withTokenDirectionChecked();
             byte[] behind = position == null ? null : position.entry();
-            RequestSender<MatchPage> fetcher =
-                    (gateway, callback) -> new IndexPageFetcher(query, behind, limit, gateway, callback).start();
+            RequestSender<MatchPage> fetcher = (gateway, callback) ->
+                    new IndexPageFetcher(query, behind, limit, returned, gateway, callback).start();
             return new SingleRequest<>(view.requests(), "query", view.readNanos(), fetcher, decode);
         });
     }
@@ -137,11 +131,32 @@ record IndexScan<K, V>(IndexQuery<K, V> query, IndexToken position, int limit) i
                     throw view.encoding()
                             .undecodableEntry(view.definition().name(), match.key(), token(match.entry()), e);
                 }
+                remember(page.matches().subList(0, decoded.size()));
                 return Optional.of(token(previous.entry()));
             }
             previous = match;
         }
+        if (page.last().isPresent()) {
+            remember(page.matches());
+        }
         return page.last().map(this::token);
+    }
+
+    private void remember(List<IndexMatch> matches) {
+        if (returned != null) {
+            matches.forEach(returned::add);
+        }
+    }
+
+    /** A key has only one entry for a term, so a query for one term cannot meet it again. */
+    @Override
+    public IndexScan<K, V> forOnePass() {
+        if (query.hasOneTerm()) {
+            return this;
+        }
+        Platform platform = query.view().requests().platform();
+        return new IndexScan<>(
+                query, position, limit, new ReturnedKeys(platform.currentTimeMillis(), platform.maxHeapBytes()));
     }
 
     private String token(byte[] entry) {
@@ -150,49 +165,36 @@ record IndexScan<K, V>(IndexQuery<K, V> query, IndexToken position, int limit) i
 
     @Override
     public Stream<Map.Entry<K, V>> stream() {
-        return ScanSpliterator.stream(withTokenDirectionChecked());
+        return ScanSpliterator.stream(withTokenDirectionChecked().forOnePass());
     }
 
     @Override
     public Stream<K> keys() {
-        return ScanSpliterator.keys(withTokenDirectionChecked());
+        return ScanSpliterator.keys(withTokenDirectionChecked().forOnePass());
     }
 
-    /**
-     * One step of a count.
-     *
-     * @param rest the scan that has not been counted yet; empty at the end
-     */
-    record CountStep<K, V>(long keys, Optional<IndexScan<K, V>> rest) {}
-
     @Override
-    public long count() {
-        CountStep<K, V> step = new CountStep<>(0, Optional.of(this));
-        while (step.rest().isPresent()) {
-            step = step.rest().get().countPage(step.keys()).await();
-        }
-        return step.keys();
+    public Op<CountStep> countOp() {
+        return limit(ScanHandle.MAX_PAGE_KEYS).forOnePass().countPage(0);
     }
 
     /** Returns the operation that adds the keys of the next page to a count, without decoding them. */
-    Op<CountStep<K, V>> countPage(long before) {
-        return limit(ScanHandle.MAX_PAGE_KEYS)
-                .fetch(page -> new CountStep<>(
-                        before + page.matches().size(),
-                        page.last()
-                                .map(entry ->
-                                        new IndexScan<>(query, new IndexToken(entry, query.descending()), limit))));
+    private Op<CountStep> countPage(long before) {
+        return fetch(page -> {
+            long keys = before + page.matches().size();
+            if (page.last().isEmpty()) {
+                return new CountStep(keys, Optional.empty());
+            }
+            remember(page.matches());
+            IndexToken next = new IndexToken(page.last().get(), query.descending());
+            return new CountStep(keys, Optional.of(new IndexScan<>(query, next, limit, returned).countPage(keys)));
+        });
     }
 
     @Override
     public List<Scan<K, V>> split(int parts) {
         ScanHandle.requireParts(parts);
         return List.of(this);
-    }
-
-    @Override
-    public AsyncScan<K, V> async() {
-        return new AsyncIndexScan<>(this);
     }
 
     @Override

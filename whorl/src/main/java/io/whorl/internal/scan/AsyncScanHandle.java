@@ -4,10 +4,13 @@ import io.whorl.api.AsyncScan;
 import io.whorl.api.KeyPage;
 import io.whorl.api.Page;
 import io.whorl.api.Scan;
+import io.whorl.internal.request.Op;
+import io.whorl.internal.scan.PagedScan.CountStep;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The asynchronous form of a {@link ScanHandle}. */
-record AsyncScanHandle<K, V>(ScanHandle<K, ?, V> scan) implements AsyncScan<K, V> {
+/** The asynchronous form of a {@link PagedScan}. */
+record AsyncScanHandle<K, V>(PagedScan<K, V> scan) implements AsyncScan<K, V> {
     @Override
     public AsyncScan<K, V> prefix(K prefix) {
         return scan.prefix(prefix).async();
@@ -49,21 +52,30 @@ record AsyncScanHandle<K, V>(ScanHandle<K, ?, V> scan) implements AsyncScan<K, V
     }
 
     @Override
+    public CompletableFuture<List<K>> keys() {
+        return new AsyncScanHandle<>(scan.forOnePass()).keysOfAllPages();
+    }
+
+    private CompletableFuture<List<K>> keysOfAllPages() {
+        return AsyncScan.super.keys();
+    }
+
+    @Override
     public CompletableFuture<Long> count() {
         CompletableFuture<Long> total = new CompletableFuture<>();
-        count(scan.nothingCounted(), total);
+        count(scan.countOp(), total);
         return total;
     }
 
     /** Fetches no further page once the caller has cancelled the total. */
-    private void count(PartialCount before, CompletableFuture<Long> total) {
-        scan.countMore(before).start().whenComplete((count, failure) -> {
+    private static void count(Op<CountStep> step, CompletableFuture<Long> total) {
+        step.start().whenComplete((count, failure) -> {
             if (failure != null) {
                 total.completeExceptionally(failure);
-            } else if (count.isComplete()) {
+            } else if (count.next().isEmpty()) {
                 total.complete(count.keys());
             } else if (!total.isDone()) {
-                count(count, total);
+                count(count.next().get(), total);
             }
         });
     }

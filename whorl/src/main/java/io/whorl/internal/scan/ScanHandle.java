@@ -1,6 +1,5 @@
 package io.whorl.internal.scan;
 
-import io.whorl.api.AsyncScan;
 import io.whorl.api.KeyPage;
 import io.whorl.api.Page;
 import io.whorl.api.RequestKind;
@@ -24,7 +23,7 @@ import java.util.stream.Stream;
  * @param <E> an entry as the replicas return it
  */
 public record ScanHandle<K, E, V>(ScanSource<K, E, V> source, ScanBounds bounds, ScanPosition position, int limit)
-        implements Scan<K, V> {
+        implements PagedScan<K, V> {
     public static final int MAX_PAGE_KEYS = 1_000;
 
     /** Returns a scan of all keys. */
@@ -124,20 +123,12 @@ public record ScanHandle<K, E, V>(ScanSource<K, E, V> source, ScanBounds bounds,
     }
 
     @Override
-    public Page<K, V> page() {
-        return pageOp().await();
-    }
-
-    Op<Page<K, V>> pageOp() {
+    public Op<Page<K, V>> pageOp() {
         return fetch(limit, true, new PageDecoder<>(source, bounds.descending())::entries);
     }
 
     @Override
-    public KeyPage<K> keyPage() {
-        return keyPageOp().await();
-    }
-
-    Op<KeyPage<K>> keyPageOp() {
+    public Op<KeyPage<K>> keyPageOp() {
         return fetch(limit, false, new PageDecoder<>(source, bounds.descending())::keys);
     }
 
@@ -182,34 +173,27 @@ public record ScanHandle<K, E, V>(ScanSource<K, E, V> source, ScanBounds bounds,
     }
 
     @Override
-    public long count() {
-        PartialCount count = nothingCounted();
-        while (!count.isComplete()) {
-            count = countMore(count).await();
-        }
-        return count.keys();
+    public Op<CountStep> countOp() {
+        return countMore(new PartialCount(0, List.of(), Optional.of(firstPosition())));
     }
 
-    /** Returns the state in which a count begins. */
-    PartialCount nothingCounted() {
-        return new PartialCount(0, List.of(), Optional.of(firstPosition()));
+    private CountStep step(PartialCount count) {
+        return new CountStep(count.keys(), count.isComplete() ? Optional.empty() : Optional.of(countMore(count)));
     }
 
-    /** Returns the next step of a count. Each step has the timeout of a page. */
-    Op<PartialCount> countMore(PartialCount before) {
+    private Op<CountStep> countMore(PartialCount before) {
         Optional<RequestSender<PartialCount>> counter = source.counter(bounds, before);
         if (counter.isEmpty()) {
             return at(before.rest().orElseThrow())
                     .fetch(
                             MAX_PAGE_KEYS,
                             false,
-                            page -> new PartialCount(
-                                    before.keys() + page.entries().size(), List.of(), page.next()));
+                            page -> step(new PartialCount(
+                                    before.keys() + page.entries().size(), List.of(), page.next())));
         }
         return Op.counted(source.requests(), RequestKind.GET, () -> {
             requireReadable();
-            return new SingleRequest<>(
-                    source.requests(), "scan", source.timeoutNanos(), counter.get(), Function.identity());
+            return new SingleRequest<>(source.requests(), "scan", source.timeoutNanos(), counter.get(), this::step);
         });
     }
 
@@ -232,11 +216,6 @@ public record ScanHandle<K, E, V>(ScanSource<K, E, V> source, ScanBounds bounds,
             split.add(new ScanHandle<>(source, bounds.inPartitions(begin, end), i == 0 ? position : null, limit));
         }
         return split;
-    }
-
-    @Override
-    public AsyncScan<K, V> async() {
-        return new AsyncScanHandle<>(this);
     }
 
     /** Leaves out the keys, which must not appear in logs. */

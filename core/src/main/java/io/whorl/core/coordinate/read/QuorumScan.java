@@ -130,9 +130,29 @@ public final class QuorumScan implements InFlightRequest {
      * @param keys the keys to read, in ascending order; empty for all keys in the range
      * @param descending whether to scan from the highest key to the lowest; {@code keys} must then be empty
      * @param count whether only the number of keys with a value is needed. An older node ignores this, and lists the keys
+     * @param maxValueBytes see {@link ReplicaMessage.ScanKeys}
      */
     public record ScanRange(
-            byte[] from, byte[] to, int maxKeys, boolean values, List<byte[]> keys, boolean descending, boolean count) {
+            byte[] from,
+            byte[] to,
+            int maxKeys,
+            boolean values,
+            List<byte[]> keys,
+            boolean descending,
+            boolean count,
+            int maxValueBytes) {
+
+        /** Creates a range with the default limit of bytes. */
+        public ScanRange(
+                byte[] from,
+                byte[] to,
+                int maxKeys,
+                boolean values,
+                List<byte[]> keys,
+                boolean descending,
+                boolean count) {
+            this(from, to, maxKeys, values, keys, descending, count, 0);
+        }
 
         /** Creates a range whose keys are listed. */
         public ScanRange(byte[] from, byte[] to, int maxKeys, boolean values, List<byte[]> keys, boolean descending) {
@@ -151,7 +171,12 @@ public final class QuorumScan implements InFlightRequest {
 
         /** Returns a range that reads only the given keys, with their values. */
         public static ScanRange of(List<byte[]> keys) {
-            return new ScanRange(keys.get(0), null, keys.size(), true, keys);
+            return of(keys, 0);
+        }
+
+        /** Returns a range that reads as many of the given keys as fit in a limit. */
+        public static ScanRange of(List<byte[]> keys, int maxValueBytes) {
+            return new ScanRange(keys.get(0), null, keys.size(), true, keys, false, false, maxValueBytes);
         }
 
         /** Returns this range for a count. */
@@ -166,7 +191,7 @@ public final class QuorumScan implements InFlightRequest {
      * @param entries the keys for which any replica has a record, in scan order, including keys that have no value
      * @param history everything that the responding replicas have seen, which is the history of every key that is not
      *     among the entries
-     * @param upTo the last key that was scanned; null if the whole range was scanned
+     * @param upTo the last key that was scanned; empty if the first value did not fit; null if the whole range was scanned
      * @param counted for a count, the number of keys with a value that are left out of the entries; the history then
      *     says nothing about any key
      */
@@ -225,6 +250,10 @@ public final class QuorumScan implements InFlightRequest {
     }
 
     private static RecordPage readPage(Replica replica, ReplicaMessage.ScanKeys scan) {
+        if (scan.maxValueBytes() > 0 && !scan.keys().isEmpty()) {
+            int maxBytes = Math.min(scan.maxValueBytes(), MAX_LISTED_KEYS_BYTES);
+            return replica.records(scan.keys(), maxBytes).cutTo(maxBytes);
+        }
         return scan.keys().isEmpty()
                 ? replica.range(new RecordRange(
                         scan.from(), scan.to(), scan.descending(), scan.maxKeys(), MAX_PAGE_BYTES, detail(scan)))
@@ -313,7 +342,8 @@ public final class QuorumScan implements InFlightRequest {
                         ? new ReplicaMessage.CountQuery(
                                 !seenSetOnly, shard.clock().lower())
                         : null,
-                HandoverCheck.isConfirmed(handover));
+                HandoverCheck.isConfirmed(handover),
+                range.maxValueBytes());
         if (!(next.equals(shard.self()) ? scanLocally(scan) : send(next, scan))) {
             return askNext();
         }
