@@ -20,6 +20,16 @@ public final class MapEngine implements Engine {
     }
 
     @Override
+    public void update(int caller, byte[] key, byte[] value) {
+        map.compute(ByteBuffer.wrap(key), (same, old) -> value);
+    }
+
+    @Override
+    public void delete(int caller, byte[] key) {
+        map.remove(ByteBuffer.wrap(key));
+    }
+
+    @Override
     public void putAsync(int caller, byte[] key, byte[] value, EngineCallback callback) {
         put(caller, key, value);
         callback.onComplete(null, null);

@@ -123,6 +123,17 @@ final class WhorlEngine implements Engine {
     }
 
     @Override
+    public void update(int caller, byte[] key, byte[] value) {
+        // The Zipfian cells leave siblings.
+        bucket(caller).resolvedBy(siblings -> siblings.get(0)).update(key, old -> value);
+    }
+
+    @Override
+    public void delete(int caller, byte[] key) {
+        bucket(caller).delete(key);
+    }
+
+    @Override
     public void putAsync(int caller, byte[] key, byte[] value, EngineCallback callback) {
         asyncBuckets
                 .get(caller % asyncBuckets.size())

@@ -12,6 +12,16 @@ public interface Engine extends AutoCloseable {
     /** Returns the value of a key, or null if there is none. */
     byte[] get(int caller, byte[] key) throws Exception;
 
+    /** Reads a value and replaces it. It is supported only if the {@link EngineKind} includes such cells. */
+    default void update(int caller, byte[] key, byte[] value) {
+        throw new UnsupportedOperationException("this engine has no update");
+    }
+
+    /** Deletes a value. It is supported only if the {@link EngineKind} includes such cells. */
+    default void delete(int caller, byte[] key) {
+        throw new UnsupportedOperationException("this engine has no delete");
+    }
+
     /**
      * The asynchronous form of {@link #put}. It is supported only if the {@link EngineKind} includes asynchronous
      * cells.

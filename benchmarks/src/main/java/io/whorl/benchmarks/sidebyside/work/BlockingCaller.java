@@ -29,7 +29,9 @@ final class BlockingCaller implements WorkloadWorker {
     }
 
     private void request() throws Exception {
-        if (!generator.nextIsRead()) {
+        if (generator.updates()) {
+            engine.update(caller, generator.keyToWrite(), generator.value());
+        } else if (!generator.nextIsRead()) {
             engine.put(caller, generator.keyToWrite(), generator.value());
         } else if (engine.get(caller, generator.keyToRead()) == null) {
             throw new IllegalStateException("a get found nothing, but all keys were loaded");

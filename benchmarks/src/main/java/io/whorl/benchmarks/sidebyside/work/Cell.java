@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
  */
 public record Cell(OperationMix mix, int valueBytes, boolean async, int parallel, ClusterShape shape, int processors) {
     private static final Pattern NAME = Pattern.compile(
-            "(put|get|a|b)(\\d{1,7})(x|async)(\\d{1,5})(?:-(\\d{1,2})nodes)?(-client)?(?:-([1-9]\\d{0,2})cpus)?");
+            "(put|get|update|delete|a|b)(\\d{1,7})(x|async)(\\d{1,5})(?:-(\\d{1,2})nodes)?(-client)?(?:-([1-9]\\d{0,2})cpus)?");
 
     /** The mix of reads and writes, and the distribution of keys. */
     public enum OperationMix {
@@ -28,6 +28,10 @@ public record Cell(OperationMix mix, int valueBytes, boolean async, int parallel
         PUT(0),
         /** Reads uniformly distributed keys. */
         GET(100),
+        /** Like {@link #PUT}, but each write is a read-modify-write. */
+        UPDATE(0),
+        /** Deletes keys that have a value. Each caller has its own subset of the keys. */
+        DELETE(0),
         /** YCSB workload A: 50% reads and 50% overwrites of Zipfian-distributed keys. */
         A(50),
         /** YCSB workload B: 95% reads and 5% overwrites of Zipfian-distributed keys. */
@@ -51,6 +55,9 @@ public record Cell(OperationMix mix, int valueBytes, boolean async, int parallel
     }
 
     public Cell {
+        if (async && (mix == OperationMix.UPDATE || mix == OperationMix.DELETE)) {
+            throw new IllegalArgumentException("updates and deletes are blocking calls: use x instead of async");
+        }
         if (valueBytes < 1 || parallel < 1) {
             throw new IllegalArgumentException(
                     "value size and parallelism must be at least 1, but were " + valueBytes + " and " + parallel);
@@ -66,8 +73,8 @@ public record Cell(OperationMix mix, int valueBytes, boolean async, int parallel
         Matcher parts = NAME.matcher(name);
         if (!parts.matches()) {
             throw new IllegalArgumentException(
-                    "invalid cell \"" + name + "\": expected put, get, a or b, then the value size, x or async,"
-                            + " and the parallelism, as in put100x16; then optionally -5nodes, -client and -16cpus");
+                    "invalid cell \"" + name + "\": expected put, get, update, delete, a or b, then the value size,"
+                            + " x or async, and the parallelism, as in put100x16; then optionally -5nodes, -client and -16cpus");
         }
         return new Cell(
                 OperationMix.valueOf(parts.group(1).toUpperCase(Locale.ROOT)),

@@ -24,6 +24,10 @@ final class WorkloadGenerator {
         this.position = random.nextInt();
     }
 
+    boolean updates() {
+        return cell.mix() == Cell.OperationMix.UPDATE;
+    }
+
     boolean nextIsRead() {
         int percent = cell.mix().readPercent();
         return percent == PERCENT || percent > 0 && random.nextInt(PERCENT) < percent;

@@ -102,7 +102,11 @@ public final class WorkloadRunner {
         }
         List<WorkloadWorker> workers = new ArrayList<>();
         for (int i = 0; i < cell.parallel(); i++) {
-            workers.add(new BlockingCaller(engine, new WorkloadGenerator(cell, data, zipfian, i, cell.parallel()), i));
+            workers.add(
+                    cell.mix() == Cell.OperationMix.DELETE
+                            ? new DeletingCaller(engine, data, i, cell.parallel())
+                            : new BlockingCaller(
+                                    engine, new WorkloadGenerator(cell, data, zipfian, i, cell.parallel()), i));
         }
         return workers;
     }

@@ -22,12 +22,13 @@ class WorkloadRunnerTest {
     private final WorkloadRunner runner = new WorkloadRunner(engine, data);
 
     @ParameterizedTest
-    @ValueSource(strings = {"put10x1", "get10x3", "a10x2", "b10async64", "put10async3"})
+    @ValueSource(strings = {"put10x1", "get10x3", "a10x2", "b10async64", "put10async3", "update10x2", "delete10x3"})
     void measures_every_kind_of_workload(String cell) throws Exception {
         runner.load();
         CellMeasurements measurements =
                 REPEAT.until(() -> runner.run(Cell.parse(cell), 0, 0.05), run -> run.get(CellMetric.THROUGHPUT) > 0);
         assertThat(measurements.get(CellMetric.P999)).isGreaterThanOrEqualTo(measurements.get(CellMetric.P50));
+        assertEveryKeyHasAValue();
     }
 
     @Test
@@ -64,6 +65,10 @@ class WorkloadRunnerTest {
     @Test
     void loads_every_key() throws Exception {
         runner.load();
+        assertEveryKeyHasAValue();
+    }
+
+    private void assertEveryKeyHasAValue() {
         for (int i = 0; i < data.count(); i++) {
             assertThat(engine.get(0, data.key(i))).hasSize(10);
         }
