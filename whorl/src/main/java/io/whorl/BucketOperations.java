@@ -178,7 +178,8 @@ public interface BucketOperations {
      * Ensures that a bucket exists with these options: creates the bucket, or changes its replicas, quorums, expiry,
      * {@code maxBytes} and {@code keepChanges}.
      * Every instance of an application can call this method at startup, even concurrently. If callers pass different
-     * options, the last change wins.
+     * options, the last change wins. A change that lowers N, {@code maxBytes}, the expiry or {@code keepChanges} deletes
+     * data, so the caller logs a warning.
      *
      * <p>If the bucket already has these options, the call changes nothing, and needs neither a majority of the voters
      * nor an access right. After a change of N, data moves in the background; the call does not wait for that. Blocks

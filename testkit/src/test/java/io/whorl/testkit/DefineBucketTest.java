@@ -10,6 +10,7 @@ import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
 import io.whorl.api.Conflicts;
 import io.whorl.api.QuorumUnavailableException;
+import io.whorl.support.CapturedLog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +44,26 @@ class DefineBucketTest {
             assertThat(caller.bucket("sessions", Codec.utf8(), Codec.utf8()).get("s"))
                     .contains("alice");
             cluster.node(0).dropBucket("sessions");
+        }
+    }
+
+    @Test
+    void warns_when_an_older_configuration_lowers_the_bound() {
+        BucketOptions older = BucketOptions.builder().maxBytes(8 << 20).build();
+        BucketOptions newer = BucketOptions.builder().maxBytes(64 << 20).build();
+        for (BucketOperations caller : List.of(cluster.node(0), cluster.client())) {
+            try (CapturedLog log = new CapturedLog()) {
+                caller.defineBucket("pages", older);
+                caller.defineBucket("pages", newer);
+                assertThat(log.text()).doesNotContain("keep less data");
+
+                caller.defineBucket("pages", older);
+                assertThat(log.text().lines())
+                        .filteredOn(line -> line.contains("keep less data"))
+                        .singleElement()
+                        .asString()
+                        .contains("WARN", "'pages'", "maxBytes is 67108864, but 8388608 was requested");
+            }
         }
     }
 

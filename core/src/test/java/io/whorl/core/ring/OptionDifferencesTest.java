@@ -12,6 +12,30 @@ class OptionDifferencesTest {
     private static final BucketOptions DEFAULTS = BucketOptions.defaults();
 
     @Test
+    void names_the_options_with_which_a_bucket_keeps_less() {
+        BucketOptions most = BucketOptions.builder()
+                .replicas(5)
+                .keepChanges(Duration.ofDays(2))
+                .build();
+        BucketOptions less = BucketOptions.builder()
+                .keepChanges(Duration.ofDays(1))
+                .expireAfter(Duration.ofDays(2))
+                .maxBytes(64 << 20)
+                .build();
+        BucketOptions least = BucketOptions.builder()
+                .replicas(1)
+                .expireAfter(Duration.ofDays(1))
+                .maxBytes(8 << 20)
+                .build();
+        String[] names = {"replicas", "expireAfter", "maxBytes", "keepChanges"};
+
+        assertThat(OptionDifferences.reductions(most, less)).contains(names).doesNotContain("Quorum");
+        assertThat(OptionDifferences.reductions(less, least)).contains(names);
+        assertThat(OptionDifferences.reductions(least, less)).isEmpty();
+        assertThat(OptionDifferences.reductions(less, most)).isEmpty();
+    }
+
+    @Test
     void names_only_the_options_that_differ() {
         BucketOptions requested = BucketOptions.builder()
                 .durability(Durability.FSYNC)

@@ -15,6 +15,8 @@ import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.RequestDispatcher;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One call of {@code defineBucket}: reads the cluster state, and creates or changes the bucket until it has the
@@ -26,6 +28,7 @@ import java.util.concurrent.TimeUnit;
  * member closed.
  */
 public final class BucketDefiner {
+    private static final Logger LOG = LoggerFactory.getLogger(BucketDefiner.class);
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /** Sends the request that changes the options of an existing bucket. */
@@ -41,6 +44,7 @@ public final class BucketDefiner {
     private final BucketOptions requested;
     private final long deadline;
     private final String description;
+    private boolean hasWarned;
 
     /** @param deadline an instant of {@link Platform#nanoTime} */
     BucketDefiner(
@@ -85,11 +89,30 @@ public final class BucketDefiner {
 
     private void createOrChange(ClusterState state) {
         long nanos = nanosLeft();
-        if (state.bucket(name).isPresent()) {
+        Optional<BucketDefinition> existing = state.bucket(name);
+        if (existing.isPresent()) {
+            warnOfReductions(existing.get().options());
             requests.<ClusterState>await(description, nanos, (gateway, callback) -> changes.send(nanos, callback));
         } else {
             requests.<BucketDefinition>await(
                     description, nanos, (gateway, callback) -> gateway.createBucket(name, requested, nanos, callback));
+        }
+    }
+
+    /**
+     * No person confirms this change, and its options may come from an outdated configuration. The warning precedes the
+     * request, because a request that fails may still take effect.
+     */
+    private void warnOfReductions(BucketOptions current) {
+        String reductions = OptionDifferences.reductions(current, requested);
+        if (!reductions.isEmpty() && !hasWarned) {
+            hasWarned = true;
+            LOG.warn(
+                    "defineBucket is changing bucket '{}' to options that keep less data: {}. What exceeds the new"
+                            + " options is deleted permanently. If this process has an outdated configuration, correct it"
+                            + " and define the bucket again",
+                    name,
+                    reductions);
         }
     }
 
