@@ -75,7 +75,7 @@ final class AutomaticRemoval {
         kept.retainAll(overdue);
         for (NodeId member : overdue) {
             Optional<LastCopyCheck.Objection> objection =
-                    LastCopyCheck.objection(state, member, membershipHost.isPersistent(), membershipHost);
+                    LastCopyCheck.objectionToRemoval(state, member, membershipHost.isPersistent(), membershipHost);
             if (objection.isEmpty()) {
                 remove(member);
                 return;

@@ -121,7 +121,7 @@ final class JoinHandler {
             return false;
         }
         Optional<LastCopyCheck.Objection> objection =
-                LastCopyCheck.objection(currentState.known(), member, request.persistent(), context);
+                LastCopyCheck.objectionToReplacement(currentState.known(), member, request.persistent(), context);
         if (objection.isEmpty()) {
             return false;
         }

@@ -6,6 +6,7 @@ import io.whorl.core.ring.ReplicaSlots;
 import io.whorl.core.state.ClusterState;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 
 /**
  * Checks whether the cluster may give up a member although no operator has declared it lost. A member that stays away,
@@ -21,10 +22,18 @@ public final class LastCopyCheck {
      * The reason why only an operator may give up a member.
      *
      * @param reason what the member has, as a phrase that follows "the member"
-     * @param isPermanent true if the bucket has too few replicas to spare one; false if the objection ends when other
+     * @param isPermanent true if the bucket's N and W leave no replica to spare; false if the objection ends when other
      *     members return or finish a rebuild
      */
     public record Objection(String reason, boolean isPermanent) {}
+
+    /**
+     * What a partition needs without the member.
+     *
+     * @param replicas the number of complete replicas that must remain
+     * @param reason see {@link Objection#reason}
+     */
+    private record ReplicaNeed(int replicas, String reason) {}
 
     /**
      * Returns an objection if the member has the last replica of a partition, or if registers have no majority without
@@ -32,8 +41,27 @@ public final class LastCopyCheck {
      *
      * @param assumePersistent whether the member counts as storing its data on disk, if this node does not know
      */
-    public static Optional<Objection> objection(
+    public static Optional<Objection> objectionToRemoval(
             ClusterState state, NodeId member, boolean assumePersistent, MembershipContext context) {
+        return objection(
+                state, member, assumePersistent, context, (bucket, slots) -> List.of(needOfKeys(bucket, slots)));
+    }
+
+    /**
+     * Like {@link #objectionToRemoval}, but also objects if the remaining replicas may lack an acknowledged write. An
+     * automatic removal accepts that, because the operator has chosen the time after which a member counts as lost.
+     */
+    static Optional<Objection> objectionToReplacement(
+            ClusterState state, NodeId member, boolean assumePersistent, MembershipContext context) {
+        return objection(state, member, assumePersistent, context, LastCopyCheck::needsOfKeysAndWrites);
+    }
+
+    private static Optional<Objection> objection(
+            ClusterState state,
+            NodeId member,
+            boolean assumePersistent,
+            MembershipContext context,
+            BiFunction<BucketDefinition, ReplicaSlots, List<ReplicaNeed>> needs) {
         if (!context.isPersistent(member).orElse(assumePersistent)) {
             return Optional.empty();
         }
@@ -44,27 +72,44 @@ public final class LastCopyCheck {
                 if (!slots.isReader(member)) {
                     continue;
                 }
-                int needed = bucket.options().linearizable() ? slots.readSlotCount() / 2 + 1 : 1;
-                if (slots.readSlotCount() <= needed) {
-                    return Optional.of(new Objection(describe(bucket), true));
-                }
                 List<NodeId> others = slots.readers().stream()
                         .filter(node -> !node.equals(member))
                         .toList();
-                if (temporary.isEmpty()
-                        && others.stream().filter(context::isResponsive).count() < needed) {
-                    temporary = Optional.of(
-                            new Objection(describe(bucket) + " while " + obstacle(state, others, context), false));
+                long responsive = others.stream().filter(context::isResponsive).count();
+                for (ReplicaNeed need : needs.apply(bucket, slots)) {
+                    if (slots.readSlotCount() <= need.replicas()) {
+                        return Optional.of(new Objection(need.reason(), true));
+                    }
+                    if (temporary.isEmpty() && responsive < need.replicas()) {
+                        temporary = Optional.of(
+                                new Objection(need.reason() + " while " + obstacle(state, others, context), false));
+                    }
                 }
             }
         }
         return temporary;
     }
 
-    private static String describe(BucketDefinition bucket) {
+    private static ReplicaNeed needOfKeys(BucketDefinition bucket, ReplicaSlots slots) {
         return bucket.options().linearizable()
-                ? "is needed for a majority of the registers in bucket '" + bucket.name() + "'"
-                : "has the last replica of keys in bucket '" + bucket.name() + "'";
+                ? new ReplicaNeed(
+                        slots.readSlotCount() / 2 + 1,
+                        "is needed for a majority of the registers in bucket '" + bucket.name() + "'")
+                : new ReplicaNeed(1, "has the last replica of keys in bucket '" + bucket.name() + "'");
+    }
+
+    /**
+     * Any N - W + 1 replicas together have every write that W replicas have acknowledged. A majority has every change of
+     * a register, and a bounded bucket may evict any value.
+     */
+    private static List<ReplicaNeed> needsOfKeysAndWrites(BucketDefinition bucket, ReplicaSlots slots) {
+        ReplicaNeed keys = needOfKeys(bucket, slots);
+        if (bucket.options().linearizable() || bucket.options().maxBytes().isPresent()) {
+            return List.of(keys);
+        }
+        String reason = "may have the only copy of acknowledged writes in bucket '" + bucket.name() + "' (W = "
+                + slots.writeQuorum() + ")";
+        return List.of(keys, new ReplicaNeed(slots.readSlotCount() - slots.writeQuorum() + 1, reason));
     }
 
     private static String obstacle(ClusterState state, List<NodeId> others, MembershipContext context) {

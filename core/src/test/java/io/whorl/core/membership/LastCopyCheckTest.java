@@ -23,6 +23,8 @@ class LastCopyCheckTest {
             BucketOptions.builder().replicas(1).build();
     private static final BucketOptions REGISTERS =
             BucketOptions.builder().linearizable().build();
+    private static final BucketOptions WRITTEN_ONCE =
+            BucketOptions.builder().writeQuorum(1).build();
     private static final int KEYS = 40;
 
     private final TestWorld world = new TestWorld(11);
@@ -44,6 +46,54 @@ class LastCopyCheckTest {
         for (int i = 0; i < KEYS; i++) {
             assertThat(nodes.get(0).values(bucket, "k" + i, 0)).containsExactly("v");
         }
+    }
+
+    @Test
+    void a_write_that_one_replica_has_acknowledged_survives_a_start_without_its_disk() {
+        start(3, WRITTEN_ONCE);
+        WorldNode node = nodes.get(2);
+        NodeId member = node.id();
+        world.loses = message -> true;
+        assertThat(node.put(bucket, "alone", "v").failure).isNull();
+        TestStorage disk = startEmpty(node);
+        world.loses = message -> false;
+        world.until(() -> node.ready || node.startFailure != null);
+        assertThat(node.startFailure).contains("acknowledged writes in bucket 'b' (W = 1)", "replaces to " + member);
+
+        startWith(node, disk);
+        world.run(5_000);
+        assertThat(nodes.get(0).values(bucket, "alone", 3)).containsExactly("v");
+    }
+
+    @Test
+    void a_bounded_bucket_does_not_keep_a_member_for_its_last_writes() {
+        start(3, WRITTEN_ONCE.toBuilder().maxBytes(8 << 20).build());
+        NodeId member = nodes.get(2).id();
+        startWith(nodes.get(2), new TestStorage());
+        assertThat(state().removed()).containsExactly(member);
+    }
+
+    @Test
+    void members_that_start_empty_together_do_not_give_up_a_whole_write_quorum() {
+        start(5, BucketOptions.defaults());
+        List<WorldNode> both = replicaNodesOtherThanTheFirstNode();
+        List<TestStorage> disks = both.stream().map(this::startEmpty).toList();
+        world.run(20_000);
+        assertThat(state().removed()).isEmpty();
+        assertThat(both.get(1).waitingFor()).contains("acknowledged writes", "there is no response from");
+
+        startWith(both.get(0), disks.get(0));
+        world.until(() -> both.get(1).ready);
+        assertThat(state().removed()).hasSize(1);
+    }
+
+    @Test
+    void automatic_removal_restores_the_replicas_of_a_bucket_whose_writes_need_only_one() {
+        world.node(0).options = config -> config.with(NodeOptions.REMOVE_AFTER, Duration.ofSeconds(1));
+        start(3, WRITTEN_ONCE);
+        nodes.get(2).kill();
+        world.run(60_000);
+        assertThat(state().removed()).containsExactly(nodes.get(2).id());
     }
 
     @Test

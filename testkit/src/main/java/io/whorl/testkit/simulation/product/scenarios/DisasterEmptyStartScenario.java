@@ -30,10 +30,7 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Some or all nodes start before their volumes are mounted, while a client writes. The operator then follows the manual:
  * a node that has replaced its member keeps its new directory, and every other node gets its volume back. No
- * acknowledged write may be missing afterwards, whatever the number of replicas.
- *
- * <p>Any number of nodes start empty while the network is healthy. During network faults only one does, because two
- * replaced members could have been the only ones that had a write.
+ * acknowledged write may be missing afterwards, whatever N and W are. The last round has network faults.
  */
 public final class DisasterEmptyStartScenario implements Scenario {
     private static final EnumSet<FaultClass> NETWORK_FAULTS = EnumSet.of(
@@ -73,17 +70,18 @@ public final class DisasterEmptyStartScenario implements Scenario {
         createBuckets();
         Callers writers = Callers.start(world, cluster, "writer", 1, Callers.Placement.CLIENTS, this::write);
         for (int round = 0; round < 2; round++) {
-            startEmpty(random.chance(0.3) ? 1 : 1 + random.below(cluster.hosts().size()));
+            startEmpty();
             checkKeys();
         }
         CompletableFuture<Void> faults = world.spawn("faults", world::injectFaults);
-        startEmpty(1);
+        startEmpty();
         world.home().platform().join(faults);
         checkKeys();
         writers.stop();
     }
 
-    private void startEmpty(int nodes) throws InterruptedException {
+    private void startEmpty() throws InterruptedException {
+        int nodes = random.chance(0.3) ? 1 : 1 + random.below(cluster.hosts().size());
         writing = true;
         world.sleep(CALM_PHASE);
         List<Volume> volumes = startWithoutVolumes(nodes);
@@ -103,8 +101,7 @@ public final class DisasterEmptyStartScenario implements Scenario {
             if (random.chance(0.4)) {
                 options.linearizable();
             } else {
-                // The manual promises nothing for a write that only the replaced member had.
-                options.quorums(Quorums.STRICT).writeQuorum(Math.min(2, replicas));
+                options.quorums(Quorums.STRICT).writeQuorum(random.chance(0.3) ? 1 : Math.min(2, replicas));
             }
             String name = "bucket-" + count;
             buckets.put(name, options.build());
