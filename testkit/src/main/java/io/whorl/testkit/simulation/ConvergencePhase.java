@@ -325,12 +325,15 @@ final class ConvergencePhase {
         new LossReportCheck(hostRegistry, violations).check(history.epochs().from(0));
         EventCheck check = new EventCheck(history, violations);
         forEachKey(convergence, (bucket, key, seen, record) -> check.check(key, seen, dots(record.siblings())));
-        if (violations.isEmpty() && hostRegistry.hasNoLostHosts()) {
+        if (violations.isEmpty()) {
             forEachKey(convergence, (bucket, key, seen, record) -> {
-                if (bucket.options().counters()) {
+                if (bucket.options().counters() && hostRegistry.hasAllReplicaNodes(bucket, key.key)) {
                     countingClients.check(key, record);
                 }
-                history.expirationCheck().checkSettled(record);
+                // A sweep needs the clocks of a majority of all members.
+                if (record.hasExpiringValue() && hostRegistry.hasNoLostHosts()) {
+                    history.expirationCheck().checkSettled(record, hostRegistry.replicaHosts(bucket, key.key));
+                }
             });
         }
     }
@@ -383,8 +386,8 @@ final class ConvergencePhase {
     }
 
     /**
-     * Checks that every node of the healed cluster reads the stored values of every key. The reads are skipped if hosts
-     * are permanently lost: fallback nodes know only the hints that they keep, and a replica that lost power may lack
+     * Checks that every node of the healed cluster reads the stored values of every key. A key is skipped if one of its
+     * replica nodes is lost: fallback nodes know only the hints that they keep, and a replica that lost power may lack
      * the peers that it needs to serve strict reads again.
      */
     private void checkReads(ConvergenceCheck convergence) {
@@ -404,8 +407,9 @@ final class ConvergencePhase {
                 };
                 values.add(new SimulationResult.KeyValues(
                         i, number, expected.stream().map(Sibling::value).toList()));
-                for (SimulatedHost host :
-                        hostRegistry.hasNoLostHosts() ? hostRegistry.surviving() : List.<SimulatedHost>of()) {
+                for (SimulatedHost host : hostRegistry.hasAllReplicaNodes(bucket, key)
+                        ? hostRegistry.surviving()
+                        : List.<SimulatedHost>of()) {
                     pendingReads.incrementAndGet();
                     read(host, bucket, key, expected, retryDeadline, pendingReads::decrementAndGet);
                 }

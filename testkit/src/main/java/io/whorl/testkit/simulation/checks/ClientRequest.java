@@ -6,6 +6,8 @@ import io.whorl.api.Quorums;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.EffectiveQuorums;
+import io.whorl.core.ring.KeyHash;
+import io.whorl.core.ring.ReplicaSlots;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.version.DotSet;
 import io.whorl.testkit.simulation.world.SimulatedHost;
@@ -14,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** A read or write of a simulated client, and its outcome. */
@@ -42,7 +45,7 @@ public final class ClientRequest {
 
     final long startedAt;
     /** The newest epoch that the node knew when the request began. */
-    final long epoch;
+    public final long epoch;
 
     public final long timeout;
     public final List<WriteEvent> events = new ArrayList<>(1);
@@ -63,6 +66,9 @@ public final class ClientRequest {
     public boolean ended;
     public boolean acknowledged;
     public Outcome outcome;
+    /** True if a write was acknowledged by a full quorum of stable slots before any host had a hint of it. */
+    boolean neededNoFallback;
+
     /** The counter's value that an acknowledged add has returned, if the add asked for it. */
     public long total;
     /** The position of the request's start in the global order of all starts and completions. */
@@ -73,6 +79,8 @@ public final class ClientRequest {
     boolean siblingsReported;
     /** True if a replica has returned a record with its acknowledgement of a touch or a removal. */
     boolean recordReported;
+    /** True if a node that coordinates updates has reported their result to this write without a context. */
+    boolean updateReported;
     /** The number of events when a node that relayed this touch to another zone acknowledged it; 0 if none has. */
     int eventsAtRelayedAcknowledgement;
     /**
@@ -92,6 +100,8 @@ public final class ClientRequest {
     public ReplicaHistory replica;
     /** For a read, the writes that it must include because they were acknowledged before it began. */
     List<WriteEvent> requiredWrites = List.of();
+    /** For a read, the required writes whose lost copies had all been restored when it began, and their losses by then. */
+    Map<WriteEvent, Integer> restoredWrites = Map.of();
     /** For a read, true if every replica node had a non-empty seen-set when it began. */
     boolean replicasHadSeenWrites;
 
@@ -159,11 +169,33 @@ public final class ClientRequest {
         return kind == ClientRequestType.GET ? slots.readQuorum() : slots.writeQuorum();
     }
 
+    /** Returns the number of responses or acknowledgements that the request needs from these slots. */
+    int requiredResponses(ReplicaSlots slots) {
+        if (kind == ClientRequestType.GET) {
+            return quorum == 0 ? slots.readQuorum() : slots.cappedRead(quorum);
+        }
+        return quorum == 0 ? slots.writeQuorum() : slots.cappedWrite(quorum);
+    }
+
+    /** Returns the slots of the key, or empty if the state lacks its bucket. */
+    Optional<ReplicaSlots> slotsIn(ClusterState state) {
+        int partition = KeyHash.partition(bucket.hash(key), state.ring().partitions());
+        return state.bucket(bucket.number()).map(current -> state.slots(current, partition));
+    }
+
+    /** Returns true if the quorum of this acknowledged write consisted of replica nodes. */
+    boolean hadReplicaQuorum() {
+        return isStrict() || neededNoFallback;
+    }
+
     /**
      * Returns the events that the acknowledgement covers. A relay that has counted a quorum itself acknowledges a touch,
      * and the coordinator may withdraw the touch while that response is on its way.
      */
     List<WriteEvent> acknowledgedEvents() {
+        if (updateReported) {
+            return events.stream().filter(event -> !event.isInBackground).toList();
+        }
         return eventsAtRelayedAcknowledgement == 0 ? events : events.subList(0, eventsAtRelayedAcknowledgement);
     }
 

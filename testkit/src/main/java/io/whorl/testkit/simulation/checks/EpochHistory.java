@@ -5,6 +5,7 @@ import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.Layout;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.Move.MovePhase;
+import io.whorl.core.ring.ReplicaSlots;
 import io.whorl.core.state.ClusterState;
 import io.whorl.testkit.simulation.Checker;
 import io.whorl.testkit.simulation.world.ProbeCounters;
@@ -169,6 +170,32 @@ public final class EpochHistory {
     /** Returns the states from the given epoch on, oldest first. */
     public Collection<ClusterState> from(long epoch) {
         return states.tailMap(epoch, true).values();
+    }
+
+    /**
+     * Returns the slots of the request's key, if they have been complete and the same from the given epoch on. Earlier
+     * moves, and those of other partitions, then have no bearing on the key's quorums.
+     */
+    public Optional<ReplicaSlots> stableSlots(ClientRequest request, long sinceEpoch) {
+        ReplicaSlots stable = null;
+        for (ClusterState state : from(sinceEpoch)) {
+            ReplicaSlots slots = request.slotsIn(state).orElse(null);
+            boolean isComplete = slots != null
+                    && slots.readers().size() == slots.count()
+                    && slots.readers().equals(slots.writers());
+            if (!isComplete || stable != null && !stable.equals(slots)) {
+                return Optional.empty();
+            }
+            stable = slots;
+        }
+        return Optional.ofNullable(stable);
+    }
+
+    /** Returns true if the key's slots have been stable since the requests began, and their quorums share a slot. */
+    boolean overlapOnStableSlots(ClientRequest first, ClientRequest second) {
+        return stableSlots(first, Math.min(first.epoch, second.epoch))
+                .filter(slots -> first.requiredResponses(slots) + second.requiredResponses(slots) > slots.count())
+                .isPresent();
     }
 
     /** Returns true if any two write quorums of the bucket overlap, across all options that it has had. */

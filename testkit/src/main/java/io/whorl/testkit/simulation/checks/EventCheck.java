@@ -69,6 +69,7 @@ public final class EventCheck {
                         event + " is missing, although its dot is in the seen-set and no write replaced it");
             }
             if (event.request.acknowledged
+                    && !event.isInBackground
                     && !isSeen
                     && !seenBySurvivor.get(event.number)
                     && !history.hints().anyHostHasHint(event)) {

@@ -146,8 +146,8 @@ public final class ExpirationCheck {
     }
 
     /** Checks that a replica's record has no long-expired values after the cluster has settled. */
-    public void checkSettled(Record record) {
-        boolean allHaveSwept = history.hosts().stream()
+    public void checkSettled(Record record, List<SimulatedHost> replicaHosts) {
+        boolean allHaveSwept = replicaHosts.stream()
                 .filter(SimulatedHost::isRunning)
                 .allMatch(host -> host.process().age() >= FIRST_SWEEP_TIMEOUT_NANOS);
         if (!allHaveSwept) {

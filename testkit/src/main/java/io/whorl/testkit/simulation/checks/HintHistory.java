@@ -118,7 +118,11 @@ public final class HintHistory {
 
     private void markHeld(SimulatedHost host, ReplicaHistory replica, Dot dot) {
         ReplicaHistory.KeyedEvent keyed = replica.event(dot);
-        if (keyed != null && !keyed.event().isHeldBy(host.index())) {
+        if (keyed == null) {
+            return;
+        }
+        keyed.event().wasHinted = true;
+        if (!keyed.event().isHeldBy(host.index())) {
             keyed.event().markHeld(host.index(), host.disk().applied() + 1);
         }
     }

@@ -150,8 +150,8 @@ public final class History implements HostObserver {
     }
 
     /**
-     * Returns the minimum number of slots that had to acknowledge the write, across all options and cluster sizes that
-     * its bucket has had.
+     * Returns the minimum number of slots that had to acknowledge the write, across the options and slots that its
+     * key has had since the write began.
      */
     int requiredAcknowledgements(WriteEvent event) {
         if (event.acknowledgedAlone) {
@@ -163,7 +163,13 @@ public final class History implements HostObserver {
             EffectiveQuorums slots = EffectiveQuorums.of(options, epochs.minMembers());
             minimum = Math.min(minimum, request.quorum == 0 ? slots.writeQuorum() : slots.capped(request.quorum));
         }
-        return minimum;
+        int sinceWrite = epochs.from(request.epoch).stream()
+                .flatMap(state -> request.slotsIn(state).stream())
+                .mapToInt(slots -> Math.min(
+                        request.requiredResponses(slots), slots.readers().size()))
+                .min()
+                .orElse(minimum);
+        return Math.max(minimum, sinceWrite);
     }
 
     public void onRequestStarted(ClientRequest request) {
@@ -241,6 +247,7 @@ public final class History implements HostObserver {
             ReplicaCheck.visitRecordChange(change, (stored, record) -> {
                 ReplicaHistory replica = replica(StoredLayout.replica(stored));
                 checkStoredValues(host, replica, StoredLayout.keyOfRecord(stored), record);
+                replica.changeCounts[host.index()]++;
                 replicaCheck(checks, host, StoredLayout.replica(stored))
                         .addRecord(StoredLayout.keyOfRecord(stored), record);
             });
@@ -304,6 +311,7 @@ public final class History implements HostObserver {
         ReplicaHistory replica = replica(StoredLayout.replica(put.key()));
         Dot dot = StoredLayout.dot(put.key());
         byte[] key = StoredLayout.key(put.value());
+        replica.changeCounts[host.index()]++;
         ReplicaHistory.KeyedEvent keyed = replica.event(dot);
         boolean isOwnDot = dot.actor().incarnation() == host.incarnation()
                 && dot.actor().role() == ActorRole.REPLICA
@@ -479,12 +487,12 @@ public final class History implements HostObserver {
 
     /**
      * Returns true if the dot belongs to a later step of a write. That is the second step of a write without a context,
-     * after a replica has reported concurrent siblings, or the step that follows a replica's report about a touch or a
-     * removal.
+     * after a replica has reported concurrent siblings, or the step that follows a replica's report about a touch, a
+     * removal or the result of an update.
      */
     private static boolean isSecondStep(SimulatedHost host, ClientRequest request, Dot dot) {
         boolean afterSiblingReport = request.events.size() == 1 && request.context == null && request.siblingsReported;
-        return (afterSiblingReport || request.recordReported)
+        return (afterSiblingReport || request.recordReported || request.updateReported)
                 && request.events.get(0).dot.actor().incarnation()
                         == dot.actor().incarnation()
                 && host.incarnation() == dot.actor().incarnation();
@@ -508,6 +516,7 @@ public final class History implements HostObserver {
         event.markHeld(host.index(), host.disk().applied() + 1);
         request.events.add(event);
         replica.add(event, key);
+        event.isInBackground = request.updateReported && request.acknowledged;
         probes().hit(Probe.CONCURRENT_SIBLINGS_REMOVED);
         if (after.has(dot)) {
             violations.add(Checker.INVENTED_VALUE, host + " stores a value with the removal " + event);

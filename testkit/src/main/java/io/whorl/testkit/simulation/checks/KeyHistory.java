@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /** All writes of one key in one bucket, in the order in which they happened. */
 public final class KeyHistory {
@@ -66,6 +67,19 @@ public final class KeyHistory {
     /** Returns this key's event with the given dot, or null. */
     WriteEvent event(Dot dot) {
         return byDot.get(dot);
+    }
+
+    /** Returns the numbers of the matching events, and of all that they have replaced, directly or not. */
+    public BitSet withPredecessors(Predicate<WriteEvent> matches) {
+        BitSet numbers = new BitSet();
+        for (int number = events.size() - 1; number >= 0; number--) {
+            WriteEvent event = events.get(number);
+            if (numbers.get(number) || matches.test(event)) {
+                numbers.set(number);
+                numbers.or(event.seen);
+            }
+        }
+        return numbers;
     }
 
     /** Returns the numbers of the events whose dots are in the set. */

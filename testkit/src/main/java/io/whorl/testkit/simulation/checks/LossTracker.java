@@ -52,7 +52,9 @@ public final class LossTracker {
             DotSet before = replica.seenBy(host.index());
             DotSet after = seenSetOnDisk(host.disk(), replica.id)
                     .join(replica.retiredDots(appliedRetirement(host.disk(), replica.id)));
-            replica.hasLostData |= !before.minus(after).isEmpty();
+            if (!before.minus(after).isEmpty()) {
+                replica.lastLossAt = history.now();
+            }
             for (Dot dot : before.minus(after).dots()) {
                 ReplicaHistory.KeyedEvent keyed = replica.event(dot);
                 if (keyed != null) {
@@ -83,7 +85,7 @@ public final class LossTracker {
         }
         ReplicaHistory replica = history.replica(
                 space == Space.META ? StoredLayout.replicaOfCheckpoint(stored) : StoredLayout.replica(stored));
-        replica.hasLostData = true;
+        replica.wasDamaged = true;
         for (KeyHistory key : replica.keys.values()) {
             if (space != Space.RECORDS || Arrays.equals(key.key, StoredLayout.keyOfRecord(stored))) {
                 for (WriteEvent event : key.events) {
@@ -101,7 +103,7 @@ public final class LossTracker {
      * dot, and a missing record in a quarantined replica does not prove that the key was deleted.
      */
     void onRebuildStarted(SimulatedHost host, ReplicaHistory replica, DotSet dropped) {
-        replica.hasLostData = true;
+        replica.wasDamaged = true;
         for (Dot dot : dropped.dots()) {
             ReplicaHistory.KeyedEvent keyed = replica.event(dot);
             if (keyed != null) {

@@ -135,7 +135,15 @@ public final class OutcomeCheck {
         request.acknowledged = true;
         complete(request);
         if (result instanceof WriteResult written) {
+            for (WriteEvent event : request.events) {
+                event.isInBackground = request.updateReported
+                        && event.isRemoval()
+                        && !written.history().contains(event.dot);
+            }
             requireHeld(request, written);
+            request.neededNoFallback = request.events.stream()
+                            .noneMatch(event -> event.wasHinted || event.acknowledgedAlone)
+                    && history.epochs().stableSlots(request, request.epoch).isPresent();
             for (WriteEvent event : request.acknowledgedEvents()) {
                 regularity.onAcknowledged(key(request), event);
             }

@@ -5,14 +5,16 @@ import io.whorl.core.version.DotSet;
 import io.whorl.testkit.simulation.Checker;
 import io.whorl.testkit.simulation.world.ViolationLog;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * Checks guarantee P5: with strict quorums and R + W &gt; N, a read that starts after a write was acknowledged returns
  * that write, or a write that had seen it.
  *
- * <p>The guarantee applies to a strict write and a strict read whose own quorums add up to more than the number of
- * slots. A stale read is excused, and counted, only if a host that held the write has lost it to a power loss or a disk
- * fault. While slots move, the guarantee applies to requests with at least their bucket's quorums. It does not apply
+ * <p>The guarantee applies to a write that needed no fallback node and a strict read, if their own quorums add up to
+ * more than the number of slots. A stale read is excused, and counted, only while a host lacks a copy that it has lost
+ * to a power loss or a disk fault, or if the slots have moved since. If the key's slots move between the two requests,
+ * the guarantee applies to requests with at least their bucket's quorums. It does not apply
  * across changes of N, R and W after which a read quorum and a write quorum need not overlap.
  */
 public final class RegularityCheck {
@@ -38,7 +40,7 @@ public final class RegularityCheck {
 
     /** Records an acknowledged write, which all strict reads that begin later must include. */
     void onAcknowledged(KeyHistory key, WriteEvent event) {
-        if (!event.request.isStrict()) {
+        if (!event.request.hadReplicaQuorum()) {
             return;
         }
         int required = event.request.requestedQuorum();
@@ -56,6 +58,9 @@ public final class RegularityCheck {
     void onReadStarted(KeyHistory key, ClientRequest read) {
         if (read.isStrict()) {
             read.requiredWrites = List.copyOf(key.requiredWrites);
+            read.restoredWrites = key.requiredWrites.stream()
+                    .filter(event -> event.hasLostCopy() && event.isRestored())
+                    .collect(Collectors.toMap(event -> event, event -> event.losses));
         }
     }
 
@@ -67,7 +72,7 @@ public final class RegularityCheck {
             }
             checked++;
             if (!includes(key, history, event)) {
-                if (event.lost.isEmpty()) {
+                if (!mayMiss(read, event)) {
                     violations.add(
                             Checker.STALE_READ,
                             read + " began after " + event + " was acknowledged, but its context is only " + history
@@ -79,16 +84,25 @@ public final class RegularityCheck {
         }
     }
 
+    /** Returns true if a lost copy can explain that the read misses the write. A move can pass the gap on to a new owner. */
+    boolean mayMiss(ClientRequest read, WriteEvent write) {
+        boolean isRestored = read.restoredWrites.getOrDefault(write, 0) == write.losses
+                && (!epochs.slotsHaveMoved() || epochs.overlapOnStableSlots(write.request, read));
+        return write.hasLostCopy() && !isRestored;
+    }
+
     /**
-     * Returns true if the read is guaranteed to see the write. In a run without moves, their quorums must add up to
-     * more than the number of slots. Moves rely on the bucket's quorums to decide how many copies suffice, so in a run
-     * with moves a request with a lower quorum forfeits the guarantee.
+     * Returns true if the read is guaranteed to see the write. Their quorums must add up to more than the number of slots.
+     * Moves rely on the bucket's quorums to decide how many copies suffice, so a request with a lower quorum forfeits the
+     * guarantee once the key's slots move.
      */
     public boolean isGuaranteed(ClientRequest write, ClientRequest read) {
         if (epochs.slotsHaveMoved()) {
             return epochs.readQuorumsOverlapWrites(read.bucket.number())
-                    && epochs.optionsOf(read.bucket.number()).stream()
-                            .allMatch(options -> write.meetsBucketQuorum(options) && read.meetsBucketQuorum(options));
+                            && epochs.optionsOf(read.bucket.number()).stream()
+                                    .allMatch(options ->
+                                            write.meetsBucketQuorum(options) && read.meetsBucketQuorum(options))
+                    || epochs.overlapOnStableSlots(write, read);
         }
         int members = epochs.minMembers();
         int slots = EffectiveQuorums.of(read.bucket.options(), members).count();

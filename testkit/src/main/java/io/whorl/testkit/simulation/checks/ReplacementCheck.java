@@ -7,7 +7,8 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * Checks guarantee P2 for writes without a context. If write quorums are strict and overlap, such a put or delete
+ * Checks guarantee P2 for writes without a context. If write quorums overlap and need no fallback node,
+ * such a put or delete
  * replaces at least all writes that were acknowledged before it began, whichever nodes coordinated them. A strict read
  * that begins after the write was acknowledged must therefore not return any of those values.
  *
@@ -16,9 +17,9 @@ import java.util.List;
  * <ul>
  *   <li>A put does not replace a value with a higher timestamp, even if that timestamp is higher only because another
  *       node's clock is ahead.
- *   <li>A replica that receives the write a second time does not report its concurrent siblings again, so they survive
- *       if its first response was lost.
- *   <li>A value that an unacknowledged write has replaced on some replicas may survive on others.
+ *   <li>A replica that already has the write may have forgotten which siblings were concurrent with it; see
+ *       {@link SiblingReportTracker}.
+ *   <li>A value that an unacknowledged write has replaced on some replicas in the meantime may survive on others.
  * </ul>
  */
 public final class ReplacementCheck {
@@ -42,7 +43,7 @@ public final class ReplacementCheck {
             return;
         }
         for (WriteEvent value : values) {
-            if (value.request.acknowledged && value.request.isStrict() && !isPartlyReplaced(key, value)) {
+            if (value.request.acknowledged && value.request.hadReplicaQuorum()) {
                 check(key, read, value);
             }
         }
@@ -55,10 +56,11 @@ public final class ReplacementCheck {
             if (!event.isRemoval()
                     && liesBetween(write, value.request, read)
                     && !maySurvive(write, event, value)
+                    && !isPartlyReplaced(key, value, write)
                     && quorumsOverlap(write, value.request)
                     && quorumsOverlap(write, read)) {
                 checked++;
-                if (value.lost.isEmpty() && write.events.stream().allMatch(writeEvent -> writeEvent.lost.isEmpty())) {
+                if (!value.hasLostCopy() && write.events.stream().noneMatch(WriteEvent::hasLostCopy)) {
                     violations.add(
                             Checker.NOT_REPLACED,
                             read + " returns " + value + ", which was acknowledged before " + event
@@ -72,12 +74,12 @@ public final class ReplacementCheck {
     }
 
     /**
-     * Returns true if a strict write without a context began after the value was acknowledged, and was acknowledged
+     * Returns true if a write without a context began after the value was acknowledged, and was acknowledged
      * before the read began.
      */
     private static boolean liesBetween(ClientRequest write, ClientRequest value, ClientRequest read) {
         return write.context == null
-                && write.isStrict()
+                && write.hadReplicaQuorum()
                 && write.acknowledged
                 && value.endOrder < write.startOrder
                 && write.endOrder < read.startOrder;
@@ -93,10 +95,12 @@ public final class ReplacementCheck {
      * Returns true if an unacknowledged write has seen the value. The replicas that stored that write have removed the
      * value, and so cannot report it as a sibling.
      */
-    private static boolean isPartlyReplaced(KeyHistory key, WriteEvent value) {
+    private static boolean isPartlyReplaced(KeyHistory key, WriteEvent value, ClientRequest write) {
         for (int later = value.number + 1; later < key.events.size(); later++) {
             WriteEvent event = key.events.get(later);
-            if (event.seen.get(value.number) && !event.request.acknowledged) {
+            if (event.seen.get(value.number)
+                    && !event.request.acknowledged
+                    && event.request.startOrder < write.endOrder) {
                 return true;
             }
         }
@@ -108,9 +112,11 @@ public final class ReplacementCheck {
         if (epochs.slotsHaveMoved()) {
             long bucket = write.bucket.number();
             return epochs.readQuorumsOverlapWrites(bucket)
-                    && epochs.writeQuorumsOverlap(bucket)
-                    && epochs.optionsOf(bucket).stream()
-                            .allMatch(options -> write.meetsBucketQuorum(options) && other.meetsBucketQuorum(options));
+                            && epochs.writeQuorumsOverlap(bucket)
+                            && epochs.optionsOf(bucket).stream()
+                                    .allMatch(options ->
+                                            write.meetsBucketQuorum(options) && other.meetsBucketQuorum(options))
+                    || epochs.overlapOnStableSlots(write, other);
         }
         int members = epochs.minMembers();
         return write.requiredResponses(members) + other.requiredResponses(members)

@@ -17,11 +17,12 @@ import java.util.function.Supplier;
 /** All writes to one partition of a bucket, and which of them each host has stored according to its disk. */
 public final class ReplicaHistory {
     final ReplicaId id;
-    /**
-     * True if a host has lost data of this partition, and may have responded to reads before its peers restored that
-     * data.
-     */
-    boolean hasLostData;
+    /** True if a host's copy of this partition was damaged. The host may notice that at any later time. */
+    boolean wasDamaged;
+    /** When a host last lost writes of this partition with its power or its disk. */
+    long lastLossAt = -1;
+    /** For each host, the number of records and log entries that it has written: at least one for each merge. */
+    final int[] changeCounts;
 
     public final Map<byte[], KeyHistory> keys = new TreeMap<>(Arrays::compareUnsigned);
     private final DotSet[] seen;
@@ -46,6 +47,7 @@ public final class ReplicaHistory {
         this.erased = new DotSet[hosts];
         this.incarnations = new long[hosts];
         this.generations = new int[hosts];
+        this.changeCounts = new int[hosts];
         Arrays.fill(seen, DotSet.empty());
         Arrays.fill(erased, DotSet.empty());
     }
@@ -140,6 +142,7 @@ public final class ReplicaHistory {
 
     void add(WriteEvent event, KeyHistory key) {
         key.add(event);
+        event.changeCountsBefore = changeCounts.clone();
         events.put(event.dot, new KeyedEvent(event, key));
     }
 

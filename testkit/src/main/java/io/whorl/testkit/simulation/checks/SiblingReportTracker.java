@@ -13,14 +13,18 @@ import io.whorl.testkit.simulation.world.MessageObserver;
 import io.whorl.testkit.simulation.world.SimulatedHost;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
  * Observes the messages by which a write without a context learns of concurrent siblings. It records what each removal
  * has seen. It also records whether the write's quorum includes a replica that did not report its siblings, because it
- * had already received the write.
+ * had already received the write and may have forgotten them since.
  */
 public final class SiblingReportTracker implements MessageObserver {
+    /** The number of merges for which a replica remembers what it held before. */
+    private static final int REMEMBERED_MERGES = 16;
+
     private final History history;
     private final ReplacementCheck replacements;
     /** The client request behind each request for concurrent siblings. Never iterated. */
@@ -60,6 +64,7 @@ public final class SiblingReportTracker implements MessageObserver {
                 request.siblingsReported |= acknowledge.record() != null;
                 return acknowledge.record() == null
                         && request.hostsThatHadWrite.get(from.index())
+                        && mayHaveForgotten(from, request)
                         && hasOtherSiblings(from, request);
             }
             return false;
@@ -68,6 +73,7 @@ public final class SiblingReportTracker implements MessageObserver {
             ClientRequest first = siblingRequests.get(new SentRequestId(toIncarnation, acknowledge.request()));
             if (first != null) {
                 first.batch.forEach(write -> write.siblingsReported = true);
+                first.updateReported |= first.batch.isEmpty();
             }
             return false;
         }
@@ -77,7 +83,9 @@ public final class SiblingReportTracker implements MessageObserver {
         }
         if (message instanceof ReplicaMessage.Replicate replicate) {
             if (replicate.reportConcurrent()) {
-                request.siblingRequestId = replicate.request();
+                if (request.events.size() == 1) {
+                    request.siblingRequestId = replicate.request();
+                }
                 siblingRequests.put(new SentRequestId(incarnation, replicate.request()), request);
             }
             if (replicate.report() != AcknowledgementContent.NONE) {
@@ -115,6 +123,16 @@ public final class SiblingReportTracker implements MessageObserver {
         }
     }
 
+    /** A replica forgets when it restarts, is rebuilt or moved, rolls a step back, or has merged many further records. */
+    private boolean mayHaveForgotten(SimulatedHost host, ClientRequest write) {
+        int changes = write.replica.changeCounts[host.index()] - write.events.get(0).changeCountsBefore[host.index()];
+        return changes >= REMEMBERED_MERGES
+                || host.process().age() <= history.now() - write.startedAt
+                || host.process().hadFullDisk()
+                || write.replica.wasDamaged
+                || history.epochs().stableSlots(write, write.epoch).isEmpty();
+    }
+
     private boolean hasOtherSiblings(SimulatedHost host, ClientRequest request) {
         Dot ownDot = request.events.get(0).dot;
         byte[] stored = host.disk().originalRecord(StoredLayout.recordKey(request.replica.id, request.key));
@@ -149,6 +167,14 @@ public final class SiblingReportTracker implements MessageObserver {
                     request.hostsThatHadWrite.set(to.index());
                 }
                 request.reachedHosts.set(to.index());
+            }
+        } else if (message instanceof ReplicaMessage.ReplicateAll batch && batch.reportConcurrent()) {
+            ClientRequest first = siblingRequests.get(new SentRequestId(incarnation, batch.request()));
+            for (ClientRequest write : first == null ? List.<ClientRequest>of() : first.batch) {
+                boolean hadWrite = write.reachedHosts.get(to.index())
+                        || write.events.stream().anyMatch(event -> event.held.get(to.index()));
+                write.siblingReportMissing |= hadWrite && !write.ended;
+                write.reachedHosts.set(to.index());
             }
         } else if (message instanceof ReplicaMessage.Acknowledge acknowledge) {
             ClientRequest request = siblingRequests.get(new SentRequestId(toIncarnation, acknowledge.request()));

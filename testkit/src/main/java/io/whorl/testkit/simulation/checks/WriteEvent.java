@@ -16,7 +16,7 @@ public final class WriteEvent {
     public final Dot dot;
     public final ClientRequest request;
     public final BitSet seen;
-    final BitSet held = new BitSet();
+    public final BitSet held = new BitSet();
     public final BitSet lost = new BitSet();
     /** The hosts that lost the write although it was synced, with their disk or to a flipped bit. */
     final BitSet lostAfterSync = new BitSet();
@@ -41,10 +41,18 @@ public final class WriteEvent {
     public boolean excused;
     /** True if a single node acknowledged the write, because one of two members could not reach the other. */
     boolean acknowledgedAlone;
+    /** True if any host has ever stored the write as a hint. */
+    boolean wasHinted;
+    /** How often a host has lost the write. */
+    int losses;
+    /** {@link ReplicaHistory#changeCounts} when the write was executed. */
+    int[] changeCountsBefore;
     /** The hybrid timestamp of the value, or 0 if the write has no value. */
     public long timestamp;
     /** For a removal, true once {@link #seen} is complete. */
     boolean isSeenComplete;
+    /** True for a put's removal of an update's result, if the put was acknowledged without waiting for it. */
+    boolean isInBackground;
 
     WriteEvent(int number, Dot dot, ClientRequest request, BitSet seen, int hosts) {
         this.number = number;
@@ -92,6 +100,7 @@ public final class WriteEvent {
             return;
         }
         lost.set(host);
+        losses++;
         if (synced) {
             lostAfterSync.set(host);
         }
@@ -129,6 +138,16 @@ public final class WriteEvent {
      */
     BitSet excusingHosts() {
         return request.bucket.options().durability() == Durability.ASYNC ? lost : lostAfterSync;
+    }
+
+    /** Returns true if a host has lost a copy that it may have acknowledged. */
+    public boolean hasLostCopy() {
+        return !excusingHosts().isEmpty();
+    }
+
+    /** Returns true if every host that has lost such a copy has received the write again. */
+    boolean isRestored() {
+        return excusingHosts().stream().allMatch(this::isHeldBy);
     }
 
     @Override

@@ -33,6 +33,7 @@ import io.whorl.testkit.simulation.world.ViolationLog;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -104,7 +105,11 @@ public final class AppendingClients {
      * false if there is a violation.
      */
     public boolean appendAfterHealing() {
-        for (BucketDefinition bucket : hostRegistry.hasNoLostHosts() ? buckets : List.<BucketDefinition>of()) {
+        for (BucketDefinition bucket : buckets) {
+            if (!hostRegistry.hasAllReplicaNodes(bucket, HEALED_PHASE_KEY)) {
+                raceWithDeletes(bucket);
+                continue;
+            }
             TreeSet<String> acknowledged = new TreeSet<>();
             AtomicInteger runningClients = new AtomicInteger();
             for (SimulatedHost host : hostRegistry.surviving()) {
@@ -127,6 +132,9 @@ public final class AppendingClients {
         List<UpdateRace> races = new ArrayList<>();
         for (int i = 0; i < RACES_PER_BUCKET; i++) {
             String key = "updated-" + i;
+            if (!hostRegistry.hasAllReplicaNodes(bucket, key.getBytes(StandardCharsets.UTF_8))) {
+                continue;
+            }
             SplitMixRandom raceRandom = random.fork(bucket.name() + "/" + key);
             ScriptedCalls script = new ScriptedCalls(calls, bucket, key.getBytes(StandardCharsets.UTF_8), raceRandom);
             UpdateRace race = new UpdateRace(script, raceRandom);
@@ -161,6 +169,9 @@ public final class AppendingClients {
             @Override
             public void onSuccess(ReadResult result) {
                 result.siblings().forEach(sibling -> values.add(idsIn(sibling.value())));
+                if (values.isEmpty()) {
+                    values.add(List.of());
+                }
                 ended[0] = true;
             }
 
@@ -286,8 +297,8 @@ public final class AppendingClients {
 
         /**
          * Checks that the update had read the ids of all values that it replaced. The check is skipped in a
-         * last-write-wins bucket, where one side of a network partition wins. It is also skipped if a host has lost a
-         * value of the key, because that value may have contained other ids.
+         * last-write-wins bucket, where one side of a network partition wins. It leaves out the values that a host
+         * has lost, and those that they had replaced.
          */
         private void requireReplacedValuesWereRead(ClientRequest request, Set<String> readIds) {
             if (bucket.options().conflicts() != Conflicts.SIBLINGS || request.events.isEmpty()) {
@@ -296,12 +307,12 @@ public final class AppendingClients {
             int partition = KeyHash.partition(KeyHash.of(key), options.partitions());
             KeyHistory events =
                     history.replica(new ReplicaId(bucket.number(), partition)).key(key);
-            if (events.events.stream().anyMatch(event -> !event.lost.isEmpty())) {
-                return;
-            }
+            BitSet affectedByLoss = events.withPredecessors(event -> !event.lost.isEmpty());
 
             for (WriteEvent event : events.events) {
-                if (request.events.get(0).seen.get(event.number) && !readIds.containsAll(idsIn(event.request.value))) {
+                if (request.events.get(0).seen.get(event.number)
+                        && !affectedByLoss.get(event.number)
+                        && !readIds.containsAll(idsIn(event.request.value))) {
                     violations.add(
                             Checker.LOST_WRITE,
                             "an update, " + request.events.get(0) + ", replaces " + event

@@ -153,8 +153,6 @@ public final class BatchingClients {
         List<KeyedMutation> writes = new ArrayList<>();
         for (ClientRequest request : requests) {
             request.batch = requests;
-            // Exempts the write from ReplacementCheck: for batches, only the newest values are checked.
-            request.siblingReportMissing = true;
             writes.add(new KeyedMutation(request.key, Mutation.put(value, 0)));
         }
         ClientRequest first = requests.get(0);
@@ -214,7 +212,9 @@ public final class BatchingClients {
                 .flatMap(Optional::stream)
                 .max(Comparator.<WriteEvent>comparingLong(event -> event.timestamp)
                         .thenComparing(event -> event.dot));
-        if (last.isEmpty() || !(healed || mustBeVisible(last.get().request, reads.get(0))) || anyWriteLost(reads)) {
+        if (last.isEmpty()
+                || !(healed || mustBeVisible(last.get().request, reads.get(0)))
+                || isAffectedByLoss(last.get().request)) {
             return;
         }
         for (int i = 0; i < reads.size(); i++) {
@@ -236,11 +236,18 @@ public final class BatchingClients {
                 && outcomes.regularity().isGuaranteed(write, read);
     }
 
-    /** Returns true if a host has lost any write of these keys. */
-    private boolean anyWriteLost(List<ClientRequest> reads) {
-        return reads.stream()
-                .flatMap(read -> replica(read).key(read.key).events.stream())
-                .anyMatch(event -> !event.lost.isEmpty());
+    /** Returns true if a host has lost a part of this batch, or of one that has replaced it. */
+    private static boolean isAffectedByLoss(ClientRequest write) {
+        return write.batch.stream()
+                .filter(part -> !part.events.isEmpty())
+                .anyMatch(part -> part.replica
+                        .key(part.key)
+                        .withPredecessors(event -> hasLostPart(event.request))
+                        .get(part.events.get(0).number));
+    }
+
+    private static boolean hasLostPart(ClientRequest write) {
+        return write.batch.stream().flatMap(part -> part.events.stream()).anyMatch(event -> !event.lost.isEmpty());
     }
 
     private ReplicaHistory replica(ClientRequest read) {
@@ -260,14 +267,14 @@ public final class BatchingClients {
      * its keys, or of none. Returns false if there is a violation.
      */
     public boolean readAfterHealing() {
-        if (!hostRegistry.hasNoLostHosts()) {
-            return violations.isEmpty();
-        }
         SimulatedHost host = hostRegistry.surviving().get(0);
         for (BucketDefinition bucket : buckets) {
             for (int partitionKey = 0;
                     partitionKey < PARTITION_KEYS && bucket.options().partitionKeys();
                     partitionKey++) {
+                if (!hostRegistry.hasAllReplicaNodes(bucket, key(partitionKey, 0))) {
+                    continue;
+                }
                 boolean[] ended = new boolean[1];
                 read(host, bucket, partitionKey, true, () -> ended[0] = true);
                 kernel.runUntil(() -> ended[0], kernel.now() + 2 * options.timeout());

@@ -28,8 +28,8 @@ import java.util.List;
 
 /**
  * Clients that add to counters. In the end, each counter must be at least the sum of the acknowledged additions, and at
- * most that sum plus the additions with an unknown outcome. That does not hold if a disk was rolled back, because its
- * node would continue from a subtotal that is older than the one on other replicas.
+ * most that sum plus the additions with an unknown outcome. Only the additions whose loss is excused, and those
+ * that their subtotals had taken over, may be missing.
  *
  * <p>Further counters are also deleted or expire. Each of those has a single client, a {@link CounterScript}.
  * Others receive one {@link CounterBurst}.
@@ -184,10 +184,14 @@ public final class CountingClients {
         }
         long acknowledged = 0;
         long unknown = 0;
+        long excused = 0;
+        BitSet lost = key.withPredecessors(event -> event.excused);
         BitSet included = includedAdditions(key, record);
         for (CounterAddition addition : additions) {
             if (Arrays.equals(addition.request.key, key.key)) {
                 acknowledged += addition.request.acknowledged ? addition.delta : 0;
+                boolean isLost = addition.request.events.stream().anyMatch(event -> lost.get(event.number));
+                excused += addition.request.acknowledged && isLost ? addition.delta : 0;
                 boolean counts = addition.request.events.stream().anyMatch(event -> included.get(event.number));
                 unknown += !addition.request.acknowledged && addition.request.outcome != Outcome.NOT_APPLIED && counts
                         ? addition.delta
@@ -195,8 +199,7 @@ public final class CountingClients {
             }
         }
         long total = Subtotal.total(record.siblings());
-        boolean excused = key.events.stream().anyMatch(event -> event.excused);
-        if ((total < acknowledged && !excused) || total > acknowledged + unknown) {
+        if (total < acknowledged - excused || total > acknowledged + unknown) {
             violations.add(
                     Checker.MISCOUNTED,
                     "counter " + ReplicaHistory.text(key.key) + " is " + total + ", but " + acknowledged

@@ -278,7 +278,7 @@ public final class RegisterClients {
     }
 
     private boolean responds(TrackedRegister register) {
-        if (!hostRegistry.hasNoLostHosts()) {
+        if (!hostRegistry.hasAllReplicaNodes(buckets.get(0), register.key)) {
             return true;
         }
         SimulatedHost host = hostRegistry.surviving().get(0);

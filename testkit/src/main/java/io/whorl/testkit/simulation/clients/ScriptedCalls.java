@@ -11,6 +11,7 @@ import io.whorl.testkit.simulation.world.Kernel;
 import io.whorl.testkit.simulation.world.Probe;
 import io.whorl.testkit.simulation.world.SimulatedHost;
 import io.whorl.testkit.simulation.world.SplitMixRandom;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -88,19 +89,34 @@ final class ScriptedCalls {
 
     /**
      * Returns true if the write's quorum overlaps with other write quorums and with the read's, and no host has lost an
-     * event of the key.
+     * event of the key. The loss of an unsynced copy does not count if a quorum has synced the event.
      */
     boolean isGuaranteed(ClientRequest write, ClientRequest read) {
         ReplacementCheck replacements = calls.outcomes().replacements();
-        return replacements.quorumsOverlap(write, write)
-                && replacements.quorumsOverlap(write, read)
-                && history(write).events.stream().allMatch(event -> event.lost.isEmpty());
+        ClientRequest first = firstWrite(write);
+        return replacements.quorumsOverlap(first, write)
+                && replacements.quorumsOverlap(first, read)
+                && history(write).events.stream()
+                        .noneMatch(event -> event.request.acknowledged ? event.hasLostCopy() : !event.lost.isEmpty());
     }
 
-    /** Returns true if the number of replicas has always been odd, so that half of them, rounded up, are a majority. */
-    boolean haveMajorities() {
+    /** Returns the write of the key that began in the lowest epoch. All writes of a script have the same quorum. */
+    private ClientRequest firstWrite(ClientRequest acknowledged) {
+        return history(acknowledged).events.stream()
+                .map(event -> event.request)
+                .min(Comparator.comparingLong(request -> request.epoch))
+                .orElseThrow();
+    }
+
+    /** Returns true if the key has always had an odd number of replicas, so that half of them, rounded up, are a majority. */
+    boolean haveMajorities(ClientRequest acknowledged) {
         int replicas = bucket.options().replicas();
-        return replicas % 2 == 1 && calls.history().epochs().minMembers() >= replicas;
+        return replicas % 2 == 1 && calls.history().epochs().minMembers() >= replicas
+                || calls.history()
+                        .epochs()
+                        .stableSlots(acknowledged, firstWrite(acknowledged).epoch)
+                        .filter(slots -> slots.count() % 2 == 1)
+                        .isPresent();
     }
 
     boolean mayHaveExpired(ClientRequest write) {

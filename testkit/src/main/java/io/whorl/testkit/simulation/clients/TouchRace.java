@@ -67,6 +67,13 @@ final class TouchRace {
         return hostRegistry.all().stream().map(SimulatedHost::process).toList();
     }
 
+    private boolean hasReplicaRestarted() {
+        List<SimulatedProcess> current = processes();
+        return calls.history(original).events.stream()
+                .flatMapToInt(event -> event.held.stream())
+                .anyMatch(host -> current.get(host) != processes.get(host));
+    }
+
     private void race() {
         processes = processes();
         for (int remaining = 1 + random.below(MAX_TOUCHES); remaining > 0; remaining--) {
@@ -151,13 +158,13 @@ final class TouchRace {
 
     /**
      * Returns true if the delete is guaranteed to win. The guarantee covers touches whose outcome is known and that
-     * share a replica with the delete. It does not apply after a restart, because a replica then forgets which values
+     * share a replica with the delete. It does not apply after a replica has restarted, because it then forgets which values
      * it held when it first received a touch.
      */
     private boolean isDeleteGuaranteed() {
         return !rival.siblingReportMissing
-                && processes.equals(processes())
-                && calls.haveMajorities()
+                && !hasReplicaRestarted()
+                && calls.haveMajorities(original)
                 && touches.stream().allMatch(touch -> touch.acknowledged || touch.outcome == Outcome.NOT_APPLIED);
     }
 }

@@ -1,7 +1,10 @@
 package io.whorl.testkit.simulation.world;
 
+import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.KeyHash;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.Ring;
 import io.whorl.core.state.ClusterState;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +43,23 @@ public final class HostRegistry {
     /** Returns true if no host in service is permanently lost. */
     public boolean hasNoLostHosts() {
         return hosts.stream().noneMatch(host -> host.isInService() && host.isDead());
+    }
+
+    /** Returns true if no replica node of the key is permanently lost. */
+    public boolean hasAllReplicaNodes(BucketDefinition bucket, byte[] key) {
+        return hasNoLostHosts() || replicaHosts(bucket, key).stream().noneMatch(SimulatedHost::isDead);
+    }
+
+    /** Returns the hosts of the key's replica nodes, by the newest state that a running node knows. */
+    public List<SimulatedHost> replicaHosts(BucketDefinition bucket, byte[] key) {
+        Ring ring = newestState().orElseThrow().ring();
+        return ring
+                .primaries(
+                        KeyHash.partition(bucket.hash(key), ring.partitions()),
+                        bucket.options().replicas())
+                .stream()
+                .map(this::hostOf)
+                .toList();
     }
 
     /** Returns the hosts that have never run a node. */

@@ -57,7 +57,7 @@ public final class SimulatedProcess {
         kernel.probes().hit(Probe.FULL_DISK_REFUSED);
     }
 
-    boolean hadFullDisk() {
+    public boolean hadFullDisk() {
         return hadFullDisk;
     }
 

@@ -77,9 +77,11 @@ class ExpirationCheckTest {
     @Test
     void expired_values_must_be_removed_from_disk() {
         WriteEvent event = fixture.put();
-        history.expirationCheck().checkSettled(new Record(List.of(sibling(event, now - MINUTE)), DotSet.empty()));
+        history.expirationCheck()
+                .checkSettled(new Record(List.of(sibling(event, now - MINUTE)), DotSet.empty()), history.hosts());
         assertThat(violatedCheckers()).isEmpty();
-        history.expirationCheck().checkSettled(new Record(List.of(sibling(event, now - 10 * MINUTE)), DotSet.empty()));
+        history.expirationCheck()
+                .checkSettled(new Record(List.of(sibling(event, now - 10 * MINUTE)), DotSet.empty()), history.hosts());
         assertThat(violatedCheckers()).containsExactly(Checker.NOT_EXPIRED);
     }
 }

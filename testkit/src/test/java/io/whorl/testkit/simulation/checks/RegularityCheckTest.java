@@ -95,6 +95,26 @@ class RegularityCheckTest {
     }
 
     @Test
+    void a_sloppy_write_that_needed_no_fallback_node_is_checked() {
+        WriteEvent a = fixture.write(new byte[1], new CoordinatorOptions(0, Optional.of(Quorums.SLOPPY), 1));
+        a.request.neededNoFallback = true;
+        check.onAcknowledged(fixture.key, a);
+
+        assertThat(read(BUCKET_DEFAULTS, DotSet.empty())).containsExactly(Checker.STALE_READ);
+    }
+
+    @Test
+    void a_lost_copy_excuses_nothing_once_it_is_restored() {
+        WriteEvent a = fixture.put();
+        a.markHeld(1, 1);
+        a.markLost(1, false);
+        a.markHeld(1, 2);
+        check.onAcknowledged(fixture.key, a);
+
+        assertThat(read(BUCKET_DEFAULTS, DotSet.empty())).containsExactly(Checker.STALE_READ);
+    }
+
+    @Test
     void a_lost_copy_excuses_a_stale_read_and_is_counted() {
         WriteEvent a = fixture.put();
         a.markHeld(1, 1);

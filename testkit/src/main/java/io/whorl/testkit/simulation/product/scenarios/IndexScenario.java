@@ -32,8 +32,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -249,9 +252,16 @@ public final class IndexScenario implements Scenario {
             Map<String, List<IndexedDocument>> before = scanAll(plain, anySibling);
             List<String> keys = scan.keys().toList();
             long count = scan.count();
-            List<String> expected = query.expectedKeys(before);
-            // A value may have expired meanwhile.
-            if ((!keys.equals(expected) || count != keys.size()) && before.equals(scanAll(plain, anySibling))) {
+            // Values may have expired meanwhile, which leaves the results for their keys open.
+            Map<String, List<IndexedDocument>> unchanged = scanAll(plain, anySibling);
+            Set<String> changed = new TreeSet<>(before.keySet());
+            changed.addAll(unchanged.keySet());
+            changed.removeIf(key -> Objects.equals(before.get(key), unchanged.get(key)));
+            unchanged.keySet().removeAll(changed);
+            List<String> expected = query.expectedKeys(unchanged);
+            List<String> returned =
+                    keys.stream().filter(key -> !changed.contains(key)).toList();
+            if (!returned.equals(expected) || count < expected.size() || count > expected.size() + changed.size()) {
                 world.fail(
                         Checker.WRONG_QUERY,
                         query + " returns " + keys + " and counts " + count + ", but a scan finds " + expected);

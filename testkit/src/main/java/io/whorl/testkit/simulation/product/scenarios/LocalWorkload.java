@@ -3,6 +3,7 @@ package io.whorl.testkit.simulation.product.scenarios;
 import io.whorl.BucketOperations;
 import io.whorl.api.Bucket;
 import io.whorl.api.Counters;
+import io.whorl.api.Outcome;
 import io.whorl.api.WhorlException;
 import io.whorl.internal.node.EmbeddedNode;
 import io.whorl.testkit.simulation.Checker;
@@ -34,7 +35,7 @@ final class LocalWorkload {
     private final List<KeyOwner> owners = new ArrayList<>();
     private final List<SimulatedPlatform> active = new ArrayList<>();
     private int starts;
-    private long addsBegun;
+    private long possibleAdds;
     private long addsAcknowledged;
     private boolean stopping;
 
@@ -110,8 +111,13 @@ final class LocalWorkload {
             int newest = own.present().length() - 1;
             own.delete(WriteLedger.item(newest), () -> bucket.delete(self.prefix + newest));
         } else if (choice < 45) {
-            addsBegun++;
-            counter.add(COUNTER, 1);
+            possibleAdds++;
+            try {
+                counter.add(COUNTER, 1);
+            } catch (WhorlException e) {
+                possibleAdds -= e.outcome() == Outcome.NOT_APPLIED ? 1 : 0;
+                throw e;
+            }
             addsAcknowledged++;
         } else if (choice < 95) {
             // The newest writes are the most likely to be missed.
@@ -145,10 +151,10 @@ final class LocalWorkload {
             Bucket<String, String> bucket = values.apply(node).local();
             owners.forEach(owner -> owner.ledger.checkFinal(scan(bucket, owner)));
             long total = counters.apply(node).local().get(COUNTER);
-            if (total < addsAcknowledged || total > addsBegun) {
+            if (total < addsAcknowledged || total > possibleAdds) {
                 world.fail(
                         Checker.MISCOUNTED,
-                        Regions.name(zone) + " counts " + total + " of " + addsBegun + " adds, of which "
+                        Regions.name(zone) + " counts " + total + " of " + possibleAdds + " adds, of which "
                                 + addsAcknowledged + " were acknowledged");
             }
         }

@@ -1,6 +1,9 @@
 package io.whorl.testkit.simulation.product.scenarios;
 
 import io.whorl.api.Lock;
+import io.whorl.api.Locks;
+import io.whorl.api.Outcome;
+import io.whorl.api.WhorlException;
 import io.whorl.testkit.simulation.Checker;
 import io.whorl.testkit.simulation.product.World;
 import io.whorl.testkit.simulation.threads.SimulatedPlatform;
@@ -17,7 +20,7 @@ import java.util.TreeSet;
  *   <li>Tokens are unique, and a token is higher than all that were returned before its call began. A resource that
  *       checks tokens therefore rejects every former owner.
  *   <li>A lock that reports that it is held has the highest token. So there is at most one such lock, and the resource
- *       accepts its writes. A forced release may break this rule.
+ *       accepts its writes. A forced release exempts the tenures that it may have hit.
  *   <li>While there are no faults, no caller overtakes one that has had the time to join the queue.
  * </ul>
  */
@@ -27,11 +30,14 @@ final class LockHistory {
 
     private final World world;
     private final String key;
-    private final boolean isRevocable;
     private final NavigableSet<Long> tokens = new TreeSet<>(List.of(0L));
     private final List<AcquireCall> waiting = new ArrayList<>();
     private final List<LockTenure> open = new ArrayList<>();
     private boolean requiresOrder;
+    /** The forced releases that are in flight, or whose outcome is unknown. */
+    private int openReleases;
+
+    private long lastReleaseEndedAt = -1;
 
     /**
      * A call of {@code acquire}.
@@ -41,13 +47,11 @@ final class LockHistory {
      */
     record AcquireCall(SimulatedPlatform process, long calledAt, long highestToken, boolean isFirstLocally) {}
 
-    private record LockTenure(SimulatedPlatform process, Lock lock) {}
+    private record LockTenure(SimulatedPlatform process, Lock lock, long calledAt) {}
 
-    /** @param isRevocable true if callers release the lock by force */
-    LockHistory(World world, String key, boolean isRevocable) {
+    LockHistory(World world, String key) {
         this.world = world;
         this.key = key;
-        this.isRevocable = isRevocable;
     }
 
     String key() {
@@ -76,7 +80,7 @@ final class LockHistory {
         if (lock.token() <= call.highestToken() || !tokens.add(lock.token())) {
             fail(lock + " was returned twice, or for a call that began after token " + call.highestToken());
         }
-        open.add(new LockTenure(call.process(), lock));
+        open.add(new LockTenure(call.process(), lock, call.calledAt()));
         checkExclusion();
         for (AcquireCall other : waiting) {
             long headStart = call.calledAt() - other.calledAt();
@@ -84,6 +88,18 @@ final class LockHistory {
                 fail(lock + " went to a caller that came " + headStart / Kernel.MILLI + " ms after another");
             }
         }
+    }
+
+    void forceRelease(Locks locks) {
+        openReleases++;
+        try {
+            locks.forceRelease(key);
+        } catch (WhorlException e) {
+            openReleases -= e.outcome() == Outcome.NOT_APPLIED ? 1 : 0;
+            throw e;
+        }
+        openReleases--;
+        lastReleaseEndedAt = world.now();
     }
 
     /** Records that an owner is about to close its lock. */
@@ -94,7 +110,8 @@ final class LockHistory {
     void checkExclusion() {
         open.removeIf(tenure -> !tenure.process().isAlive());
         for (LockTenure tenure : open) {
-            if (!isRevocable
+            boolean mayBeRevoked = openReleases > 0 || lastReleaseEndedAt >= tenure.calledAt();
+            if (!mayBeRevoked
                     && tenure.lock().token() < tokens.last()
                     && tenure.lock().isHeld()) {
                 fail(tenure.lock() + " is held although another caller has got token " + tokens.last());

@@ -41,14 +41,14 @@ public final class LockScenario implements Scenario {
         SimulatedCluster cluster = world.startCluster();
         cluster.anyNode().locks(BUCKET);
         cluster.settle();
-        LockHistory leader = new LockHistory(world, "leader", false);
-        LockHistory revocable = new LockHistory(world, "revocable", true);
+        LockHistory leader = new LockHistory(world, "leader");
+        LockHistory revocable = new LockHistory(world, "revocable");
         LockReleases releases = new LockReleases(world);
         Callers contenders = Callers.start(world, cluster, "contender", CONTENDERS, Placement.ANYWHERE, caller -> {
             Locks locks = caller.whorl().locks(BUCKET);
             caller.repeat(MEAN_PAUSE, BACK_OFF, () -> {
                 switch (caller.random().below(12)) {
-                    case 0 -> locks.forceRelease(revocable.key());
+                    case 0 -> revocable.forceRelease(locks);
                     case 1, 2 -> compete(world, caller, locks, revocable);
                     case 3, 4, 5, 6 -> releases.acquireAndRelease(caller, locks);
                     default -> compete(world, caller, locks, leader);
