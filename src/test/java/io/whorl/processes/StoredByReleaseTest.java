@@ -194,6 +194,9 @@ class StoredByReleaseTest {
         try (Whorl node = Whorl.builder().requestTimeout(Duration.ofSeconds(30)).start()) {
             Restore.from(directory.resolve("full")).withRegisters().into(node);
             assertTransactionsAndIndexes(node);
+            try (Lock lock = node.locks("jobs").acquire("billing", Waits.LIMIT, Waits.LIMIT)) {
+                assertThat(lock.token()).isGreaterThan(Long.parseLong(saved.getProperty("fencing")));
+            }
         }
     }
 

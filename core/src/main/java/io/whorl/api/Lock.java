@@ -12,7 +12,10 @@ import java.util.concurrent.CompletionStage;
  */
 public interface Lock extends AutoCloseable {
 
-    /** Returns the fencing token, which increases with every acquisition of the same lock. */
+    /**
+     * Returns the fencing token, which increases with every acquisition of the same lock. It is at least the cluster time
+     * in microseconds, so with correct clocks it also exceeds the tokens of a lost cluster or a dropped bucket.
+     */
     long token();
 
     /** Returns true if, as far as this process knows, no other owner can hold the lock now. */

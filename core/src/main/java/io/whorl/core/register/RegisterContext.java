@@ -35,6 +35,11 @@ public interface RegisterContext {
      */
     long clusterMillis();
 
+    /** Like {@link #clusterMillis}, but returns the earliest clock that this node knows instead of 0. */
+    default long estimatedClusterMillis() {
+        return clusterMillis();
+    }
+
     /** Returns true if a value with these attributes has expired. Reads no clock for a value that never expires. */
     default boolean isExpired(RegisterAttributes attributes) {
         return attributes.expiresAt() != 0 && attributes.isExpiredAt(clusterMillis());

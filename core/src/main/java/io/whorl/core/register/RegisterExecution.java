@@ -27,6 +27,13 @@ import java.util.Optional;
  * register's history, whatever the clocks show.
  */
 final class RegisterExecution implements WriterTask {
+    /**
+     * The version of a lock is its fencing token, which a resource remembers even if the cluster loses its data. It is
+     * therefore at least the cluster time in microseconds. A partition makes far fewer changes than one per microsecond,
+     * so its versions do not run ahead of the time.
+     */
+    private static final long LOCK_VERSIONS_PER_MILLI = 1_000;
+
     private final RegisterContext context;
     private final TermWriter writer;
     private final ByteKey key;
@@ -179,6 +186,9 @@ final class RegisterExecution implements WriterTask {
             return;
         }
         changing = true;
+        if (LockMarker.isIn(request.value())) {
+            writer.skipVersionsUpTo(context.estimatedClusterMillis() * LOCK_VERSIONS_PER_MILLI);
+        }
         RegisterRecord record = new RegisterRecord(
                 writer.term(), writer.nextVersion(), request.operation(), request.value(), request.attributes());
         commit(previous, record, () -> end(RegisterWriterStatus.APPLIED, record.version(), null));

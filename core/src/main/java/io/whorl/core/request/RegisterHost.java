@@ -261,6 +261,11 @@ public final class RegisterHost implements RegisterContext {
     }
 
     @Override
+    public long estimatedClusterMillis() {
+        return shard.clock().lower();
+    }
+
+    @Override
     public void resolveIntent(RegisterCommand command, RegisterResult intent, Callback<RegisterResult> callback) {
         RegisterAddress register = RegisterAddress.of(command.replicaId().bucket(), command.key());
         IntentResolver.begin(transactions, register, intent, command.deadlineNanos(), callback);
