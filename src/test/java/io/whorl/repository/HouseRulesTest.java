@@ -29,6 +29,8 @@ class HouseRulesTest {
     private static final Pattern OWN_LIMIT =
             Pattern.compile("org\\.awaitility\\.Awaitility|\\)\\s*\\.atMost\\(|@Time" + "out\\(");
 
+    private static final Pattern UNCHECKED_ONLY = Pattern.compile("catch \\(RuntimeException \\| Error");
+
     private final List<Path> sources =
             Repository.javaSources().stream().map(repository()::relativize).toList();
 
@@ -93,6 +95,13 @@ class HouseRulesTest {
         assertThat(filesWith(FIXED_CONTACT_POINT, tests()))
                 .as("tests that dial a port which may be another program's: use port 0 or ReservedPorts")
                 .allMatch(name -> name.matches("src/test/java/io/whorl/docs/\\w+Examples\\.java"));
+    }
+
+    @Test
+    void code_that_calls_the_application_expects_undeclared_checked_exceptions() {
+        assertThat(filesWith(UNCHECKED_ONLY, sources))
+                .as("files that miss Kotlin's checked exceptions: use ApplicationGuard, or catch Throwable to clean up")
+                .noneMatch(name -> name.matches("(whorl|testkit|extensions/spring-boot-starter)/src/main/.*"));
     }
 
     private List<Path> tests() {

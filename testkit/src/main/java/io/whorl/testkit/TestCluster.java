@@ -547,7 +547,7 @@ public class TestCluster implements AutoCloseable {
             }
             nodes.forEach(TestClusterNode::awaitReady);
             links.awaitConnectivity(nodes);
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             close();
             throw e;
         }
@@ -578,7 +578,7 @@ public class TestCluster implements AutoCloseable {
             }
             nodes.stream().filter(TestClusterNode::isRunning).forEach(TestClusterNode::awaitReady);
             links.awaitConnectivity(nodes);
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             close();
             throw e;
         }

@@ -188,7 +188,7 @@ final class TestClusterNode {
                         config.find(HostOptions.LISTEN).orElseThrow(),
                         threads.apply("network"),
                         config.get(HostOptions.MEMORY));
-            } catch (RuntimeException | Error e) {
+            } catch (Throwable e) {
                 disk.close();
                 throw e;
             }

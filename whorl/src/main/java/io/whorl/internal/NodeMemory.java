@@ -86,7 +86,7 @@ public final class NodeMemory {
         try {
             long seed = Platform.system().random().nextLong();
             return new CachingStorageEngine(engine, cacheBytes() / nodes - rocks.journalBytesPerEngine(), seed);
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             engine.close();
             throw e;
         }

@@ -78,7 +78,7 @@ final class ConfiguredNode {
         }
         try {
             buckets.defineAll(node);
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             node.close();
             throw e;
         }

@@ -26,7 +26,7 @@ record VerifyingObjectCodec(Codec<Object> codec) implements Codec<Object> {
         try {
             byte[] bytes = codec.encode(NullValue.INSTANCE).clone();
             return codec.decode(bytes.clone()) == NullValue.INSTANCE ? bytes : CACHED_NULL.clone();
-        } catch (RuntimeException unsupported) {
+        } catch (Exception unsupported) {
             return CACHED_NULL.clone();
         }
     }
@@ -37,7 +37,7 @@ record VerifyingObjectCodec(Codec<Object> codec) implements Codec<Object> {
         Object copy;
         try {
             copy = codec.decode(bytes.clone());
-        } catch (RuntimeException e) {
+        } catch (Exception e) {
             throw new IllegalArgumentException(errorPrefix + "cannot read it back; see the cause", e);
         }
         if (hasBecomeMap(value, copy)) {

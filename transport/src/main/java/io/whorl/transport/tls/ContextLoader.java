@@ -18,7 +18,7 @@ record ContextLoader(TlsSettings.SslContextSource source) implements MaterialLoa
         SSLContext context;
         try {
             context = source.context().get();
-        } catch (RuntimeException e) {
+        } catch (Exception e) {
             throw new TlsException("the supplier given to tls(…) failed: " + SecretRedactor.describe(e));
         }
         if (context == null) {

@@ -3,6 +3,7 @@ package io.whorl.internal.changes;
 import io.whorl.core.spi.Lane;
 import io.whorl.internal.platform.Platform;
 import io.whorl.internal.platform.TimerWorker;
+import io.whorl.internal.request.ApplicationGuard;
 import java.util.function.Consumer;
 
 /** The lane of one follower: a daemon thread that the follower's listener may block. */
@@ -42,11 +43,7 @@ final class FeedThread implements Lane {
     }
 
     private void run(Runnable task) {
-        try {
-            task.run();
-        } catch (RuntimeException | Error e) {
-            onFailure.accept(e);
-        }
+        ApplicationGuard.run(task, onFailure);
     }
 
     @Override

@@ -110,7 +110,7 @@ final class GroupMember<K, V> implements Subscription, GroupProtocol.GroupListen
                 }
                 isDone = step() || isLastStep;
             }
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             onEnd(e);
         } finally {
             protocol.share().ifPresent(GroupShare::stopCalls);

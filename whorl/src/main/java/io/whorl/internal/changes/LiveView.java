@@ -206,7 +206,7 @@ final class LiveView<K, V> implements View<K, V> {
                 step.run();
                 scheduleExpiry();
             }
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             fail(e);
         } finally {
             lock.unlock();

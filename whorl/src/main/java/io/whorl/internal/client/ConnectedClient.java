@@ -154,7 +154,7 @@ public final class ConnectedClient implements WhorlClient, OnPlatform, IndexDire
             client.transport.start(client.connections);
             client.discover();
             return client;
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             client.shutDown(0);
             throw e;
         }

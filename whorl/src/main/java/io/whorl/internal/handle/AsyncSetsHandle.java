@@ -5,6 +5,7 @@ import io.whorl.api.AsyncSets;
 import io.whorl.api.CompositeKey;
 import io.whorl.api.Page;
 import io.whorl.api.Sets;
+import io.whorl.internal.request.ApplicationGuard;
 import java.util.Collection;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -74,12 +75,16 @@ final class AsyncSetsHandle<K, E> implements AsyncSets<K, E> {
             Page<CompositeKey<K, E>, byte[]> page,
             Consumer<? super E> action,
             CompletableFuture<Void> done) {
-        try {
-            page.entries().forEach(entry -> action.accept(entry.getKey().sort().orElseThrow()));
-            page.next().ifPresentOrElse(next -> fetchPage(scan.after(next), action, done), () -> done.complete(null));
-        } catch (RuntimeException | Error e) {
-            done.completeExceptionally(e);
-        }
+        ApplicationGuard.run(
+                () -> {
+                    page.entries()
+                            .forEach(
+                                    entry -> action.accept(entry.getKey().sort().orElseThrow()));
+                    page.next()
+                            .ifPresentOrElse(
+                                    next -> fetchPage(scan.after(next), action, done), () -> done.complete(null));
+                },
+                done::completeExceptionally);
     }
 
     private AsyncScan<CompositeKey<K, E>, byte[]> scan(K key) {

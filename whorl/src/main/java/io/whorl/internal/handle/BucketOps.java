@@ -66,7 +66,7 @@ final class BucketOps<K, V> {
         }
         try {
             return cache.get(key, resolve);
-        } catch (RuntimeException e) {
+        } catch (Exception e) {
             // The request fails in the same way, and is counted and reported like any other.
             return null;
         }
@@ -80,7 +80,7 @@ final class BucketOps<K, V> {
         try {
             ReadResult cached = cache.find(key);
             return cached == null ? null : !cached.siblings().isEmpty();
-        } catch (RuntimeException e) {
+        } catch (Exception e) {
             // As in getCached, the request reports the failure.
             return null;
         }

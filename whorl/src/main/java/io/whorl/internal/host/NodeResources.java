@@ -35,7 +35,7 @@ public record NodeResources(LaneGroup lanes, Optional<Transport> transport, Stor
     private static void closeLogged(String description, Runnable close) {
         try {
             close.run();
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             LOG.error("{} could not be closed", description, e);
         }
     }

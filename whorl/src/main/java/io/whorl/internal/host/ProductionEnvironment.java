@@ -47,10 +47,10 @@ final class ProductionEnvironment implements NodeEnvironment {
         StorageEngine storage;
         try {
             storage = storage(config);
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             try {
                 awaitTransport(network).ifPresent(Transport::close);
-            } catch (RuntimeException | Error second) {
+            } catch (Throwable second) {
                 e.addSuppressed(second);
             }
             throw e;
@@ -58,14 +58,14 @@ final class ProductionEnvironment implements NodeEnvironment {
         Optional<NettyTransport> transport;
         try {
             transport = awaitTransport(network);
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             storage.close();
             throw e;
         }
         try {
             LaneGroup lanes = lanes(config, threads.apply("lane"), failures, transport);
             return new NodeResources(lanes, transport.map(Transport.class::cast), storage);
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             // For example, the system cannot create any more threads.
             try (storage) {
                 transport.ifPresent(Transport::close);

@@ -210,7 +210,7 @@ public final class EmbeddedNode extends ClusterOperationsDelegate implements OnP
         EmbeddedNode opened;
         try {
             opened = new EmbeddedNode(config, environment, threads, resources);
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             resources.close();
             throw e;
         }

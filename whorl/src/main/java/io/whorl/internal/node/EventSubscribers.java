@@ -4,6 +4,7 @@ import io.whorl.api.NodeClosedException;
 import io.whorl.api.NodeEvent;
 import io.whorl.api.Outcome;
 import io.whorl.api.Subscription;
+import io.whorl.internal.request.ApplicationGuard;
 import io.whorl.internal.request.CallbackExecutor;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -132,11 +133,12 @@ final class EventSubscribers {
             if (closed) {
                 return;
             }
-            try {
-                consumer.accept(event);
-            } catch (RuntimeException | Error e) {
-                LOG.warn("a subscriber threw an exception for the event {}; it still receives later events", event, e);
-            }
+            ApplicationGuard.run(
+                    () -> consumer.accept(event),
+                    e -> LOG.warn(
+                            "a subscriber threw an exception for the event {}; it still receives later events",
+                            event,
+                            e));
             if (event instanceof NodeEvent.NodeStopped) {
                 outcome.completeExceptionally(new NodeClosedException(Outcome.NOT_APPLIED, "the node has stopped"));
             }

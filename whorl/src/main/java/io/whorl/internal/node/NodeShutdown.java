@@ -143,7 +143,7 @@ final class NodeShutdown {
         });
         try {
             callbacks.run(() -> stopped.complete(first));
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             stopped.complete(first); // no thread or no memory is available for the callback
         }
         step("closing the callback executor", callbacks::close);
@@ -157,7 +157,7 @@ final class NodeShutdown {
     private void step(String description, Runnable step) {
         try {
             step.run();
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             try {
                 LOG.error("{} of node {} failed", description, node.id(), e);
             } catch (OutOfMemoryError again) {

@@ -125,7 +125,7 @@ final class LockAcquisition {
             Lock lock = attemptUntilAcquired(isFirstLocally);
             queue.removeOvertaken();
             return lock;
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             claim.withdraw();
             throw e;
         } finally {

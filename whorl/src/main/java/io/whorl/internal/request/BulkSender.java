@@ -157,17 +157,19 @@ public final class BulkSender<T> {
     public <R> void start(Supplier<R> result, OpCompletion<R> completion) {
         boolean entered = enter();
         Runnable resume = () -> requests.callbacks().run(() -> {
-            try {
-                if (sendUntilBlocked()) {
-                    translateFailures();
-                    R value = result.get();
-                    leave(entered);
-                    completion.complete(value);
-                }
-            } catch (RuntimeException | Error e) {
-                leave(entered);
-                completion.fail(e);
-            }
+            ApplicationGuard.run(
+                    () -> {
+                        if (sendUntilBlocked()) {
+                            translateFailures();
+                            R value = result.get();
+                            leave(entered);
+                            completion.complete(value);
+                        }
+                    },
+                    e -> {
+                        leave(entered);
+                        completion.fail(e);
+                    });
         });
         window.wakeBy(resume);
         resume.run();

@@ -110,7 +110,7 @@ public final class CallbackExecutor {
     private void execute(Runnable watched) {
         try {
             executor.execute(watched);
-        } catch (RuntimeException e) {
+        } catch (Exception e) {
             if (ownPool.isEmpty()) {
                 LOG.warn("the callback executor rejected a callback; starting a thread for it: {}", e.toString());
             }

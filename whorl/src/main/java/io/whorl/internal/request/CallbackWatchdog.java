@@ -69,11 +69,7 @@ final class CallbackWatchdog {
             if (!started.compareAndSet(false, true)) {
                 return;
             }
-            try {
-                work.run();
-            } catch (RuntimeException | Error e) {
-                LOG.warn("a callback of the application threw an exception", e);
-            }
+            ApplicationGuard.run(work, e -> LOG.warn("a callback of the application threw an exception", e));
             finished.incrementAndGet();
         }
 

@@ -115,7 +115,7 @@ public record Encoding<K, V>(Codec<K> keys, Codec<V> values, int maxValueSize, b
         K key;
         try {
             key = keys.decode(defensiveCopy(keys, bytes));
-        } catch (RuntimeException e) {
+        } catch (Exception e) {
             throw new CodecException(
                     Outcome.NOT_APPLIED,
                     "the " + keyRole() + " codec could not decode " + (holdsSets ? "an element" : "a key") + " of "
@@ -148,7 +148,7 @@ public record Encoding<K, V>(Codec<K> keys, Codec<V> values, int maxValueSize, b
         V value;
         try {
             value = values.decode(defensiveCopy(values, bytes));
-        } catch (RuntimeException e) {
+        } catch (Exception e) {
             throw new CodecException(
                     Outcome.NOT_APPLIED, "the value codec could not decode a value of " + bytes.length + " bytes", e);
         }
@@ -204,7 +204,7 @@ public record Encoding<K, V>(Codec<K> keys, Codec<V> values, int maxValueSize, b
         byte[] bytes;
         try {
             bytes = codec.encode(value);
-        } catch (RuntimeException e) {
+        } catch (Exception e) {
             throw new CodecException(Outcome.NOT_APPLIED, "the " + role + " codec could not encode the " + role, e);
         }
         if (bytes == null) {

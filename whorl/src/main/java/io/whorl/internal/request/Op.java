@@ -67,7 +67,7 @@ public final class Op<R> {
         R result;
         try {
             result = prepare.get().await();
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             recordFailure(e);
             throw e;
         }
@@ -85,7 +85,7 @@ public final class Op<R> {
             prepare.get().start(completion);
         } catch (WhorlException e) {
             completion.fail(e);
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             recordFailure(e);
             throw e;
         }

@@ -27,14 +27,7 @@ public record SingleRequest<T, R>(
         requests.sendOrRejectAtOnce(sender, new Callback<>() {
             @Override
             public void onSuccess(T result) {
-                R decoded;
-                try {
-                    decoded = decode.apply(result);
-                } catch (RuntimeException | Error e) {
-                    completion.fail(e);
-                    return;
-                }
-                completion.complete(decoded);
+                ApplicationGuard.complete(completion, decode, result);
             }
 
             @Override

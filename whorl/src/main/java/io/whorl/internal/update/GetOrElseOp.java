@@ -2,6 +2,7 @@ package io.whorl.internal.update;
 
 import io.whorl.api.Outcome;
 import io.whorl.api.RequestInterruptedException;
+import io.whorl.internal.request.ApplicationGuard;
 import io.whorl.internal.request.OpCompletion;
 import io.whorl.internal.request.PreparedOp;
 import java.util.Optional;
@@ -33,11 +34,7 @@ public record GetOrElseOp<V>(PreparedOp<Optional<V>> get, PreparedOp<V> ifAbsent
                     completion.complete(value.get());
                     return;
                 }
-                try {
-                    ifAbsent.start(completion);
-                } catch (RuntimeException | Error e) {
-                    completion.fail(e);
-                }
+                ApplicationGuard.run(() -> ifAbsent.start(completion), completion::fail);
             }
 
             @Override

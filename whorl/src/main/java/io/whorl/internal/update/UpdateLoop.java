@@ -3,6 +3,7 @@ package io.whorl.internal.update;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.internal.platform.Platform;
+import io.whorl.internal.request.ApplicationGuard;
 import io.whorl.internal.request.FailureTranslator;
 import io.whorl.internal.request.OpCompletion;
 import io.whorl.internal.request.PreparedOp;
@@ -107,18 +108,17 @@ public record UpdateLoop<R>(RequestDispatcher requests, KeyUpdate<R> update) imp
 
         /** Takes the next step. Any exception, including one from the application's function, fails the update. */
         private void take(Supplier<UpdateStep<R>> next) {
-            try {
-                UpdateStep<R> step = next.get();
-                if (step instanceof SendStep<?, R> request) {
-                    send(request);
-                } else if (step instanceof BackoffStep<R> backoff) {
-                    requests.schedule(backoff.nanos(), () -> take(backoff.retry()), () -> fail(backoff.cause()));
-                } else {
-                    release();
-                    completion.complete(((ReturnStep<R>) step).result());
-                }
-            } catch (RuntimeException | Error e) {
-                fail(e);
+            ApplicationGuard.run(() -> perform(next.get()), this::fail);
+        }
+
+        private void perform(UpdateStep<R> step) {
+            if (step instanceof SendStep<?, R> request) {
+                send(request);
+            } else if (step instanceof BackoffStep<R> backoff) {
+                requests.schedule(backoff.nanos(), () -> take(backoff.retry()), () -> fail(backoff.cause()));
+            } else {
+                release();
+                completion.complete(((ReturnStep<R>) step).result());
             }
         }
 

@@ -124,7 +124,7 @@ final class WhorlCache extends AbstractValueAdaptingCache {
     private @Nullable Object decode(CacheKey key, Optional<byte[]> entry) {
         try {
             return entry.flatMap(key::unwrap).map(valueCodec::decode).orElse(null);
-        } catch (RuntimeException e) {
+        } catch (Exception e) {
             LOG.debug("An entry of the cache '{}' cannot be decoded and is treated as a miss", name, e);
             return null;
         }
@@ -193,7 +193,7 @@ final class WhorlCache extends AbstractValueAdaptingCache {
             loads.remove(stored, load);
             load.result.complete(cached);
             return cached;
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             loads.remove(stored, load);
             load.result.completeExceptionally(e);
             throw e;

@@ -86,7 +86,7 @@ final class SessionEventPublisher implements AutoCloseable {
                             "Could not check whether a session has expired; the next check retries: {}",
                             e.getMessage());
                     checkTimes.putIfAbsent(id, checkTime);
-                } catch (RuntimeException e) {
+                } catch (Exception e) {
                     LOG.warn("A listener failed to handle the expiry of a session", e);
                 }
             }

@@ -73,7 +73,7 @@ final class UpdateCombiner {
             SessionUpdateResult update = run(members);
             batch.result.complete(Optional.of(update));
             return update.after();
-        } catch (RuntimeException e) {
+        } catch (Exception e) {
             if (members.size() == 1) {
                 throw e;
             }

@@ -104,7 +104,7 @@ final class SimulatedThread extends Thread {
         try {
             awaitTurn();
             task.run();
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             if (!unwinding) {
                 scheduler.onUncaught(this, e);
             }
