@@ -174,7 +174,8 @@ public final class WhorlBuilder {
 
     /**
      * Sets the factory for the node's threads. The node names each thread, and makes it a daemon if that is still
-     * possible. By default the node creates plain platform threads.
+     * possible. By default the node creates plain platform threads. A factory of virtual threads is used only for
+     * callbacks, because the node's other threads block in native code and would occupy the JVM's carrier threads.
      */
     public WhorlBuilder threadFactory(ThreadFactory factory) {
         return set(HostOptions.THREAD_FACTORY, factory);

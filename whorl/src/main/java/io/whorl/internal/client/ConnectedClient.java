@@ -97,7 +97,7 @@ public final class ConnectedClient implements WhorlClient, OnPlatform, IndexDire
         this.callbacks = new CallbackExecutor(
                 platform,
                 config.find(HostOptions.CALLBACK_EXECUTOR),
-                threads.named("callback"),
+                threads.named(NodeThreads.CALLBACK),
                 config.nanos(HostOptions.REQUEST_TIMEOUT),
                 lanes.cluster()::schedule,
                 lanes::afterTask);

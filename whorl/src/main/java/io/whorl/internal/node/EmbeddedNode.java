@@ -107,7 +107,7 @@ public final class EmbeddedNode extends ClusterOperationsDelegate implements OnP
         CallbackExecutor callbacks = new CallbackExecutor(
                 platform,
                 config.find(HostOptions.CALLBACK_EXECUTOR),
-                threads.named("callback"),
+                threads.named(NodeThreads.CALLBACK),
                 config.nanos(HostOptions.REQUEST_TIMEOUT),
                 resources.lanes().cluster()::schedule,
                 resources.lanes()::afterTask);
