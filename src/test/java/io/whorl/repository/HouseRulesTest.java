@@ -31,6 +31,8 @@ class HouseRulesTest {
 
     private static final Pattern UNCHECKED_ONLY = Pattern.compile("catch \\(RuntimeException \\| Error");
 
+    private static final Pattern STATIC_UUID = Pattern.compile("UUID(\\.|::)randomUUID");
+
     private final List<Path> sources =
             Repository.javaSources().stream().map(repository()::relativize).toList();
 
@@ -102,6 +104,13 @@ class HouseRulesTest {
         assertThat(filesWith(UNCHECKED_ONLY, sources))
                 .as("files that miss Kotlin's checked exceptions: use ApplicationGuard, or catch Throwable to clean up")
                 .noneMatch(name -> name.matches("(whorl|testkit|extensions/spring-boot-starter)/src/main/.*"));
+    }
+
+    @Test
+    void no_id_comes_from_the_method_that_tests_of_applications_mock() {
+        assertThat(filesWith(STATIC_UUID, sources))
+                .as("files whose ids a mock of UUID makes equal: use Platform.randomUuid or a SecureRandom")
+                .allMatch(name -> !name.contains("src/main/") || name.matches("(examples|benchmarks)/.*"));
     }
 
     private List<Path> tests() {

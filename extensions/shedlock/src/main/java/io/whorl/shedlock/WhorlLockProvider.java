@@ -10,6 +10,7 @@ import io.whorl.api.Registers;
 import io.whorl.api.ReplicasFailedException;
 import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.WhorlException;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -45,6 +46,9 @@ public final class WhorlLockProvider implements ExtensibleLockProvider {
     private static final Duration UNLOCK_RETRY_PAUSE = Duration.ofMillis(200);
     private static final Duration MAX_DURATION = ChronoUnit.MILLENNIA.getDuration();
 
+    /** Not the JDK's random UUIDs, which the tests of applications replace with a constant. */
+    private static final SecureRandom OWNERS = new SecureRandom();
+
     private final BucketOperations whorl;
     private final String bucket;
 
@@ -74,7 +78,7 @@ public final class WhorlLockProvider implements ExtensibleLockProvider {
 
     @Override
     public Optional<SimpleLock> lock(LockConfiguration configuration) {
-        return take(configuration, UUID.randomUUID().toString(), true);
+        return take(configuration, new UUID(OWNERS.nextLong(), OWNERS.nextLong()).toString(), true);
     }
 
     /** Acquires a lock that is free, or extends one that the owner holds. */

@@ -2,6 +2,7 @@ package io.whorl.internal.platform;
 
 import io.whorl.core.spi.Lane;
 import java.lang.ref.WeakReference;
+import java.security.SecureRandom;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
@@ -27,8 +28,10 @@ final class SystemPlatform implements Platform {
 
     /** Initialized on first use, because seeding the secure generator delays a start. */
     private static final class ThisProcess {
+        static final SecureRandom RANDOM = new SecureRandom();
+
         /** Never 0, because the bits of the UUID's variant are set. */
-        static final long ID = UUID.randomUUID().getLeastSignificantBits();
+        static final long ID = INSTANCE.randomUuid().getLeastSignificantBits();
     }
 
     @Override
@@ -46,9 +49,21 @@ final class SystemPlatform implements Platform {
         return ThreadLocalRandom.current();
     }
 
+    /**
+     * Builds a UUID of version 4 (RFC 9562, section 5.4). Applications' tests mock the JDK's static method to return a
+     * constant, and two operations with the same id would count as one.
+     */
     @Override
     public UUID randomUuid() {
-        return UUID.randomUUID();
+        byte[] bits = new byte[2 * Long.BYTES];
+        ThisProcess.RANDOM.nextBytes(bits);
+        long high = 0;
+        long low = 0;
+        for (int i = 0; i < Long.BYTES; i++) {
+            high = high << Byte.SIZE | Byte.toUnsignedLong(bits[i]);
+            low = low << Byte.SIZE | Byte.toUnsignedLong(bits[Long.BYTES + i]);
+        }
+        return new UUID(high & ~0xf000L | 0x4000L, low >>> 2 | Long.MIN_VALUE);
     }
 
     @Override

@@ -5,6 +5,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Calendar;
@@ -54,7 +55,7 @@ final class KeyText {
     /**
      * Identity hash codes are pseudo-random from a fixed seed, so two JVMs can give the same code to different objects.
      */
-    private static final String THIS_JVM = UUID.randomUUID().toString();
+    private static final String THIS_JVM = uniqueText();
 
     private static final ClassValue<KeyClass> CLASSES = new ClassValue<>() {
         @Override
@@ -102,7 +103,7 @@ final class KeyText {
         if (depth == MAX_DEPTH) {
             // A random fingerprint never matches, so the key is not cached.
             exact = false;
-            return allFields ? UUID.randomUUID().toString() : "deep";
+            return allFields ? uniqueText() : "deep";
         }
         visited.put(value, "cycle" + depth);
         depth++;
@@ -298,5 +299,11 @@ final class KeyText {
                     .map(field -> ReflectionUtils.getField(field, key))
                     .toList();
         }
+    }
+
+    /** Avoids the JDK's random UUIDs, which the tests of applications replace with a constant. */
+    private static String uniqueText() {
+        SecureRandom random = new SecureRandom();
+        return new UUID(random.nextLong(), random.nextLong()).toString();
     }
 }
