@@ -78,7 +78,7 @@ public final class MembershipHost implements MembershipContext {
                 new MembershipSettings(
                         options.get(NodeOptions.CLUSTER_NAME),
                         options.get(NodeOptions.CONTACT_POINTS),
-                        NodeOptions.foundingNodes(options),
+                        options.find(NodeOptions.FOUNDING_NODES),
                         options.get(NodeOptions.PARTITIONS),
                         options.nanos(NodeOptions.DISCOVERY_INTERVAL),
                         options.find(NodeOptions.REPLACES)));

@@ -35,7 +35,7 @@ final class BootstrapElection {
     private final Member self;
     private final List<Address> contactPoints;
     private final Address first;
-    private final int configuredVotes;
+    private final Optional<Integer> configuredVotes;
     /** The addresses at which this node reaches itself. */
     private final TreeSet<Address> ownAddresses = new TreeSet<>();
 
@@ -51,7 +51,7 @@ final class BootstrapElection {
     private boolean peersStable;
     private boolean yielded;
 
-    BootstrapElection(Member self, List<Address> contactPoints, int configuredVotes) {
+    BootstrapElection(Member self, List<Address> contactPoints, Optional<Integer> configuredVotes) {
         this.self = self;
         this.contactPoints = contactPoints;
         this.first = contactPoints.isEmpty() ? self.address() : contactPoints.get(0);
@@ -150,12 +150,12 @@ final class BootstrapElection {
     }
 
     /**
-     * Returns the number of votes needed. Unless the application has configured another number, that is the number of
+     * Returns the number of votes needed. Unless the application has configured a number, that is the number of
      * nodes behind the contact points.
      */
     private int requiredVotes() {
         // This node counts itself, even if the host name does not resolve to its address yet.
-        return isShared() && configuredVotes == contactPoints.size() ? others().size() + 1 : configuredVotes;
+        return configuredVotes.orElseGet(() -> isShared() ? others().size() + 1 : Math.max(1, contactPoints.size()));
     }
 
     String firstContactPoint() {
@@ -211,7 +211,7 @@ final class BootstrapElection {
      *     its vote does not count.
      */
     boolean canBootstrap(boolean timedOut, Predicate<NodeId> isConnected, List<Contact> contacts) {
-        if (isShared() && configuredVotes == contactPoints.size() && !haveAllVoted(contacts)) {
+        if (isShared() && configuredVotes.isEmpty() && !haveAllVoted(contacts)) {
             return false;
         }
         return isCollector()

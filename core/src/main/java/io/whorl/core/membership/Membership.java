@@ -70,7 +70,7 @@ public final class Membership {
      *
      * @param clusterName the name of the cluster, if this node bootstraps it
      * @param contactPoints where to look for the cluster; the first contact point bootstraps it
-     * @param bootstrapNodes the number of votes that a bootstrap needs
+     * @param bootstrapNodes the number of votes that a bootstrap needs; empty for the nodes behind the contact points
      * @param partitions Q, the number of partitions, if this node bootstraps the cluster
      * @param discoveryInterval the initial interval between discovery attempts, in nanoseconds
      * @param replaces the lost member that this node replaces when it joins, if configured
@@ -78,7 +78,7 @@ public final class Membership {
     public record MembershipSettings(
             String clusterName,
             List<Address> contactPoints,
-            int bootstrapNodes,
+            Optional<Integer> bootstrapNodes,
             int partitions,
             long discoveryInterval,
             Optional<NodeId> replaces) {}

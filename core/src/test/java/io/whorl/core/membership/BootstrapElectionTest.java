@@ -111,6 +111,22 @@ class BootstrapElectionTest {
     }
 
     @Test
+    void a_node_that_needs_one_vote_starts_alone_although_its_name_has_further_addresses() {
+        List<WorldNode> nodes = List.of(world.node(0), world.node(1), world.node(2));
+        List<Address> all = nodes.stream().map(node -> node.address).toList();
+        world.resolver = (node, name) -> name.equals(SERVICE) ? all : List.of();
+        nodes.get(0).options = config -> config.with(NodeOptions.FOUNDING_NODES, 1);
+
+        for (WorldNode node : nodes) {
+            node.contacts = List.of(SERVICE);
+            node.start();
+            world.until(() -> node.ready);
+        }
+
+        assertThat(nodes.get(2).node.state().orElseThrow().members()).hasSize(3);
+    }
+
+    @Test
     void no_cluster_is_bootstrapped_before_all_bootstrap_nodes_have_voted() {
         List<WorldNode> nodes = three();
         nodes.get(0).start();

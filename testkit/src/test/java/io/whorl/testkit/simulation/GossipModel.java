@@ -181,7 +181,7 @@ final class GossipModel {
                     new MembershipSettings(
                             "gossip",
                             List.of(),
-                            1,
+                            Optional.of(1),
                             initialState.ring().partitions(),
                             50 * Kernel.MILLI,
                             Optional.empty()));
