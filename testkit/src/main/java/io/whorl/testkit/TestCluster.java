@@ -513,7 +513,7 @@ public class TestCluster implements AutoCloseable {
 
     /** Closes every node and deletes its data, but keeps the ports, at which a restored snapshot expects its nodes. */
     private void closeNodes() {
-        closeClient();
+        closeClients();
         clients.clear();
         nodes.forEach(TestClusterNode::destroy);
         nodes.clear();
@@ -525,7 +525,9 @@ public class TestCluster implements AutoCloseable {
         }
     }
 
-    private synchronized void closeClient() {
+    private synchronized void closeClients() {
+        zoneClients.values().forEach(ConnectedClient::close);
+        zoneClients.clear();
         if (client != null) {
             client.close();
             client = null;

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
+import io.whorl.api.NodeClosedException;
 import io.whorl.core.ring.Address;
 import java.io.File;
 import java.io.IOException;
@@ -72,6 +74,22 @@ class TestClusterVariantsTest {
             assertThat(cluster.node(2)
                             .bucket("carts", Codec.utf8(), Codec.utf8())
                             .get("key-1"))
+                    .isEmpty();
+        }
+    }
+
+    @Test
+    void a_reset_closes_the_clients_of_zones_and_connects_new_ones() {
+        try (TestCluster cluster = TestCluster.builder(1).zones("eu").start()) {
+            Bucket<String, String> before = cluster.client("eu").bucket("carts", Codec.utf8(), Codec.utf8());
+            before.put("alice", "book");
+
+            cluster.reset();
+
+            assertThatThrownBy(() -> before.get("alice")).isInstanceOf(NodeClosedException.class);
+            assertThat(cluster.client("eu")
+                            .bucket("carts", Codec.utf8(), Codec.utf8())
+                            .get("alice"))
                     .isEmpty();
         }
     }

@@ -1,6 +1,13 @@
 package io.whorl.testkit.simulation;
 
 import io.whorl.BucketOperations;
+import io.whorl.api.BucketMismatchException;
+import io.whorl.api.CodecException;
+import io.whorl.api.KeyTooLargeException;
+import io.whorl.api.PartialFailureException;
+import io.whorl.api.UnresolvedSiblingsException;
+import io.whorl.api.ValueTooLargeException;
+import io.whorl.api.ViewTooLargeException;
 import io.whorl.api.WhorlException;
 import io.whorl.internal.client.ConnectedClient;
 import io.whorl.internal.node.EmbeddedNode;
@@ -11,9 +18,8 @@ import io.whorl.testkit.simulation.product.World;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
@@ -34,6 +40,18 @@ record ApplicationScenario(
 
     private static final Duration MEAN_PAUSE = Duration.ofMillis(100);
     private static final Duration FIRST_SUCCESS_LIMIT = Duration.ofMinutes(1);
+
+    /** The failures that the application's own code or data causes. They persist when the faults have ended. */
+    private static final Set<Class<?>> APPLICATION_BUGS = Set.of(
+            UnresolvedSiblingsException.class,
+            CodecException.class,
+            KeyTooLargeException.class,
+            ValueTooLargeException.class,
+            ViewTooLargeException.class,
+            BucketMismatchException.class);
+
+    /** A chain of causes can be circular. */
+    private static final int MAX_CAUSES = 100;
 
     /** Callers that run the same code. */
     record CallerGroup(int count, BiConsumer<BucketOperations, RandomGenerator> call) {}
@@ -88,15 +106,16 @@ record ApplicationScenario(
     private static Callers start(World world, SimulatedCluster cluster, String name, CallerGroup group)
             throws InterruptedException {
         AtomicBoolean hasSucceeded = new AtomicBoolean();
-        AtomicReference<WhorlException> lastFailure = new AtomicReference<>();
+        AtomicReference<Exception> lastFailure = new AtomicReference<>();
         Callers callers = Callers.start(world, cluster, name, group.count(), Callers.Placement.ANYWHERE, caller -> {
             RandomGenerator random = caller.random().fork("application")::next;
             caller.repeat(MEAN_PAUSE, () -> {
                 try {
                     call(caller.whorl(), whorl -> group.call().accept(whorl, random));
                     hasSucceeded.set(true);
-                } catch (WhorlException e) {
+                } catch (Exception e) {
                     lastFailure.set(e);
+                    throwFailedRequest(e);
                     throw e;
                 }
             });
@@ -109,23 +128,42 @@ record ApplicationScenario(
         return callers;
     }
 
-    /** Runs the application's code. A failed request is thrown as it is, even if a future has wrapped it. */
+    /** Runs the application's code. */
     private static void call(BucketOperations whorl, Consumer<BucketOperations> code) {
         try {
             code.accept(whorl);
-        } catch (Exception e) { // Kotlin and Groovy let an ExecutionException through, although it is checked.
+        } catch (Exception e) {
             requireOpen(whorl);
-            if (withoutWrappers(e) instanceof WhorlException failedRequest) {
-                throw failedRequest;
-            }
             throw e;
         }
         requireOpen(whorl);
     }
 
-    private static Throwable withoutWrappers(Throwable thrown) {
-        boolean isWrapper = thrown instanceof CompletionException || thrown instanceof ExecutionException;
-        return isWrapper ? withoutWrappers(thrown.getCause()) : thrown;
+    /**
+     * Throws the failed request that has caused an exception, if there is one. An {@link Error} in between, such as a
+     * failed assertion, hides it.
+     *
+     * @throws AssertionError if the request has failed because of a bug in the application
+     */
+    private static void throwFailedRequest(Exception thrown) {
+        Throwable cause = thrown;
+        for (int i = 0; i < MAX_CAUSES && cause instanceof Exception; i++, cause = cause.getCause()) {
+            if (cause instanceof WhorlException failure) {
+                if (isApplicationBug(failure)) {
+                    throw new AssertionError(
+                            "a call has failed in a way that a retry does not cure. Correct the code, or"
+                                    + " catch the exception if it is expected: " + failure,
+                            thrown);
+                }
+                throw failure;
+            }
+        }
+    }
+
+    private static boolean isApplicationBug(WhorlException failure) {
+        return failure instanceof PartialFailureException partial
+                ? partial.failures().values().stream().anyMatch(ApplicationScenario::isApplicationBug)
+                : APPLICATION_BUGS.contains(failure.getClass());
     }
 
     private static void requireOpen(BucketOperations whorl) {

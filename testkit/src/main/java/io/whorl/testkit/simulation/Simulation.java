@@ -119,12 +119,14 @@ public final class Simulation {
      *
      * <p>A caller dies with its process, in the middle of the function and without running {@code finally} blocks. It
      * starts again when the process has restarted. A {@link WhorlException} that the function throws counts as
-     * a failed request, also if it is wrapped in a {@link CompletionException} or an {@code ExecutionException}. Any other
-     * throwable fails the run, and so does closing the node or client.
+     * a failed request, also as the cause of another exception. Any other throwable fails the run, and so does closing
+     * the node or client. So does a failure that a retry does not cure: unresolved siblings, a failed codec, a key, value
+     * or view that is too large, or a bucket mismatch.
      *
      * <p>The callers take turns, and change only while one of them waits in a blocking call of Whorl. They can therefore
      * share ordinary collections. The function must take its random numbers from the generator, and must not read a real
-     * clock; otherwise the seed does not determine the run. It must not start threads. Apart from Whorl's blocking
+     * clock; otherwise the seed does not determine the run. It must not start threads, and a call of Whorl from a
+     * thread outside the simulation fails the run. Apart from Whorl's blocking
      * calls, it may wait only in {@link #sleep} and {@link #join}; any other wait fails the run.
      *
      * <p>No fault destroys an acknowledged write, so {@link Faults#swarm()} leaves out the classes that destroy disks or

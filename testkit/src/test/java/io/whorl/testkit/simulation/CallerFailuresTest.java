@@ -81,13 +81,13 @@ class CallerFailuresTest {
     }
 
     @Test
-    void another_wrapper_or_another_wrapped_exception_fails_the_run() {
-        for (Throwable thrown : new Throwable[] {
-            new IllegalStateException("the transfer is half done", failedRequest),
-            new CompletionException(new ArithmeticException())
-        }) {
-            assertThat(runAndThrowOnce(thrown).thrown()).containsSame(thrown);
-        }
+    void another_wrapped_exception_fails_the_run() {
+        RuntimeException wrapped = new CompletionException(new ArithmeticException());
+        Simulation simulation = Simulation.seed(1).faults(Faults.none()).callers(1, (whorl, random) -> {
+            throw wrapped;
+        });
+
+        assertThat(simulation.run(Duration.ofSeconds(1)).thrown()).contains(wrapped);
     }
 
     @Test

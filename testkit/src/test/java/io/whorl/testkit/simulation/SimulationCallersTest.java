@@ -8,16 +8,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.whorl.BucketOperations;
 import io.whorl.WhorlClient;
 import io.whorl.api.Bucket;
+import io.whorl.api.CausalContext;
 import io.whorl.api.Codec;
 import io.whorl.api.NodeClosedException;
 import io.whorl.api.Outcome;
 import io.whorl.api.Registers;
+import io.whorl.api.RequestTimedOutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -106,6 +109,72 @@ class SimulationCallersTest {
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContainingAll(
                         "CALLER_FAILED", "the balance is negative", "SimulationCallersTest", "Simulation.seed(1)");
+    }
+
+    /** Throws from the third call. A checked exception is not declared, as in Kotlin. */
+    private static SimulationResult runThrowingOnce(Throwable thrown) {
+        AtomicLong calls = new AtomicLong();
+        return runWithoutFaults(whorl -> {
+            if (calls.incrementAndGet() == 3) {
+                raise(thrown);
+            }
+        });
+    }
+
+    @SuppressWarnings("unchecked")
+    private static <T extends Throwable> void raise(Throwable thrown) throws T {
+        throw (T) thrown;
+    }
+
+    @Test
+    void a_checked_exception_fails_the_run() {
+        assertThat(runThrowingOnce(new Exception("sold twice")).report()).contains("CALLER_FAILED", "sold twice");
+    }
+
+    @Test
+    void a_failed_request_may_be_wrapped_in_any_exception_but_not_in_a_failed_assertion() {
+        Exception timeout = new RequestTimedOutException(Outcome.UNKNOWN, 1, 2, "too late");
+
+        SimulationResult wrapped = runThrowingOnce(new Exception(new IllegalStateException(timeout)))
+                .check();
+
+        assertThat(wrapped.requests() - wrapped.acknowledged()).isOne();
+        assertThat(runThrowingOnce(new RuntimeException(new AssertionError("no retry", timeout)))
+                        .report())
+                .contains("CALLER_FAILED", "no retry");
+    }
+
+    @Test
+    void a_key_that_no_update_can_change_fails_the_run_although_other_calls_succeed() {
+        SimulationResult result = Simulation.seed(1)
+                .faults(Faults.none())
+                .setUp(whorl -> {
+                    Bucket<String, Long> values = whorl.bucket("values", Codec.utf8(), Codec.int64());
+                    CausalContext absent = values.fetch("k0").context();
+                    values.put("k0", 1L, absent);
+                    values.put("k0", 2L, absent);
+                })
+                .callers(
+                        1,
+                        (whorl, random) -> whorl.bucket("values", Codec.utf8(), Codec.int64())
+                                .update("k" + random.nextInt(4), value -> 3L))
+                .run(SHORT_RUN);
+
+        assertThat(result.report()).contains("a retry does not cure", "UnresolvedSiblingsException");
+    }
+
+    @Test
+    void a_call_from_another_thread_fails_the_run_although_that_thread_hides_its_exception() {
+        SimulationResult result = runWithoutFaults(whorl -> {
+            Registers<String, Long> totals = totals(whorl);
+            FutureTask<?> audit = new FutureTask<>(() -> totals.async().get("k"));
+            new Thread(audit, "auditor").start();
+            while (!audit.isDone()) {
+                Thread.yield();
+            }
+        });
+
+        assertThat(result.report()).contains("thread auditor is not a thread of the simulation");
     }
 
     @Test

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -27,6 +28,11 @@ public final class ThreadScheduler {
     /** The threads that wait on each monitor. Never iterated. */
     private final Map<Object, List<SimulatedThread>> monitorWaiters = new IdentityHashMap<>();
 
+    private final AtomicReference<ForeignCall> firstForeignCall = new AtomicReference<>();
+
+    /** The thread that has called {@link #run}. */
+    private Thread runner;
+
     private Thread loop;
     /** The only thread that may use the handles of other processes; null if all may. */
     private Thread director;
@@ -34,6 +40,9 @@ public final class ThreadScheduler {
     private volatile SimulatedThread running;
     private volatile long turns;
     private volatile boolean ended;
+
+    /** A call from a thread that does not belong to the simulation. */
+    private record ForeignCall(Thread thread, IllegalStateException rejection) {}
 
     /** @param onUncaught receives whatever a thread or an event throws; the event loop ends after an event has thrown */
     public ThreadScheduler(Kernel kernel, BiConsumer<Thread, Throwable> onUncaught) {
@@ -49,13 +58,19 @@ public final class ThreadScheduler {
      * @throws IllegalStateException if the calling thread is interrupted
      */
     public void run(BooleanSupplier isDone, long deadline, Consumer<Optional<String>> beforeTeardown) {
-        loop = new Thread(() -> kernel.runUntil(() -> ended || isDone.getAsBoolean(), deadline), "simulation-events");
+        runner = Thread.currentThread();
+        BooleanSupplier isOver = () -> ended || firstForeignCall.get() != null || isDone.getAsBoolean();
+        loop = new Thread(() -> kernel.runUntil(isOver, deadline), "simulation-events");
         loop.setDaemon(true);
         loop.setUncaughtExceptionHandler(onUncaught::accept);
         loop.start();
         try {
             Optional<String> stuck = new Watchdog(loop, () -> running, () -> turns).awaitEnd();
             stopLoop();
+            ForeignCall foreign = firstForeignCall.get();
+            if (foreign != null) {
+                onUncaught.accept(foreign.thread(), foreign.rejection());
+            }
             beforeTeardown.accept(stuck);
             tearDown();
         } catch (InterruptedException e) {
@@ -88,9 +103,25 @@ public final class ThreadScheduler {
         }
     }
 
-    /** From now on, every thread but the calling one fails if it uses a handle of another process. */
+    /**
+     * From now on, every thread but the calling one fails if it uses a handle of another process. A thread from outside
+     * the simulation fails if it uses any handle.
+     */
     public void isolateProcesses() {
         director = Thread.currentThread();
+        kernel.setThreadCheck(this::rejectForeignThread);
+    }
+
+    /** Also fails the run, because an executor hides what its tasks throw. */
+    private void rejectForeignThread() {
+        Thread thread = Thread.currentThread();
+        if (thread != loop && thread != runner && !(thread instanceof SimulatedThread)) {
+            IllegalStateException rejection = new IllegalStateException("thread " + thread.getName()
+                    + " is not a thread of the simulation, so it must not call Whorl; make the call from a caller, for"
+                    + " example by giving the code Runnable::run as its executor");
+            firstForeignCall.compareAndSet(null, new ForeignCall(thread, rejection));
+            throw rejection;
+        }
     }
 
     /** Returns true if the calling thread must stay within its own process. */

@@ -22,6 +22,7 @@ public final class Kernel {
     private final TraceHash trace = new TraceHash();
     private final ProbeCounters probes = new ProbeCounters();
     private final SplitMixRandom tieBreaker;
+    private volatile Runnable threadCheck = () -> {};
     private long now;
     private long sequence;
     private long cause = NO_CAUSE;
@@ -30,8 +31,14 @@ public final class Kernel {
         this.tieBreaker = random.fork("ties");
     }
 
+    /** Sets a check that runs before the clock is read or an event is scheduled. It throws to reject the calling thread. */
+    public void setThreadCheck(Runnable check) {
+        threadCheck = check;
+    }
+
     /** Returns the nanoseconds since the simulation began. */
     public long now() {
+        threadCheck.run();
         return now;
     }
 
@@ -67,6 +74,7 @@ public final class Kernel {
 
     /** Schedules a task for the given time, or for the current time if the given one has passed. */
     public void at(long time, Runnable task) {
+        threadCheck.run();
         queue.add(new ScheduledEvent(Math.max(now, time), tieBreaker.next(), ++sequence, cause, task));
     }
 
