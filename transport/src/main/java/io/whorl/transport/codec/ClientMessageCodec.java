@@ -24,6 +24,7 @@ final class ClientMessageCodec {
                 .setRequest(m.request())
                 .setTimeoutNanos(m.timeoutNanos())
                 .setFingerprint(m.fingerprint())
+                .setBeginBy(m.beginBy())
                 .setBody(FieldCodec.bytes(m.body()));
     }
 
@@ -32,7 +33,8 @@ final class ClientMessageCodec {
     }
 
     private static Call decode(Wire.Call m) {
-        return new Call(m.getRequest(), m.getTimeoutNanos(), m.getBody().toByteArray(), m.getFingerprint());
+        return new Call(
+                m.getRequest(), m.getTimeoutNanos(), m.getBody().toByteArray(), m.getFingerprint(), m.getBeginBy());
     }
 
     private static CallResponse decode(Wire.CallAnswer m) {

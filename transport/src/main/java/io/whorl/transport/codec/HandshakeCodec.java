@@ -52,7 +52,8 @@ public final class HandshakeCodec {
                 .setAnswersGoodbye(hello.supportsGoodbye())
                 .setClient(hello.client())
                 .setAnswersClients(!hello.client())
-                .setPosition(hello.position());
+                .setPosition(hello.position())
+                .setClock(hello.clock());
         hello.previousLineage().ifPresent(wire::setPreviousLine);
         return Wire.Handshake.newBuilder().setHello(wire).build().toByteArray();
     }
@@ -124,7 +125,7 @@ public final class HandshakeCodec {
                         wire.getAnswersGoodbye(),
                         wire.getClient(),
                         FieldCodec.nonNegative(wire.getPosition(), "a position"),
-                        0),
+                        wire.getClock()),
                 List.copyOf(wire.getVersionsList()),
                 wire.getAnswersClients());
     }

@@ -136,6 +136,7 @@ public final class HotDecoder {
     private Envelope envelope() {
         int kind = 0;
         Message decoded = null;
+        long instant = 0;
         for (int fields = 0; position < end; fields++) {
             int tag = tag();
             if (fields == MAX_FIELDS) {
@@ -145,6 +146,7 @@ public final class HotDecoder {
                 case 1 * HotEncoder.FIELD + HotEncoder.FIXED64 -> toIncarnation = fixed64();
                 case 2 * HotEncoder.FIELD + HotEncoder.VARINT -> epoch = varint();
                 case 98 * HotEncoder.FIELD + HotEncoder.VARINT -> asOf = varint();
+                case HotEncoder.INSTANT * HotEncoder.FIELD + HotEncoder.FIXED64 -> instant = fixed64();
                 default -> {
                     if (tag % HotEncoder.FIELD != HotEncoder.LENGTH_DELIMITED) {
                         skip(tag);
@@ -164,9 +166,9 @@ public final class HotDecoder {
             }
         }
         if (decoded != null) {
-            return new Envelope(toIncarnation, epoch, asOf, decoded);
+            return new Envelope(toIncarnation, epoch, asOf, instant, decoded);
         }
-        return kind == 0 || !hasReplica ? null : new Envelope(toIncarnation, epoch, asOf, message(kind));
+        return kind == 0 || !hasReplica ? null : new Envelope(toIncarnation, epoch, asOf, instant, message(kind));
     }
 
     private static boolean isHot(int kind) {
@@ -185,6 +187,7 @@ public final class HotDecoder {
         long request = 0;
         long timeoutNanos = 0;
         long fingerprint = 0;
+        long beginBy = 0;
         int bodyStart = 0;
         int bodyEnd = 0;
         int outerLimit = pushLimit();
@@ -196,6 +199,8 @@ public final class HotDecoder {
                 timeoutNanos = varint();
             } else if (tag == 4 * HotEncoder.FIELD + HotEncoder.FIXED64) {
                 fingerprint = fixed64();
+            } else if (tag == 5 * HotEncoder.FIELD + HotEncoder.FIXED64) {
+                beginBy = fixed64();
             } else if (tag == bodyTag) {
                 int length = length();
                 bodyStart = position;
@@ -208,7 +213,7 @@ public final class HotDecoder {
         end = outerLimit;
         byte[] body = Arrays.copyOfRange(bytes, bodyStart, bodyEnd);
         return kind == HotEncoder.CALL
-                ? new ClientMessage.Call(request, timeoutNanos, body, fingerprint)
+                ? new ClientMessage.Call(request, timeoutNanos, body, fingerprint, beginBy)
                 : new ClientMessage.CallResponse(request, body);
     }
 

@@ -48,8 +48,9 @@ final class HotEncoder {
     static final int CALL = 100;
     static final int CALL_ANSWER = 101;
 
-    /** The envelope's only field whose number lies among those of the messages. */
+    // The envelope's fields whose numbers lie among those of the messages.
     private static final int AS_OF = 98;
+    static final int INSTANT = 99;
 
     /** The result of {@link #messageSize} for a message that only the generated code encodes. */
     static final long NOT_HOT = -1;
@@ -76,7 +77,8 @@ final class HotEncoder {
             return varintSize(m.request())
                     + varintSize(m.timeoutNanos())
                     + bytesSize(m.body())
-                    + fixed64Size(m.fingerprint());
+                    + fixed64Size(m.fingerprint())
+                    + fixed64Size(m.beginBy());
         } else if (message instanceof CallResponse m) {
             return varintSize(m.request()) + bytesSize(m.body());
         } else if (message instanceof Summary m) {
@@ -94,7 +96,8 @@ final class HotEncoder {
                 + varintSize(envelope.epoch())
                 + (hasTagOfTwoBytes ? 1 : 0)
                 + partSize(messageSize)
-                + (envelope.asOf() == 0 ? 0 : 2 + ByteWriter.varintSize(envelope.asOf()));
+                + (envelope.asOf() == 0 ? 0 : 2 + ByteWriter.varintSize(envelope.asOf()))
+                + (envelope.instant() == 0 ? 0 : 2 + Long.BYTES);
     }
 
     /** Writes an envelope whose message has the given {@link #messageSize}, which must not be {@link #NOT_HOT}. */
@@ -102,17 +105,17 @@ final class HotEncoder {
         fixed64(out, 1, envelope.toIncarnation());
         varint(out, 2, envelope.epoch());
         if (envelope.message() instanceof Call m) {
-            asOf(out, envelope);
+            asOfAndInstant(out, envelope);
             call(out.varint(CALL * FIELD + LENGTH_DELIMITED).varint(messageSize), m);
         } else if (envelope.message() instanceof CallResponse m) {
-            asOf(out, envelope);
+            asOfAndInstant(out, envelope);
             callAnswer(out.varint(CALL_ANSWER * FIELD + LENGTH_DELIMITED).varint(messageSize), m);
         } else if (envelope.message() instanceof Summary m) {
             summary(out.varint(SUMMARY * FIELD + LENGTH_DELIMITED).varint(messageSize), m);
-            asOf(out, envelope);
+            asOfAndInstant(out, envelope);
         } else {
             replicaMessage(out, envelope.message(), messageSize);
-            asOf(out, envelope);
+            asOfAndInstant(out, envelope);
         }
     }
 
@@ -265,6 +268,7 @@ final class HotEncoder {
         varint(out, 2, m.timeoutNanos());
         bytes(out, 3, m.body());
         fixed64(out, 4, m.fingerprint());
+        fixed64(out, 5, m.beginBy());
     }
 
     private static void callAnswer(ByteWriter out, CallResponse m) {
@@ -328,9 +332,12 @@ final class HotEncoder {
         dots(out, field + 1, bases);
     }
 
-    private static void asOf(ByteWriter out, Envelope envelope) {
+    private static void asOfAndInstant(ByteWriter out, Envelope envelope) {
         if (envelope.asOf() != 0) {
             out.varint(AS_OF * FIELD + VARINT).varint(envelope.asOf());
+        }
+        if (envelope.instant() != 0) {
+            out.varint(INSTANT * FIELD + FIXED64).i64(Long.reverseBytes(envelope.instant()));
         }
     }
 

@@ -36,7 +36,8 @@ record MessageKind(
                     Wire.Envelope.Builder out = Wire.Envelope.newBuilder()
                             .setToRun(envelope.toIncarnation())
                             .setEpoch(envelope.epoch())
-                            .setAsOf(envelope.asOf());
+                            .setAsOf(envelope.asOf())
+                            .setInstant(envelope.instant());
                     encoder.accept(type.cast(envelope.message()), out);
                     return out.build();
                 },
@@ -56,7 +57,8 @@ record MessageKind(
                     DataWire.DataEnvelope.Builder out = DataWire.DataEnvelope.newBuilder()
                             .setToRun(envelope.toIncarnation())
                             .setEpoch(envelope.epoch())
-                            .setAsOf(envelope.asOf());
+                            .setAsOf(envelope.asOf())
+                            .setInstant(envelope.instant());
                     encoder.accept(type.cast(envelope.message()), out);
                     return out.build();
                 },

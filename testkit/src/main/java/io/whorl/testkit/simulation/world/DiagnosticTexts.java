@@ -62,7 +62,8 @@ final class DiagnosticTexts {
         Message stripped = strip(envelope.message());
         return stripped == envelope.message()
                 ? envelope
-                : new Envelope(envelope.toIncarnation(), envelope.epoch(), envelope.asOf(), stripped);
+                : new Envelope(
+                        envelope.toIncarnation(), envelope.epoch(), envelope.asOf(), envelope.instant(), stripped);
     }
 
     /** Returns true if text is stripped from messages of this class. */
