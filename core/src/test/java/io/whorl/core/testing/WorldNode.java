@@ -66,6 +66,8 @@ public final class WorldNode implements NodeListener {
 
     /** False to imitate an older version, whose handshake does not announce support for goodbyes. */
     public boolean supportsGoodbye = true;
+    /** False to imitate an older version, whose handshake has no reading of its clock. */
+    public boolean sendsClock = true;
 
     /** The number of queued tasks at which a lane rejects further offers. */
     public int capacity = Integer.MAX_VALUE;
@@ -166,7 +168,7 @@ public final class WorldNode implements NodeListener {
                 supportsGoodbye,
                 hello.client(),
                 hello.position(),
-                hello.clock());
+                sendsClock ? hello.clock() : 0);
     }
 
     public String waitingFor() {

@@ -100,7 +100,9 @@ public enum Checker {
     /** A caller, a final check or one of Whorl's threads threw something that it did not handle. */
     CALLER_FAILED("callers"),
     /** A thread waits outside the simulator, or never waits, so that simulated time cannot advance. */
-    THREAD_STUCK("callers");
+    THREAD_STUCK("callers"),
+    /** O1: a write has replaced a value that was written after its deadline. */
+    LATE_WRITE("O1");
 
     private final String promise;
 
@@ -108,7 +110,7 @@ public enum Checker {
         this.promise = promise;
     }
 
-    /** Returns the guarantee that this checker verifies, "P1" to "P9", or "callers" for the callers' own code. */
+    /** Returns the guarantee that this checker verifies, such as "P1", or "callers" for the callers' own code. */
     public String promise() {
         return promise;
     }

@@ -8,6 +8,7 @@ import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.NodeId;
 import io.whorl.testkit.simulation.checks.History;
+import io.whorl.testkit.simulation.checks.LateWriteCheck;
 import io.whorl.testkit.simulation.checks.OutcomeCheck;
 import io.whorl.testkit.simulation.checks.SiblingReportTracker;
 import io.whorl.testkit.simulation.clients.AppendingClients;
@@ -205,6 +206,9 @@ final class SimulationRun {
                     && restart()) {
                 convergence.settle("after the restart");
             }
+        }
+        if (violations.isEmpty()) {
+            LateWriteCheck.run(history);
         }
         return new SimulationResult(
                 simulation.seed(),

@@ -70,16 +70,22 @@ public final class ClientScenario implements Scenario {
         this.world = world;
         SimulatedCluster cluster = world.startCluster();
         new ClientHandles(cluster.anyNode());
+        OverwrittenTimeouts.open(cluster.anyNode());
         Callers callers = Callers.start(world, cluster, "client", CLIENTS, Callers.Placement.CLIENTS, this::call);
+        OverwrittenTimeouts timeouts = new OverwrittenTimeouts();
+        Callers overwriter = Callers.start(world, cluster, "overwriter", 1, Callers.Placement.CLIENTS, timeouts::call);
         world.injectFaults();
 
         phase = Phase.SETTLING;
+        overwriter.stop();
         world.sleep(Duration.ofNanos(Math.max(0, cluster.network().lastArrival() - world.now())));
         cluster.settle();
         phase = Phase.HEALTHY;
         world.sleep(HEALTHY_PHASE);
         callers.stop();
+
         cluster.settle();
+        timeouts.check(world, cluster.anyNode());
         checkReports(new ClientHandles(cluster.anyNode()).countEffects());
     }
 
