@@ -12,6 +12,7 @@ final class BackgroundCheck {
     private final Runnable check;
     private final Thread thread;
     private boolean stopping;
+    private boolean woken;
 
     BackgroundCheck(String threadName, Duration interval, Runnable check) {
         this.interval = interval;
@@ -35,7 +36,7 @@ final class BackgroundCheck {
     private synchronized boolean awaitNextCheck() {
         long deadline = System.nanoTime() + interval.toNanos();
         long remainingMillis = interval.toMillis();
-        while (!stopping && remainingMillis > 0) {
+        while (!stopping && !woken && remainingMillis > 0) {
             try {
                 wait(remainingMillis);
             } catch (InterruptedException e) {
@@ -44,7 +45,14 @@ final class BackgroundCheck {
             }
             remainingMillis = (deadline - System.nanoTime()) / 1_000_000;
         }
+        woken = false;
         return !stopping;
+    }
+
+    /** Makes the next check due at once. */
+    synchronized void wake() {
+        woken = true;
+        notifyAll();
     }
 
     /** Waits for a running check to return, and for the thread to exit. */

@@ -23,9 +23,17 @@ import org.rocksdb.IndexType;
  * @param bloom the Bloom filter for column families that serve point lookups
  * @param writeBufferBytes the engine's write buffer budget
  * @param filtersLastLevel whether the last level of the records has Bloom filters
+ * @param disk the sizes that the volume allows
+ * @param freeBytes the free space of the volume
  */
 record ColumnFamilySettings(
-        RocksOptions options, Cache cache, BloomFilter bloom, long writeBufferBytes, boolean filtersLastLevel) {
+        RocksOptions options,
+        Cache cache,
+        BloomFilter bloom,
+        long writeBufferBytes,
+        boolean filtersLastLevel,
+        DiskBudget disk,
+        long freeBytes) {
     private static final int TABLE_FORMAT = 6;
     private static final String INSERT_HINT = "memtable_insert_with_hint_prefix_extractor";
     private static final int BUDGET_PARTS = 16;
@@ -75,7 +83,8 @@ record ColumnFamilySettings(
     }
 
     private ColumnFamilyOptions records() {
-        LevelZeroCapacity levelZero = TieringPolicy.of(writeBufferBytes).initialCapacity();
+        LevelZeroCapacity levelZero =
+                TieringPolicy.of(writeBufferBytes, disk).maxCapacity(freeBytes - disk.reserveBytes());
         return of(6, true, REPLICA_BYTES)
                 .setOptimizeFiltersForHits(!filtersLastLevel)
                 .setMemtableWholeKeyFiltering(true)
@@ -85,9 +94,13 @@ record ColumnFamilySettings(
     }
 
     private ColumnFamilyOptions of(int sixteenths, boolean useBloomFilter, int hintPrefixLength) {
+        long bufferBytes = Math.min(disk.maxWriteBufferBytes(), writeBufferBytes * sixteenths / BUDGET_PARTS);
         return withInsertHints(hintPrefixLength)
                 .setTableFormatConfig(tableFormat(useBloomFilter))
-                .setWriteBufferSize(Math.max(MIN_BUFFER_BYTES, writeBufferBytes * sixteenths / BUDGET_PARTS))
+                .setWriteBufferSize(Math.max(MIN_BUFFER_BYTES, bufferBytes))
+                .setTargetFileSizeBase(disk.tableBytes())
+                .setMaxCompactionBytes(disk.compactionBytes())
+                .setMaxBytesForLevelBase(TieringPolicy.leveledBytes(disk))
                 .setMaxWriteBufferNumber(MAX_WRITE_BUFFERS)
                 .setCompressionType(
                         options.compression() == RocksOptions.Compression.LZ4

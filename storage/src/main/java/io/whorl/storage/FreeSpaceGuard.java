@@ -5,42 +5,66 @@ import io.whorl.core.spi.StorageException.StorageErrorType;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 
 /**
  * Rejects writes before the disk is completely full. If a WAL record does not fit on the disk, RocksDB can become
  * read-only until it is reopened. An earlier rejection leaves everything intact, and writes resume automatically once
- * space is available.
+ * space is available. The reserve also has room for the compactions that free space ({@link DiskBudget}).
  */
 final class FreeSpaceGuard {
     /** Querying the file system costs about a microsecond, so it is done only once per this many written bytes. */
     private static final long CHECK_EVERY_BYTES = 1 << 20;
 
-    /**
-     * The reserve is capped at the file system's size divided by this number, unless it is configured above the
-     * default.
-     */
-    private static final int MAX_RESERVE_DIVISOR = 100;
-
     private static final long AMPLE_BYTES = 64 << 20;
 
     private final Path directory;
     private final File file;
-    private final long reserveBytes;
+    private final DiskBudget budget;
+    private final long minReserveBytes;
+    private final long deleteFloorBytes;
     private final long checkIntervalBytes;
     private final AtomicLong uncheckedBytes = new AtomicLong(CHECK_EVERY_BYTES);
+    private volatile long reserveBytes;
+    private volatile LongConsumer onChecked = bytes -> {};
 
     /**
      * @param minFreeBytes the number of bytes to keep free; 0 disables the check. A value up to the default is capped
-     *     at 1% of the file system, so that small file systems remain usable
+     *     at the budget's reserve, so that small file systems remain usable
      */
     FreeSpaceGuard(Path directory, long minFreeBytes) {
         this.directory = directory;
         // Not a FileStore: Java looks that up in the mount table, where a process in a chroot may not find it.
         this.file = directory.toFile();
-        long total = file.getTotalSpace();
-        boolean capped = total > 0 && minFreeBytes <= RocksOptions.defaults().minFreeBytes();
-        this.reserveBytes = capped ? Math.min(minFreeBytes, total / MAX_RESERVE_DIVISOR) : minFreeBytes;
-        this.checkIntervalBytes = Math.min(CHECK_EVERY_BYTES, this.reserveBytes / 4);
+        this.budget = DiskBudget.of(directory);
+        boolean capped = minFreeBytes <= RocksOptions.defaults().minFreeBytes();
+        this.minReserveBytes = capped ? Math.min(minFreeBytes, budget.reserveBytes()) : minFreeBytes;
+        this.reserveBytes = minReserveBytes;
+        this.deleteFloorBytes = Math.min(Math.min(minReserveBytes / 2, AMPLE_BYTES), budget.maxDeleteFloorBytes());
+        this.checkIntervalBytes = Math.min(CHECK_EVERY_BYTES, minReserveBytes / 32);
+    }
+
+    DiskBudget budget() {
+        return budget;
+    }
+
+    long reserveBytes() {
+        return reserveBytes;
+    }
+
+    /** Adapts the reserve to the size of the table files. A small database needs little, however large its volume is. */
+    void reserveFor(long tableBytes) {
+        if (minReserveBytes > 0) {
+            reserveBytes = Math.max(minReserveBytes, Math.min(budget.reserveBytes(), 2 * tableBytes));
+        }
+    }
+
+    /**
+     * Sets the listener that a writer calls whenever it has found the reserve free. The listener receives the bytes
+     * written since the previous call, and may delay the writer.
+     */
+    void onChecked(LongConsumer listener) {
+        onChecked = listener;
     }
 
     /** Returns true if the reserve is free. Called before each write, with the size of that write. */
@@ -51,13 +75,19 @@ final class FreeSpaceGuard {
         if (freeBytes() < reserveBytes) {
             return false; // The counter is not reset, so that the next call checks again.
         }
+        onChecked.accept(Math.min(uncheckedBytes.get(), checkIntervalBytes + bytes));
         uncheckedBytes.set(0);
         return true;
     }
 
     /** Returns true if a delete may be logged. Deletes may use the reserve, except for what RocksDB's files need. */
     boolean admitsDelete() {
-        return freeBytes() >= Math.min(reserveBytes / 2, AMPLE_BYTES);
+        return freeBytes() >= deleteFloorBytes;
+    }
+
+    /** Returns true if a purge may write this many bytes. Like a delete, it may use the reserve. */
+    boolean admitsPurge(long bytes) {
+        return freeBytes() - deleteFloorBytes >= bytes;
     }
 
     /** Returns the exception for a write that was not admitted. */
@@ -65,7 +95,8 @@ final class FreeSpaceGuard {
         return new StorageException(
                 StorageErrorType.FULL,
                 "a write was rejected and not applied: " + freeBytes() + " bytes are free for " + directory + ", and "
-                        + reserveBytes + " must stay free; free some space, and writes will resume automatically");
+                        + reserveBytes
+                        + " must stay free; delete data or free some space, and writes will resume automatically");
     }
 
     /** Returns true if a write would currently be accepted. */
@@ -75,7 +106,7 @@ final class FreeSpaceGuard {
 
     /** Returns true if there is certainly enough space for RocksDB's next files. */
     boolean isAmple() {
-        return freeBytes() >= Math.max(reserveBytes, AMPLE_BYTES);
+        return freeBytes() >= Math.max(minReserveBytes, AMPLE_BYTES);
     }
 
     /** Returns true if {@code bytes} can be written without using the reserve. */
@@ -85,7 +116,7 @@ final class FreeSpaceGuard {
 
     /** Returns the bytes that can be written without using the reserve; negative if the reserve is in use. */
     long spareBytes() {
-        return freeBytes() - Math.max(reserveBytes, AMPLE_BYTES);
+        return freeBytes() - reserveBytes;
     }
 
     /**

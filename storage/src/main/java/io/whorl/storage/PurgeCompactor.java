@@ -1,15 +1,22 @@
 package io.whorl.storage;
 
+import io.whorl.core.spi.StorageException;
+import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.storage.PurgeSchedule.PurgeDelay;
 import io.whorl.storage.PurgeSchedule.PurgeSample;
+import io.whorl.storage.directory.DataDirectory;
 import io.whorl.storage.directory.DirectoryLossSignal;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.LevelMetaData;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
@@ -17,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Physically removes deleted and overwritten data from the database files within one day, and returns the space of
- * dropped replicas much sooner.
+ * dropped replicas much sooner. On a nearly full disk it does so at once.
  *
  * <p>RocksDB keeps such data until a compaction reaches it. Compactions are triggered by writes, so on an idle node
  * they never run, and no RocksDB option changes that. {@code ttl} and periodic compactions skip a column family whose
@@ -26,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * a record that marks the delete.
  *
  * <p>A background thread therefore flushes the memtables and runs a full compaction some time after a change
- * ({@link PurgeSchedule}).
+ * ({@link PurgeSchedule}). RocksDB divides that compaction into steps that fit into the reserve ({@link DiskBudget}).
  *
  * <p>Deleting the files that lie within a dropped range would be faster than a compaction. But RocksDB deletes such files
  * whatever their age, so it would also delete a replica that has been copied to the node again.
@@ -34,15 +41,23 @@ import org.slf4j.LoggerFactory;
 final class PurgeCompactor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PurgeCompactor.class);
     private static final String SST_BYTES_PROPERTY = "rocksdb.live-sst-files-size";
+    private static final String MEMTABLE_BYTES_PROPERTY = "rocksdb.cur-size-all-mem-tables";
+    private static final String BACKLOG_PROPERTY = "rocksdb.estimate-pending-compaction-bytes";
 
-    /** The approximate size of one compaction. Its input files occupy disk space until it completes. */
-    private static final long MAX_COMPACTION_BYTES = 2L << 30;
+    /** The level into which level 0 is compacted. */
+    private static final String BASE_LEVEL_PROPERTY = "rocksdb.base-level";
 
+    /** With this many times the reserve to spare, writes are not paced. Reading the backlog takes RocksDB's mutex. */
+    private static final int PACED_RESERVES = 8;
+
+    private final Path directory;
     private final RocksHandles rocks;
     private final FreeSpaceGuard space;
     private final DirectoryLossSignal loss;
     private final DroppedRanges dropped;
     private final PurgeSchedule schedule;
+    private final PurgeMarker marker;
+    private final WritePacer pacer = new WritePacer();
 
     /** Deletes the journal's pages, which contain keys, and returns true on success. */
     private final BooleanSupplier drainJournal;
@@ -52,6 +67,13 @@ final class PurgeCompactor implements AutoCloseable {
             .setExclusiveManualCompaction(false)
             .setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized);
     private final BackgroundCheck thread;
+
+    private volatile Consumer<StorageException> onBlocked = failure -> {};
+
+    /** The size of the files while they are purged for lack of space, and otherwise 0. */
+    private volatile long urgentBytes;
+
+    private boolean blocked;
 
     /** Starts the purge thread. */
     PurgeCompactor(
@@ -67,27 +89,60 @@ final class PurgeCompactor implements AutoCloseable {
         this.space = space;
         this.loss = loss;
         this.dropped = dropped;
-        this.schedule = new PurgeSchedule(delay, System.nanoTime());
+        this.directory = directory;
+        this.marker = new PurgeMarker(new DataDirectory(directory).database());
+        this.schedule = new PurgeSchedule(delay, System.nanoTime(), marker.age());
         this.thread = new BackgroundCheck(
                 "whorl-storage-purge-" + directory.getFileName(), delay.betweenChecks(), this::check);
+        space.reserveFor(total(SST_BYTES_PROPERTY));
         thread.start();
     }
 
-    private void check() {
-        PurgeSample sample =
-                new PurgeSample(System.nanoTime(), rocks.db().getLatestSequenceNumber(), sstBytes(), dropped.bytes());
-        if (schedule.isDue(sample)) {
-            boolean drained = drainJournal.getAsBoolean();
-            boolean purged = purge(Math.max(0, sample.fileBytes() - schedule.unpurgedBytes(sample)));
-            schedule.onPurged(sample, purged && drained);
+    /** Sets the listener for a purge that cannot run because the disk is full. It is called on the purge thread. */
+    void onBlocked(Consumer<StorageException> listener) {
+        onBlocked = listener;
+    }
+
+    /** Called by a writer about once per megabyte, so that writes do not outrun the compactions that free space. */
+    void onWritten(long bytes) {
+        long spareBytes = Math.max(0, space.spareBytes());
+        if (spareBytes < space.reserveBytes()) {
+            thread.wake();
+        }
+        if (spareBytes / PACED_RESERVES < space.reserveBytes()) {
+            pacer.pace(bytes, Math.max(urgentBytes, total(BACKLOG_PROPERTY)), spareBytes);
         }
     }
 
-    private long sstBytes() {
+    private void check() {
+        long fileBytes = total(SST_BYTES_PROPERTY);
+        space.reserveFor(fileBytes);
+        PurgeSample sample = new PurgeSample(
+                System.nanoTime(),
+                rocks.db().getLatestSequenceNumber(),
+                fileBytes,
+                dropped.bytes(),
+                space.spareBytes(),
+                space.reserveBytes());
+        if (schedule.isDue(sample)) {
+            Instant start = Instant.now();
+            urgentBytes = sample.isShortOfSpace() ? fileBytes : 0;
+            boolean drained = space.admitsDelete() && drainJournal.getAsBoolean();
+            boolean purged = purge(Math.max(0, fileBytes - schedule.unpurgedBytes(sample))) && drained;
+            urgentBytes = 0;
+            schedule.onPurged(sample, purged);
+            if (purged) {
+                marker.write(start);
+            }
+        }
+    }
+
+    /** Returns the sum of a property over all column families. */
+    private long total(String property) {
         try {
-            return rocks.db().getAggregatedLongProperty(SST_BYTES_PROPERTY);
+            return rocks.db().getAggregatedLongProperty(property);
         } catch (RocksDBException e) {
-            LOG.debug("could not determine the size of the SST files", e);
+            LOG.debug("could not read {}", property, e);
             return 0;
         }
     }
@@ -98,13 +153,21 @@ final class PurgeCompactor implements AutoCloseable {
      * @param bytes the size of the data that will remain
      */
     private boolean purge(long bytes) {
-        if (loss.failure() != null || !space.hasSpaceFor(Math.min(bytes, MAX_COMPACTION_BYTES))) {
+        if (loss.failure() != null) {
             return false;
         }
         long startNanos = System.nanoTime();
-        try {
+        try (FlushOptions flush = new FlushOptions().setAllowWriteStall(true)) {
+            if (!requireSpace(total(MEMTABLE_BYTES_PROPERTY))) {
+                return false;
+            }
+            // RocksDB deletes a WAL file once no column family needs it.
+            rocks.db().flush(flush, rocks.families());
+            if (!requireSpace(Math.min(bytes, largestStepBytes()))) {
+                return false;
+            }
+            blocked = false;
             for (ColumnFamilyHandle family : rocks.families()) {
-                // This flushes the memtable first. RocksDB deletes a WAL file once no column family needs it.
                 rocks.db().compactRange(family, null, null, compactOptions);
             }
             rewriteMovedFiles();
@@ -115,6 +178,41 @@ final class PurgeCompactor implements AutoCloseable {
             LOG.debug("the purge failed; deleted data remains in the files", e);
             return false;
         }
+    }
+
+    /** Level 0 overlaps all of the level below, so RocksDB cannot divide its compaction. */
+    private long largestStepBytes() throws RocksDBException {
+        long largest = space.budget().compactionSpaceBytes();
+        for (ColumnFamilyHandle family : rocks.families()) {
+            List<LevelMetaData> levels =
+                    rocks.db().getColumnFamilyMetaData(family).levels();
+            int base = (int) rocks.db().getLongProperty(family, BASE_LEVEL_PROPERTY);
+            if (levels.get(0).size() > 0) {
+                largest = Math.max(
+                        largest, levels.get(0).size() + levels.get(base).size());
+            }
+        }
+        return largest;
+    }
+
+    /** Returns true if the purge may write this many bytes, and otherwise reports that it is blocked. */
+    private boolean requireSpace(long bytes) throws RocksDBException {
+        if (space.admitsPurge(bytes)) {
+            return true;
+        }
+        if (rocks.db().getLongProperty(StallAwareWriter.COMPACTIONS) > 0) {
+            return false; // That compaction returns its space when it ends.
+        }
+        String message = "deleted data cannot be removed from the files in " + directory + ", because that takes "
+                + bytes + " bytes of temporary space; free some space or enlarge the volume";
+        if (!blocked) {
+            blocked = true;
+            LOG.warn("A purge is blocked: {}", message);
+        }
+        if (!space.isEnough()) {
+            onBlocked.accept(new StorageException(StorageErrorType.FULL, message));
+        }
+        return false;
     }
 
     /**

@@ -3,7 +3,7 @@ package io.whorl.storage;
 import java.time.Duration;
 
 /**
- * Decides when {@link PurgeCompactor} runs. There are two reasons:
+ * Decides when {@link PurgeCompactor} runs. There are three reasons:
  *
  * <ul>
  *   <li><b>Something has changed.</b> The delay grows with the size of the database, which limits the average compaction
@@ -12,6 +12,8 @@ import java.time.Duration;
  *   <li><b>A tenth of the files has been {@linkplain DroppedRanges dropped}.</b> Replicas move away one after another,
  *       so the purge waits for a pause in the drops. It then runs once for all of them, and does not compete with
  *       their streams. During a long move it stops waiting after ten times the minimum delay.
+ *   <li><b>Space is short:</b> less than twice the reserve is free. A purge runs whenever writes have taken another
+ *       half of the reserve. Once writes are rejected, it runs after every change.
  * </ul>
  *
  * <p>Times are in nanoseconds, on any monotonic clock.
@@ -48,8 +50,15 @@ final class PurgeSchedule {
      * @param sequence the sequence number of the latest write
      * @param fileBytes the size of the table files
      * @param droppedBytes the value of {@link DroppedRanges#bytes}
+     * @param spareBytes the free space beyond the reserve; negative while writes are rejected
+     * @param reserveBytes the space that writes must leave free
      */
-    record PurgeSample(long nanos, long sequence, long fileBytes, long droppedBytes) {}
+    record PurgeSample(
+            long nanos, long sequence, long fileBytes, long droppedBytes, long spareBytes, long reserveBytes) {
+        boolean isShortOfSpace() {
+            return spareBytes < reserveBytes;
+        }
+    }
 
     static final long BYTES_PER_SECOND = 256 << 10;
 
@@ -57,6 +66,7 @@ final class PurgeSchedule {
     private static final int DROPPED_DIVISOR = 10;
 
     private final PurgeDelay delay;
+    private final long openedAt;
     private long purgedSequence = -1;
     private long purgedDroppedBytes;
     private long seenDroppedBytes;
@@ -68,10 +78,18 @@ final class PurgeSchedule {
 
     private boolean hasFailed;
 
-    /** Data left by an earlier process counts as a change. */
-    PurgeSchedule(PurgeDelay delay, long nanos) {
+    /** The most spare space since the last purge. */
+    private long peakSpareBytes = Long.MAX_VALUE;
+
+    /**
+     * Data left by an earlier process counts as a change, but is not purged before the minimum delay has passed.
+     *
+     * @param sincePurge the time since an earlier process last purged the database
+     */
+    PurgeSchedule(PurgeDelay delay, long nanos, Duration sincePurge) {
         this.delay = delay;
-        this.changedAt = nanos;
+        this.openedAt = nanos;
+        this.changedAt = nanos - sincePurge.toNanos();
         this.belowThresholdAt = nanos;
     }
 
@@ -85,7 +103,12 @@ final class PurgeSchedule {
             seenDroppedBytes = sample.droppedBytes();
             lastDropAt = now;
         }
-        if (now - changedAt >= delay.forSize(sample.fileBytes()).toNanos()) {
+        peakSpareBytes = Math.max(peakSpareBytes, sample.spareBytes());
+        if (sample.sequence() != purgedSequence && needsSpace(sample)) {
+            return true;
+        }
+        if (now - changedAt >= delay.forSize(sample.fileBytes()).toNanos()
+                && now - openedAt >= delay.min().toNanos()) {
             return true;
         }
         if (unpurgedBytes(sample) <= sample.fileBytes() / DROPPED_DIVISOR) {
@@ -95,6 +118,11 @@ final class PurgeSchedule {
         boolean paused = now - lastDropAt >= delay.pauseInDrops().toNanos();
         return (paused && !hasFailed)
                 || now - belowThresholdAt >= delay.maxWaitForPause().toNanos();
+    }
+
+    private boolean needsSpace(PurgeSample sample) {
+        return sample.spareBytes() < 0
+                || (sample.isShortOfSpace() && sample.spareBytes() <= peakSpareBytes - sample.reserveBytes() / 2);
     }
 
     /** Returns the bytes that have been dropped since the last successful purge began. */
@@ -111,6 +139,7 @@ final class PurgeSchedule {
     void onPurged(PurgeSample start, boolean succeeded) {
         changedAt = start.nanos();
         belowThresholdAt = start.nanos();
+        peakSpareBytes = 0;
         hasFailed = !succeeded;
         if (succeeded) {
             purgedSequence = start.sequence();

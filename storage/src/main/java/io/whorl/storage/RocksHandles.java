@@ -90,13 +90,16 @@ final class RocksHandles implements AutoCloseable {
             Path database, RocksOptions options, RocksMemory memory, boolean create, boolean filtersLastLevel)
             throws RocksDBException {
         RocksMemoryLease lease = register(memory.acquire());
+        DiskBudget disk = DiskBudget.of(database.getParent());
         ColumnFamilySettings settings = new ColumnFamilySettings(
                 options,
                 lease.cache(),
                 register(new BloomFilter(BLOOM_BITS_PER_KEY, false)),
                 memory.writeBufferBytesPerEngine(),
-                filtersLastLevel);
-        DBOptions dbOptions = register(dbOptions(options, lease, create));
+                filtersLastLevel,
+                disk,
+                database.getParent().toFile().getUsableSpace());
+        DBOptions dbOptions = register(dbOptions(options, disk, lease, create));
         List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
         descriptors.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, register(settings.journal())));
         for (Space space : SPACES) {
@@ -117,7 +120,7 @@ final class RocksHandles implements AutoCloseable {
         blockingWriteOptions = register(new WriteOptions());
     }
 
-    private static DBOptions dbOptions(RocksOptions options, RocksMemoryLease lease, boolean create) {
+    private static DBOptions dbOptions(RocksOptions options, DiskBudget disk, RocksMemoryLease lease, boolean create) {
         // Each WAL file records where the previous one ends. A WAL file that is missing, or lost its tail in a power
         // loss, then stops recovery just as a corrupt record does, so the recovered batches are always a prefix.
         DBOptions db = WalCompatibility.chainingOptions();
@@ -134,7 +137,7 @@ final class RocksHandles implements AutoCloseable {
                 .setParanoidChecks(true)
                 .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
                 .setWriteBufferManager(lease.buffers())
-                .setMaxTotalWalSize(options.maxTotalWalBytes())
+                .setMaxTotalWalSize(Math.min(options.maxTotalWalBytes(), disk.maxWalBytes()))
                 .setMaxBackgroundJobs(options.maxBackgroundJobs())
                 .setBytesPerSync(BYTES_PER_SYNC)
                 .setMaxOpenFiles(options.maxOpenFiles())

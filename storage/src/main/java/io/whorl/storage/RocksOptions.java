@@ -7,14 +7,15 @@ import java.util.Objects;
  * Direct I/O is never used.
  *
  * @param maxTotalWalBytes when the WAL files exceed this size, RocksDB flushes the column families that keep the oldest
- *     one alive. This bounds the recovery work after a crash. Default: 64 MiB
+ *     one alive. This bounds the recovery work after a crash. Capped at 1/64 of the file system. Default: 64 MiB
  * @param maxBackgroundJobs the maximum number of concurrent flushes and compactions. All engines in the process share
  *     the thread pools, which grow to the largest requested size. Default: 2
  * @param maxOpenFiles the maximum number of files that RocksDB keeps open. Default: 256
  * @param compression the block compression. It may change between starts; existing blocks remain readable. Default: LZ4
  * @param minFreeBytes while the file system has less free space than this, batches that add data are rejected as
- *     {@code FULL}, so that the disk never fills completely. A value up to the default is capped at 1% of the file
- *     system, and 0 disables the check. Default: 256 MiB
+ *     {@code FULL}, so that the disk never fills completely. A value up to the default is capped at a twelfth of
+ *     the file system, a large database keeps up to 4 GiB free for its compactions, and 0 disables the check. Default:
+ *     256 MiB
  */
 public record RocksOptions(
         long maxTotalWalBytes, int maxBackgroundJobs, int maxOpenFiles, Compression compression, long minFreeBytes) {

@@ -88,6 +88,7 @@ public final class RocksStorageEngine implements StorageEngine {
     private final StallAwareWriter writer;
     private final DotJournal journal;
     private final DroppedRanges dropped;
+    private final PurgeCompactor purges;
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile long position;
@@ -121,6 +122,10 @@ public final class RocksStorageEngine implements StorageEngine {
         // Recovery has flushed all recovered batches to SST files and synced those files.
         this.position = rocks.db().getLatestSequenceNumber();
         this.syncs = new GroupSync("whorl-storage-sync-" + directory.getFileName(), this::syncNow);
+        this.purges = new PurgeCompactor(
+                directory, rocks, freeSpace, loss, dropped, PurgeDelay.DEFAULT, this::drainJournalIfOpen);
+        resources.push(purges);
+        freeSpace.onChecked(purges::onWritten);
     }
 
     /**
@@ -168,10 +173,8 @@ public final class RocksStorageEngine implements StorageEngine {
             resources.push(watcher);
             RocksStorageEngine engine = new RocksStorageEngine(
                     absolute, resources, rocks, memory, walSync, durableMarker, openMarker, freeSpace, watcher, loss);
-            TieringPolicy tiering = TieringPolicy.of(memory.writeBufferBytesPerEngine());
+            TieringPolicy tiering = TieringPolicy.of(memory.writeBufferBytesPerEngine(), freeSpace.budget());
             resources.push(new TieredCompactor(absolute, rocks, freeSpace, loss, tiering).start());
-            resources.push(new PurgeCompactor(
-                    absolute, rocks, freeSpace, loss, engine.dropped, PurgeDelay.DEFAULT, engine::drainJournalIfOpen));
             complete = true;
             return engine;
         } catch (IOException e) {
@@ -266,6 +269,7 @@ public final class RocksStorageEngine implements StorageEngine {
     @Override
     public void onFailure(Consumer<StorageException> listener) {
         loss.setListener(listener);
+        purges.onBlocked(listener);
     }
 
     @Override
@@ -391,8 +395,8 @@ public final class RocksStorageEngine implements StorageEngine {
         int stripe = guard.enter();
         try {
             rejectAfterFailure();
-            long requiredBytes = requiredBytes(batch);
-            if (requiredBytes > 0 && !freeSpace.admits(requiredBytes) && !isAdmittedDelete(batch)) {
+            long putBytes = putBytes(batch);
+            if (putBytes > 0 && !freeSpace.admits(putBytes) && needsSpace(batch) && !isAdmittedDelete(batch)) {
                 throw freeSpace.rejection();
             }
             journal.apply(batch.changes());
@@ -459,15 +463,19 @@ public final class RocksStorageEngine implements StorageEngine {
     }
 
     /**
-     * Estimates the disk space that a batch needs. Deletes count as zero, because they free space. Puts into the meta
-     * space also count as zero: they are small, and they either accompany deletes in other spaces or hold state that a
-     * node must always be able to persist.
+     * Returns false for a batch that a full disk must accept. Deletes free space. Puts into the meta space either
+     * accompany deletes in other spaces, or hold state that a node must always be able to persist.
      */
-    private static long requiredBytes(WriteBatch batch) {
+    private static boolean needsSpace(WriteBatch batch) {
+        return batch.changes().stream()
+                .anyMatch(change -> change instanceof WriteBatch.PutEntry && change.space() != Space.META);
+    }
+
+    private static long putBytes(WriteBatch batch) {
         long bytes = 0;
         List<BatchOperation> changes = batch.changes();
         for (int i = 0; i < changes.size(); i++) {
-            if (changes.get(i) instanceof WriteBatch.PutEntry put && put.space() != Space.META) {
+            if (changes.get(i) instanceof WriteBatch.PutEntry put) {
                 bytes += 1L + put.keyLength() + put.valueLength();
             }
         }

@@ -22,7 +22,7 @@ final class StallAwareWriter {
     private static final String ERRORS = "rocksdb.background-errors";
     private static final String STOPPED = "rocksdb.is-write-stopped";
     private static final String FLUSHES = "rocksdb.num-running-flushes";
-    private static final String COMPACTIONS = "rocksdb.num-running-compactions";
+    static final String COMPACTIONS = "rocksdb.num-running-compactions";
     private static final long PAUSE_NANOS = 300_000;
 
     /**

@@ -85,15 +85,19 @@ final class TieredCompactor implements AutoCloseable {
             checkedVersion = version;
             checkedAt = nanos;
             // Changing the options writes a file, which a database with so few files can do without.
-            if (levelZeroFiles() >= TieringPolicy.LEVELED_FILES - 1) {
+            if (levelZeroFiles() >= TieringPolicy.LEVELED_FILES - 1 || mayExceedSpace()) {
                 compact(rocks.db().getColumnFamilyMetaData(records));
             }
         } catch (RocksDBException e) {
             // RocksDB may have taken the files for a compaction of its own, or the engine is closing. If the disk is
-            // the
-            // cause, the next write reports it.
+            // the cause, the next write reports it.
             LOG.debug("could not compact level 0", e);
         }
+    }
+
+    private boolean mayExceedSpace() {
+        long bytes = capacity == null ? policy.maxBytes() : capacity.bytes();
+        return bytes > policy.maxCapacity(space.spareBytes()).bytes();
     }
 
     private int levelZeroFiles() throws RocksDBException {

@@ -57,20 +57,25 @@ record TieringPolicy(long minBytes, long maxBytes, long maxKeys) {
         }
     }
 
-    /** Returns the policy of an engine with the given write buffer budget. */
-    static TieringPolicy of(long writeBufferBytes) {
+    /** Returns the policy of an engine with the given budgets. */
+    static TieringPolicy of(long writeBufferBytes, DiskBudget disk) {
         return new TieringPolicy(
-                LEVELED_BYTES,
+                leveledBytes(disk),
                 Math.min(MAX_TIERED_BYTES, MAX_WRITE_BUFFER_MULTIPLE * writeBufferBytes),
                 writeBufferBytes / WRITE_BUFFER_BYTES_PER_KEY);
     }
 
+    /** Returns the capacity of a level 0 that is not tiered, which also bounds the level into which it is compacted. */
+    static long leveledBytes(DiskBudget disk) {
+        return Math.min(LEVELED_BYTES, disk.compactionBytes());
+    }
+
     /**
-     * Returns the capacity with which a database is opened. It is the largest one, because RocksDB would otherwise
-     * empty level 0 at every start.
+     * Returns the largest capacity that the spare disk space allows. A database is opened with it, because RocksDB would
+     * otherwise empty level 0 at every start.
      */
-    LevelZeroCapacity initialCapacity() {
-        return capacityOf(maxBytes);
+    LevelZeroCapacity maxCapacity(long spareBytes) {
+        return capacityOf(Math.min(maxBytes, spareBytes / SPACE_DIVISOR));
     }
 
     /**

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -121,6 +122,19 @@ class PurgeCompactorTest {
         }
         try (RocksHandles rocks = open()) {
             purgeUntilGone(rocks);
+        }
+    }
+
+    @Test
+    void remembers_the_time_of_the_last_purge() throws Exception {
+        try (RocksHandles rocks = open()) {
+            PurgeMarker marker = new PurgeMarker(directory.resolve("rocks"));
+            marker.write(Instant.now().minus(Duration.ofDays(2)));
+            assertThat(marker.age()).isGreaterThan(Duration.ofDays(1));
+            try (PurgeCompactor purge = purge(rocks)) {
+                await(purge.toString())
+                        .untilAsserted(() -> assertThat(marker.age()).isLessThan(Duration.ofDays(1)));
+            }
         }
     }
 

@@ -16,11 +16,12 @@ class PurgeScheduleTest {
 
     /** Returns the seconds at which a purge is due, given the MiB that have been dropped by each second. */
     private static List<Long> purges(long seconds, boolean succeed, LongUnaryOperator droppedMib) {
-        PurgeSchedule schedule = new PurgeSchedule(PurgeDelay.DEFAULT, 0);
+        PurgeSchedule schedule = new PurgeSchedule(PurgeDelay.DEFAULT, 0, Duration.ZERO);
         List<Long> purges = new ArrayList<>();
         for (long second = 1; second <= seconds; second++) {
             long dropped = droppedMib.applyAsLong(second) * MIB;
-            PurgeSample sample = new PurgeSample(Duration.ofSeconds(second).toNanos(), dropped, 2_000 * MIB, dropped);
+            PurgeSample sample = new PurgeSample(
+                    Duration.ofSeconds(second).toNanos(), dropped, 2_000 * MIB, dropped, 9_000 * MIB, 100 * MIB);
             if (schedule.isDue(sample)) {
                 purges.add(second);
                 schedule.onPurged(sample, succeed);
@@ -32,6 +33,37 @@ class PurgeScheduleTest {
     @Test
     void purges_once_soon_after_the_last_replica_of_a_move_is_dropped() {
         assertThat(purges(20_000, true, second -> 5 * Math.min(second, 100))).containsExactly(115L);
+    }
+
+    private static PurgeSample sample(long second, long sequence, long spareMib) {
+        return new PurgeSample(
+                Duration.ofSeconds(second).toNanos(), sequence, 2_000 * MIB, 0, spareMib * MIB, 100 * MIB);
+    }
+
+    @Test
+    void counts_the_time_before_a_restart() {
+        PurgeSchedule schedule = new PurgeSchedule(PurgeDelay.DEFAULT, 0, Duration.ofSeconds(7_200));
+        assertThat(schedule.isDue(sample(799, 1, 9_000))).isFalse();
+        assertThat(schedule.isDue(sample(800, 1, 9_000))).isTrue();
+    }
+
+    @Test
+    void purges_a_full_disk_after_every_change() {
+        PurgeSchedule schedule = new PurgeSchedule(PurgeDelay.DEFAULT, 0, Duration.ZERO);
+        schedule.onPurged(sample(1, 1, -1), true);
+        assertThat(schedule.isDue(sample(7, 1, -1))).isFalse();
+        assertThat(schedule.isDue(sample(13, 2, -1))).isTrue();
+    }
+
+    @Test
+    void purges_a_nearly_full_disk_only_when_writes_have_taken_space() {
+        PurgeSchedule schedule = new PurgeSchedule(PurgeDelay.DEFAULT, 0, Duration.ZERO);
+        assertThat(schedule.isDue(sample(1, 1, 100))).isFalse();
+        assertThat(schedule.isDue(sample(2, 2, 99))).isTrue();
+        schedule.onPurged(sample(2, 2, 99), true);
+        assertThat(schedule.isDue(sample(3, 3, 90))).isFalse();
+        assertThat(schedule.isDue(sample(4, 4, 41))).isFalse();
+        assertThat(schedule.isDue(sample(5, 5, 40))).isTrue();
     }
 
     @Test

@@ -1,7 +1,6 @@
 package io.whorl.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
@@ -121,19 +120,7 @@ class RocksRecoveryTest {
     @Test
     void a_full_disk_is_reported_and_loses_no_data() throws Exception {
         Path disk = Files.createDirectory(temporary.resolve("disk"));
-        // A small file system that is visible only to the child process and disappears when it exits.
-        List<String> smallDisk = List.of(
-                "unshare",
-                "--user",
-                "--map-root-user",
-                "--mount",
-                "sh",
-                "-c",
-                "mount -t tmpfs -o size=24m tmpfs " + disk + " && exec \"$@\"",
-                "sh");
-        assumeThat(canRun(smallDisk))
-                .as("this system lets a test mount a small file system")
-                .isTrue();
+        List<String> smallDisk = SmallVolume.mountedAt(disk, 24);
 
         Process process = StorageProcess.start(smallDisk, List.of(), "fill", disk.resolve("data"));
         String output = new String(process.getInputStream().readAllBytes(), java.nio.charset.StandardCharsets.UTF_8);
@@ -142,20 +129,6 @@ class RocksRecoveryTest {
         assertThat(output).contains("no space is left for " + disk).contains("Free some");
         assertThat(output).contains("has space while full: false");
         assertThat(output).doesNotContain("lost").endsWith("ended with FULL after some batches\n");
-    }
-
-    private static boolean canRun(List<String> prefix) throws Exception {
-        List<String> command = new java.util.ArrayList<>(prefix);
-        command.add("true");
-        try {
-            Process process = new ProcessBuilder(command)
-                    .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                    .start();
-            return process.waitFor(Waits.LIMIT_SECONDS, TimeUnit.SECONDS) && process.exitValue() == 0;
-        } catch (java.io.IOException e) {
-            return false;
-        }
     }
 
     private static int last(StorageEngine engine) {

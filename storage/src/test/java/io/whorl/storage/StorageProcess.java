@@ -28,6 +28,11 @@ public final class StorageProcess {
     /** Starts the process. The caller reads its results from its standard output. */
     public static Process start(List<String> prefix, List<String> jvmOptions, String mode, Path directory)
             throws IOException {
+        return start(StorageProcess.class, prefix, jvmOptions, mode, directory);
+    }
+
+    static Process start(Class<?> main, List<String> prefix, List<String> jvmOptions, String mode, Path directory)
+            throws IOException {
         List<String> command = new ArrayList<>(prefix);
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(jvmOptions);
@@ -37,7 +42,7 @@ public final class StorageProcess {
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 System.getProperty("java.class.path")));
-        command.addAll(List.of(StorageProcess.class.getName(), mode, directory.toString()));
+        command.addAll(List.of(main.getName(), mode, directory.toString()));
         return new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();

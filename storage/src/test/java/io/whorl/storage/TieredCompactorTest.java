@@ -111,7 +111,7 @@ class TieredCompactorTest {
 
     @Test
     void level_zero_grows_with_the_database_as_far_as_disk_and_memory_allow() {
-        TieringPolicy policy = TieringPolicy.of(64 * MIB);
+        TieringPolicy policy = TieringPolicy.of(64 * MIB, new DiskBudget(Long.MAX_VALUE));
         long ample = 1L << 40;
         assertThat(policy.capacity(255 * MIB, ample, 1_000).isTiered()).isFalse();
         assertThat(policy.capacity(300 * MIB, ample, 1_000)).isEqualTo(new LevelZeroCapacity(576 * MIB, 16));
@@ -120,7 +120,7 @@ class TieredCompactorTest {
         assertThat(policy.capacity(100_000 * MIB, 2_048 * MIB, 1_000).bytes()).isEqualTo(512 * MIB);
         assertThat(policy.capacity(100_000 * MIB, 1_024 * MIB, 1_000).isTiered())
                 .isFalse();
-        assertThat(TieringPolicy.of(8 * MIB)
+        assertThat(TieringPolicy.of(8 * MIB, new DiskBudget(Long.MAX_VALUE))
                         .capacity(100_000 * MIB, ample, 1_000)
                         .isTiered())
                 .isFalse();

@@ -65,6 +65,9 @@ public interface StorageEngine extends AutoCloseable {
      * Registers the listener for a failure that no call observes, such as the removal of the engine's files while it
      * runs. The listener is called at most once, on one of the engine's threads, or on the calling thread if the
      * failure has already occurred. The engine applies no batch after such a failure.
+     *
+     * <p>The exception is kind {@code FULL}, which the listener receives whenever the engine lacks the space to remove
+     * deleted data. That state ends when {@link #hasSpace} returns true.
      */
     default void onFailure(Consumer<StorageException> listener) {}
 

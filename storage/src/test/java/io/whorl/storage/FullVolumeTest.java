@@ -1,0 +1,134 @@
+package io.whorl.storage;
+
+import static io.whorl.support.Waits.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.core.spi.Space;
+import io.whorl.core.spi.StorageEngine;
+import io.whorl.core.spi.StorageException;
+import io.whorl.core.spi.WriteBatch;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.IntPredicate;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Fills a real volume in a child process, and checks that the engine makes room by itself. */
+@Tag("slow")
+class FullVolumeTest {
+    private static final int VOLUME_MIB = 96;
+    private static final int VALUE_BYTES = 8 << 10;
+
+    /** The number of values that take three quarters of the volume. */
+    private static final int VALUES = (VOLUME_MIB << 20) / VALUE_BYTES * 3 / 4;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"deletes", "drops", "foreign-file"})
+    void a_full_volume_accepts_puts_again(String scenario, @TempDir Path volume) throws Exception {
+        Process process = StorageProcess.start(
+                FullVolumeTest.class, SmallVolume.mountedAt(volume, VOLUME_MIB), List.of(), scenario, volume);
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
+    }
+
+    public static void main(String[] arguments) throws IOException {
+        System.setErr(System.out);
+        Path volume = Path.of(arguments[1]);
+        try (StorageEngine engine = RocksStorageEngine.open(volume.resolve("data"), RocksOptions.defaults())) {
+            switch (arguments[0]) {
+                case "deletes" -> deleteKeys(engine);
+                case "drops" -> dropRanges(engine);
+                case "foreign-file" -> blockPurge(engine, volume.resolve("foreign"));
+                default -> throw new IllegalArgumentException(arguments[0]);
+            }
+        }
+    }
+
+    private static void deleteKeys(StorageEngine engine) {
+        int stored = fill(engine);
+        for (int i = 0; i < stored; i += 3) {
+            engine.apply(new WriteBatch().delete(Space.RECORDS, key(i)).put(Space.DOTS, key(i), key(i)));
+        }
+        refill(engine, stored, number -> number % 3 == 0);
+    }
+
+    /** Drops every fourth of 64 replicas, as a node does when another one joins. */
+    private static void dropRanges(StorageEngine engine) {
+        int stored = fill(engine);
+        for (byte replica = 0; replica < 64; replica += 4) {
+            engine.apply(new WriteBatch()
+                    .deleteRange(Space.RECORDS, new byte[] {replica}, new byte[] {(byte) (replica + 1)}));
+        }
+        refill(engine, stored, number -> number % 4 == 0);
+    }
+
+    private static void blockPurge(StorageEngine engine, Path foreign) throws IOException {
+        List<StorageException> reports = new CopyOnWriteArrayList<>();
+        engine.onFailure(reports::add);
+        engine.apply(new WriteBatch().put(Space.RECORDS, key(0), new byte[200 << 10]));
+        try (var out = Files.newOutputStream(foreign)) {
+            while (foreign.toFile().getUsableSpace() > 256 << 10) {
+                out.write(new byte[32 << 10]);
+            }
+        }
+        await("a report").untilAsserted(() -> assertThat(reports).isNotEmpty());
+        assertThat(reports.get(0)).matches(StorageException::isFull).hasMessageContaining("cannot be removed");
+        Files.delete(foreign);
+        putWhenAccepted(engine, 0);
+    }
+
+    /** Returns the number of values that were stored. */
+    private static int fill(StorageEngine engine) {
+        int stored = 0;
+        while (stored < VALUES) {
+            putWhenAccepted(engine, stored++);
+        }
+        while (put(engine, stored)) {
+            stored++;
+        }
+        return stored;
+    }
+
+    private static void refill(StorageEngine engine, int stored, IntPredicate isDeleted) {
+        int end = stored + VALUES / 5;
+        for (int i = stored; i < end; i++) {
+            putWhenAccepted(engine, i);
+        }
+        for (int i = 0; i < end; i++) {
+            assertThat(engine.get(Space.RECORDS, key(i))).isEqualTo(i < stored && isDeleted.test(i) ? null : value(i));
+        }
+    }
+
+    private static void putWhenAccepted(StorageEngine engine, int number) {
+        if (!put(engine, number)) {
+            await("space for value " + number).until(() -> put(engine, number));
+        }
+    }
+
+    private static boolean put(StorageEngine engine, int number) {
+        try {
+            engine.apply(new WriteBatch().put(Space.RECORDS, key(number), value(number)));
+            return true;
+        } catch (StorageException e) {
+            assertThat(e).as("RocksDB itself never runs out of space").hasMessageContaining("must stay free");
+            return false;
+        }
+    }
+
+    private static byte[] key(int number) {
+        return new byte[] {(byte) (number % 64), (byte) number, (byte) (number >> 8)};
+    }
+
+    private static byte[] value(int number) {
+        byte[] value = new byte[VALUE_BYTES];
+        new SplittableRandom(number).nextBytes(value);
+        return value;
+    }
+}
