@@ -6,6 +6,7 @@ import java.io.File;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 
 /**
  * Rejects writes before the disk is completely full. If a WAL record does not fit on the disk, RocksDB can become
@@ -27,6 +28,8 @@ final class FreeSpaceGuard {
     private final AtomicLong uncheckedBytes = new AtomicLong(CHECK_EVERY_BYTES);
     private volatile long reserveBytes;
     private volatile LongConsumer onChecked = bytes -> {};
+    private volatile LongSupplier temporaryBytes = () -> 0;
+    private volatile boolean rejecting;
 
     /**
      * @param minFreeBytes the number of bytes to keep free; 0 disables the check. A value up to the default is capped
@@ -67,12 +70,17 @@ final class FreeSpaceGuard {
         onChecked = listener;
     }
 
+    /** Sets how to measure the files of running compactions. They count as free, because the reserve is meant for them. */
+    void measureTemporaryBytesWith(LongSupplier measure) {
+        temporaryBytes = measure;
+    }
+
     /** Returns true if the reserve is free. Called before each write, with the size of that write. */
     boolean admits(long bytes) {
         if (reserveBytes == 0 || uncheckedBytes.addAndGet(bytes) < checkIntervalBytes) {
             return true;
         }
-        if (freeBytes() < reserveBytes) {
+        if (!isEnough()) {
             return false; // The counter is not reset, so that the next call checks again.
         }
         onChecked.accept(Math.min(uncheckedBytes.get(), checkIntervalBytes + bytes));
@@ -101,7 +109,18 @@ final class FreeSpaceGuard {
 
     /** Returns true if a write would currently be accepted. */
     boolean isEnough() {
-        return reserveBytes == 0 || freeBytes() >= reserveBytes;
+        if (reserveBytes == 0) {
+            return true;
+        }
+        long free = freeBytes();
+        boolean enough = free >= reserveBytes || (!rejecting && isReserveInUseByCompaction(free));
+        rejecting = !enough;
+        return enough;
+    }
+
+    /** The compaction may end between the measurements, so the free space is read once more. */
+    private boolean isReserveInUseByCompaction(long free) {
+        return free >= reserveBytes / 4 && temporaryBytes.getAsLong() + freeBytes() >= reserveBytes;
     }
 
     /** Returns true if there is certainly enough space for RocksDB's next files. */

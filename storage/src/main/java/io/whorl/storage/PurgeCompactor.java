@@ -6,6 +6,7 @@ import io.whorl.storage.PurgeSchedule.PurgeDelay;
 import io.whorl.storage.PurgeSchedule.PurgeSample;
 import io.whorl.storage.directory.DataDirectory;
 import io.whorl.storage.directory.DirectoryLossSignal;
+import java.io.File;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Arrays;
@@ -112,6 +113,16 @@ final class PurgeCompactor implements AutoCloseable {
         if (spareBytes / PACED_RESERVES < space.reserveBytes()) {
             pacer.pace(bytes, Math.max(urgentBytes, total(BACKLOG_PROPERTY)), spareBytes);
         }
+    }
+
+    /** Returns the size of the table files that are being written or deleted. */
+    long temporaryBytes() {
+        File[] tables =
+                new DataDirectory(directory).database().toFile().listFiles((parent, name) -> name.endsWith(".sst"));
+        long bytes = tables == null
+                ? 0
+                : Arrays.stream(tables).mapToLong(File::length).sum();
+        return Math.max(0, bytes - total(SST_BYTES_PROPERTY));
     }
 
     private void check() {

@@ -126,6 +126,7 @@ public final class RocksStorageEngine implements StorageEngine {
                 directory, rocks, freeSpace, loss, dropped, PurgeDelay.DEFAULT, this::drainJournalIfOpen);
         resources.push(purges);
         freeSpace.onChecked(purges::onWritten);
+        freeSpace.measureTemporaryBytesWith(purges::temporaryBytes);
     }
 
     /**
@@ -285,16 +286,19 @@ public final class RocksStorageEngine implements StorageEngine {
     /** Free space is not sufficient: after RocksDB has failed to write a file, it needs much more to resume. */
     @Override
     public boolean hasSpace() {
-        return freeSpace.isEnough() && (!writer.hasFailed() || hasResumed());
-    }
-
-    private boolean hasResumed() {
-        int stripe = guard.enter();
+        int stripe = guard.tryEnter();
+        if (stripe < 0) {
+            return false;
+        }
         try {
-            return loss.failure() == null && syncs.failure() == null && writer.probe();
+            return freeSpace.isEnough() && (!writer.hasFailed() || hasResumed());
         } finally {
             guard.exit(stripe);
         }
+    }
+
+    private boolean hasResumed() {
+        return loss.failure() == null && syncs.failure() == null && writer.probe();
     }
 
     @Override

@@ -249,7 +249,7 @@ public final class AntiEntropy {
             return true;
         }
         responder.runRound();
-        boolean busy = sweeps.sweepIfShortOfMemory();
+        boolean busy = sweeps.sweepIfShortOfSpace();
         // Prune all replicas first, because reading a replica flushes the group commit.
         pruning.runRound(
                 replicas.size(),

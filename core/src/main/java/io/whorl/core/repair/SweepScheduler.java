@@ -19,7 +19,8 @@ import java.util.function.Predicate;
 
 /**
  * Schedules the removal of expired values from a lane's replicas: once a minute, in small steps, and only while the
- * cluster's time is known. A node whose memory is nearly full also sweeps early, every few seconds.
+ * cluster's time is known. A node whose memory is nearly full, or whose disk is full, also sweeps early, every few
+ * seconds.
  */
 final class SweepScheduler {
     private static final long INTERVAL_NANOS = 60_000_000_000L;
@@ -143,18 +144,18 @@ final class SweepScheduler {
     }
 
     /**
-     * Begins an early sweep if memory is nearly full, unless one has just run. Counters are left to the regular sweeps,
+     * Begins an early sweep if space is short, unless one has just run. Counters are left to the regular sweeps,
      * which compare them with the peers first.
      *
-     * @return true if memory is nearly full, so that the caller has to call again soon
+     * @return true if space is short, so that the caller has to call again soon
      */
-    boolean sweepIfShortOfMemory() {
-        if (!memoryNearlyFull.getAsBoolean()) {
+    boolean sweepIfShortOfSpace() {
+        if (!memoryNearlyFull.getAsBoolean() && shard.hasSpace()) {
             return false;
         }
         if (sweptEarlyAt.isEmpty() || shard.now() - sweptEarlyAt.getAsLong() >= EARLY_PAUSE_NANOS) {
             for (LocalReplica local : new ArrayList<>(replicas.values())) {
-                if (!local.replica().bucket().options().counters()) {
+                if (!local.replica().bucket().options().counters() && !mustWaitForHints(local.replica())) {
                     sweepEarly(local, null);
                 }
             }

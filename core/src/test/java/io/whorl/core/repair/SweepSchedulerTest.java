@@ -50,6 +50,26 @@ class SweepSchedulerTest {
     }
 
     @Test
+    void a_node_with_a_full_disk_sweeps_soon_after_the_expiry() {
+        TestWorld world = new TestWorld(4);
+        WorldNode node = world.cluster(1).get(0);
+        BucketDefinition bucket = node.bucket("b", BucketOptions.defaults());
+        node.write(
+                bucket,
+                "expires",
+                Mutation.put(WorldNode.bytes("v"), node.node.clock().lower() + 30_000),
+                0);
+        node.storage.full = true;
+        node.write(bucket, "rejected", Mutation.put(WorldNode.bytes("v"), 0), 0);
+        node.storage.full = false;
+        node.storage.onlyReserveLeft = true;
+
+        world.run(50_000);
+
+        assertThat(node.storage.entries(Space.RECORDS)).isEmpty();
+    }
+
+    @Test
     void values_that_expired_while_a_node_was_down_are_swept_in_its_first_rounds() {
         TestWorld world = new TestWorld(4);
         WorldNode node = world.cluster(1).get(0);

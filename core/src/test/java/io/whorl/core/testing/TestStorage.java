@@ -39,6 +39,8 @@ public final class TestStorage implements StorageEngine {
     public StorageException failure;
     /** True to make every batch fail for lack of space. */
     public boolean full;
+    /** True to report a lack of space and still accept batches, as a full disk does for deletes. */
+    public boolean onlyReserveLeft;
     /** The number of further batches for which there is space. */
     public int remainingBatches = Integer.MAX_VALUE;
     /** How the storage was left, as reported to the next node that opens it. */
@@ -135,7 +137,7 @@ public final class TestStorage implements StorageEngine {
 
     @Override
     public boolean hasSpace() {
-        return !full;
+        return !full && !onlyReserveLeft;
     }
 
     @Override
