@@ -55,14 +55,14 @@ final class BackgroundCheck {
         notifyAll();
     }
 
-    /** Waits for a running check to return, and for the thread to exit. */
+    /** Waits for a running check to return, and for the thread to exit, unless the check itself calls this. */
     void stop() {
         synchronized (this) {
             stopping = true;
             notifyAll();
         }
         boolean interrupted = false;
-        while (thread.isAlive()) {
+        while (thread != Thread.currentThread() && thread.isAlive()) {
             try {
                 thread.join();
             } catch (InterruptedException e) {

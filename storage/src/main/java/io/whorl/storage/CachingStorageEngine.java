@@ -1,5 +1,6 @@
 package io.whorl.storage;
 
+import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.SpaceReserve;
 import io.whorl.core.spi.StorageCache;
@@ -137,7 +138,7 @@ public final class CachingStorageEngine implements StorageEngine {
     @Override
     public void apply(WriteBatch batch) {
         long number = batchNumbers.incrementAndGet();
-        boolean deletesRange = false;
+        boolean clearsCache = false;
         List<BatchOperation> changes = batch.changes();
         for (int i = 0; i < changes.size(); i++) {
             BatchOperation change = changes.get(i);
@@ -145,17 +146,19 @@ public final class CachingStorageEngine implements StorageEngine {
             if (key != null) {
                 cache.beginChange(key, cache.hash(key), number);
             }
-            deletesRange |= change instanceof WriteBatch.DeleteRange && change.space() == Space.RECORDS;
+            clearsCache |= change instanceof WriteBatch.DeleteRange && change.space() == Space.RECORDS;
+            // The cache may have records that a quarantined replica has lost on disk, and must fetch again.
+            clearsCache |= LossFence.isQuarantine(change);
         }
         boolean applied = false;
-        if (deletesRange) {
+        if (clearsCache) {
             cache.clear();
         }
         try {
             engine.apply(batch);
-            applied = !deletesRange;
+            applied = !clearsCache;
         } finally {
-            if (deletesRange) {
+            if (clearsCache) {
                 cache.clear();
             }
             endChanges(batch, number, applied && !batch.isCold());
@@ -209,6 +212,11 @@ public final class CachingStorageEngine implements StorageEngine {
     @Override
     public long position() {
         return engine.position();
+    }
+
+    @Override
+    public boolean hasLostEntries(ReplicaId replica) {
+        return engine.hasLostEntries(replica);
     }
 
     @Override

@@ -46,7 +46,11 @@ final class DroppedRanges {
         }
     }
 
-    /** Returns the bytes dropped since the engine was opened. The number never decreases. */
+    void reset() {
+        bytes.set(0);
+    }
+
+    /** Returns the bytes dropped since the database was opened. */
     long bytes() {
         return bytes.get();
     }

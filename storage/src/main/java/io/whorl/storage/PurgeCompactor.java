@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
 final class PurgeCompactor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PurgeCompactor.class);
     private static final String SST_BYTES_PROPERTY = "rocksdb.live-sst-files-size";
-    private static final String MEMTABLE_BYTES_PROPERTY = "rocksdb.cur-size-all-mem-tables";
+    static final String MEMTABLE_BYTES_PROPERTY = "rocksdb.cur-size-all-mem-tables";
     private static final String BACKLOG_PROPERTY = "rocksdb.estimate-pending-compaction-bytes";
 
     /** The level into which level 0 is compacted. */
@@ -57,7 +57,7 @@ final class PurgeCompactor implements AutoCloseable {
     private final DirectoryLossSignal loss;
     private final DroppedRanges dropped;
     private final PurgeSchedule schedule;
-    private final PurgeMarker marker;
+    private final TimeMarker marker;
     private final WritePacer pacer = new WritePacer();
 
     /** Deletes the journal's pages, which contain keys, and returns true on success. */
@@ -91,7 +91,7 @@ final class PurgeCompactor implements AutoCloseable {
         this.loss = loss;
         this.dropped = dropped;
         this.directory = directory;
-        this.marker = new PurgeMarker(new DataDirectory(directory).database());
+        this.marker = new TimeMarker(rocks.database().resolve("PURGED"));
         this.schedule = new PurgeSchedule(delay, System.nanoTime(), marker.age());
         this.thread = new BackgroundCheck(
                 "whorl-storage-purge-" + directory.getFileName(), delay.betweenChecks(), this::check);

@@ -6,14 +6,18 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.Properties;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.DBOptions;
 import org.rocksdb.InfoLogLevel;
+import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -41,6 +45,10 @@ final class RocksHandles implements AutoCloseable {
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
 
     private final ColumnFamilyHandle[] families = new ColumnFamilyHandle[SPACES.length];
+    private final Path database;
+    private final RocksOptions options;
+    private final RocksMemory memory;
+    private final boolean filtersLastLevel;
     private RocksDB db;
     private List<ColumnFamilyHandle> allFamilies;
     private ReadOptions readOptions;
@@ -49,7 +57,12 @@ final class RocksHandles implements AutoCloseable {
     /** The estimated size of Bloom filters for all records, when the database was opened. */
     private long recordFilterBytes;
 
-    private RocksHandles() {}
+    private RocksHandles(Path database, RocksOptions options, RocksMemory memory, boolean filtersLastLevel) {
+        this.database = database;
+        this.options = options;
+        this.memory = memory;
+        this.filtersLastLevel = filtersLastLevel;
+    }
 
     /**
      * Opens the database.
@@ -76,20 +89,39 @@ final class RocksHandles implements AutoCloseable {
     private static RocksHandles open(
             Path database, RocksOptions options, RocksMemory memory, boolean create, boolean filtersLastLevel)
             throws RocksDBException {
-        RocksHandles handles = new RocksHandles();
+        RocksHandles handles = new RocksHandles(database, options, memory, filtersLastLevel);
+        handles.openOrClose(create, true);
+        return handles;
+    }
+
+    /** Replaces all native objects, which no thread may be using. After a failure the database is closed. */
+    void reopen(boolean compacts) throws RocksDBException {
+        long applied = db.getLatestSequenceNumber();
+        close();
+        openOrClose(false, compacts);
+        if (db.getLatestSequenceNumber() < applied) {
+            close();
+            throw new RocksDBException("the write-ahead log has lost batches");
+        }
+    }
+
+    boolean isOpen() {
+        return !resources.isEmpty();
+    }
+
+    private void openOrClose(boolean create, boolean compacts) throws RocksDBException {
         try {
-            handles.openAll(database, options, memory, create, filtersLastLevel);
-            return handles;
+            openAll(create, compacts);
         } catch (RocksDBException | RuntimeException | Error e) {
-            handles.close();
+            close();
             throw e;
         }
     }
 
-    private void openAll(
-            Path database, RocksOptions options, RocksMemory memory, boolean create, boolean filtersLastLevel)
-            throws RocksDBException {
-        RocksMemoryLease lease = register(memory.acquire());
+    private void openAll(boolean create, boolean compacts) throws RocksDBException {
+        // A shared cache outlives the database, and may have a block that is damaged or emptied in its file.
+        boolean sharesCache = compacts && !new RepairedTables(database).exist();
+        RocksMemoryLease lease = register((sharesCache ? memory : memory.unshared()).acquire());
         DiskBudget disk = DiskBudget.of(database.getParent());
         ColumnFamilySettings settings = new ColumnFamilySettings(
                 options,
@@ -99,12 +131,13 @@ final class RocksHandles implements AutoCloseable {
                 filtersLastLevel,
                 disk,
                 database.getParent().toFile().getUsableSpace());
-        DBOptions dbOptions = register(dbOptions(options, disk, lease, create));
+        DBOptions dbOptions = register(dbOptions(disk, lease, create));
         List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
         descriptors.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, register(settings.journal())));
         for (Space space : SPACES) {
             descriptors.add(new ColumnFamilyDescriptor(familyName(space), register(settings.of(space))));
         }
+        descriptors.forEach(family -> family.getOptions().setDisableAutoCompactions(!compacts));
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         db = register(RocksDB.open(dbOptions, database.toString(), descriptors, handles));
         for (ColumnFamilyHandle handle : handles) {
@@ -120,17 +153,21 @@ final class RocksHandles implements AutoCloseable {
         blockingWriteOptions = register(new WriteOptions());
     }
 
-    private static DBOptions dbOptions(RocksOptions options, DiskBudget disk, RocksMemoryLease lease, boolean create) {
+    private DBOptions dbOptions(DiskBudget disk, RocksMemoryLease lease, boolean create) {
+        Properties properties = new Properties();
+        if (new RepairedTables(database).exist()) {
+            properties.setProperty("compaction_verify_record_count", "false");
+        }
         // Each WAL file records where the previous one ends. A WAL file that is missing, or lost its tail in a power
         // loss, then stops recovery just as a corrupt record does, so the recovered batches are always a prefix.
-        DBOptions db = WalCompatibility.chainingOptions();
+        DBOptions db = WalCompatibility.chainingOptions(properties);
         if (db == null) {
             // The application may use an older RocksDB, 9.7 or later.
             LOG.warn(
                     "RocksDB {} does not chain its WAL files: a power loss may drop unsynced writes from the middle"
                             + " of the log, not only from its end. Upgrade to version 10 to prevent this",
                     RocksDB.rocksdbVersion());
-            db = new DBOptions();
+            db = properties.isEmpty() ? new DBOptions() : DBOptions.getDBOptionsFromProps(properties);
         }
         return db.setCreateIfMissing(create)
                 .setCreateMissingColumnFamilies(create)
@@ -156,6 +193,28 @@ final class RocksHandles implements AutoCloseable {
     private <T extends AutoCloseable> T register(T resource) {
         resources.push(resource);
         return resource;
+    }
+
+    Path database() {
+        return database;
+    }
+
+    /** Returns the table file with this name, unless it is obsolete. */
+    Optional<LiveFileMetaData> table(String name) {
+        return db.getLiveFilesMetaData().stream()
+                .filter(table -> pathOf(table).endsWith(name))
+                .findAny();
+    }
+
+    Path pathOf(LiveFileMetaData table) {
+        return database.resolve(table.fileName().replace("/", ""));
+    }
+
+    /** Returns empty for a file of the journal. */
+    static Optional<Space> spaceOf(LiveFileMetaData table) {
+        return Arrays.stream(SPACES)
+                .filter(space -> Arrays.equals(familyName(space), table.columnFamilyName()))
+                .findAny();
     }
 
     RocksDB db() {

@@ -1,5 +1,6 @@
 package io.whorl.storage;
 
+import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
@@ -10,7 +11,6 @@ import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.spi.WriteBatch.BatchOperation;
 import io.whorl.core.store.StoredSize;
 import io.whorl.core.version.MalformedBytesException;
-import io.whorl.storage.PurgeSchedule.PurgeDelay;
 import io.whorl.storage.RocksCursor.ScanMode;
 import io.whorl.storage.directory.DataDirectory;
 import io.whorl.storage.directory.DirectoryLock;
@@ -55,7 +55,8 @@ import org.slf4j.LoggerFactory;
  * includes every synced batch ({@code DurableMarker}), and fails with kind {@code CORRUPTION} if it does not. After a
  * failed sync, all writes are rejected until the engine is reopened.
  *
- * <p>{@code apply} can block while RocksDB's flushes fall behind the writes. All methods are thread-safe, even while
+ * <p>{@code apply} can block while RocksDB's flushes fall behind the writes, and any call while a damaged file is
+ * replaced ({@link DamagedTables}). All methods are thread-safe, even while
  * another thread closes the engine ({@link CloseGuard}). Sync completions run on the sync thread and should return
  * quickly.
  */
@@ -63,6 +64,11 @@ public final class RocksStorageEngine implements StorageEngine {
     private static final Logger LOG = LoggerFactory.getLogger(RocksStorageEngine.class);
 
     private static final String MEMTABLE_BYTES_PROPERTY = "rocksdb.size-all-mem-tables";
+
+    /** How long a write waits for the repair of a file, and how long that repair waits for calls and cursors to end. */
+    private static final long REPAIR_TIMEOUT_NANOS = 10_000_000_000L;
+
+    private static final long REPAIR_POLL_NANOS = 2_000_000;
 
     /** Syncs the WAL. Power loss tests substitute their own implementation. */
     interface LogSync {
@@ -88,10 +94,19 @@ public final class RocksStorageEngine implements StorageEngine {
     private final StallAwareWriter writer;
     private final DotJournal journal;
     private final DroppedRanges dropped;
-    private final PurgeCompactor purges;
+    private final DatabaseUpkeep upkeep;
+    private final DamagedTables damaged;
+    private final LossFence fence = new LossFence();
+
+    /** Held during a sync, and while the database is reopened. */
+    private final Object syncLock = new Object();
+
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile long position;
+
+    /** Whether a write has waited in vain for the pending repair. */
+    private volatile boolean repairOverdue;
 
     private RocksStorageEngine(
             Path directory,
@@ -114,7 +129,8 @@ public final class RocksStorageEngine implements StorageEngine {
         this.freeSpace = freeSpace;
         this.watcher = watcher;
         this.loss = loss;
-        this.errors = new StorageErrorTranslator(directory);
+        this.damaged = new DamagedTables(directory, rocks, freeSpace, loss, this::install);
+        this.errors = new StorageErrorTranslator(directory, damaged::report);
         this.writer = new StallAwareWriter(rocks, freeSpace, errors);
         this.journal = openJournal();
         this.dropped = new DroppedRanges(rocks);
@@ -122,11 +138,8 @@ public final class RocksStorageEngine implements StorageEngine {
         // Recovery has flushed all recovered batches to SST files and synced those files.
         this.position = rocks.db().getLatestSequenceNumber();
         this.syncs = new GroupSync("whorl-storage-sync-" + directory.getFileName(), this::syncNow);
-        this.purges = new PurgeCompactor(
-                directory, rocks, freeSpace, loss, dropped, PurgeDelay.DEFAULT, this::drainJournalIfOpen);
-        resources.push(purges);
-        freeSpace.onChecked(purges::onWritten);
-        freeSpace.measureTemporaryBytesWith(purges::temporaryBytes);
+        TieringPolicy tiering = TieringPolicy.of(memory.writeBufferBytesPerEngine(), freeSpace.budget());
+        this.upkeep = new DatabaseUpkeep(directory, rocks, freeSpace, loss, dropped, tiering, this::drainJournalIfOpen);
     }
 
     /**
@@ -170,12 +183,13 @@ public final class RocksStorageEngine implements StorageEngine {
             OpenMarker openMarker = OpenMarker.markOpen(data, durableMarker.existed(), OpenMarker.BOOT_ID);
             FreeSpaceGuard freeSpace = new FreeSpaceGuard(absolute, options.minFreeBytes());
             DirectoryLossSignal loss = new DirectoryLossSignal();
-            DirectoryWatcher watcher = new DirectoryWatcher(data, lock, rocks.db(), loss);
+            DirectoryWatcher watcher = new DirectoryWatcher(data, lock, rocks::db, loss);
             resources.push(watcher);
             RocksStorageEngine engine = new RocksStorageEngine(
                     absolute, resources, rocks, memory, walSync, durableMarker, openMarker, freeSpace, watcher, loss);
-            TieringPolicy tiering = TieringPolicy.of(memory.writeBufferBytesPerEngine(), freeSpace.budget());
-            resources.push(new TieredCompactor(absolute, rocks, freeSpace, loss, tiering).start());
+            resources.push(engine.upkeep);
+            engine.upkeep.start();
+            engine.damaged.start();
             complete = true;
             return engine;
         } catch (IOException e) {
@@ -217,7 +231,7 @@ public final class RocksStorageEngine implements StorageEngine {
         try {
             return new DotJournal(rocks, writer, memory.journalBytesPerEngine());
         } catch (RocksDBException e) {
-            throw errors.translateOpen(e);
+            throw new StorageErrorTranslator(directory).translateOpen(e);
         } catch (MalformedBytesException e) {
             boolean newer = e.kind() == MalformedBytesException.MalformationType.UNKNOWN_FORMAT;
             String remedy =
@@ -270,7 +284,7 @@ public final class RocksStorageEngine implements StorageEngine {
     @Override
     public void onFailure(Consumer<StorageException> listener) {
         loss.setListener(listener);
-        purges.onBlocked(listener);
+        upkeep.onPurgeBlocked(listener);
     }
 
     @Override
@@ -285,6 +299,11 @@ public final class RocksStorageEngine implements StorageEngine {
 
     /** Free space is not sufficient: after RocksDB has failed to write a file, it needs much more to resume. */
     @Override
+    public boolean hasLostEntries(ReplicaId replica) {
+        return fence.contains(replica);
+    }
+
+    @Override
     public boolean hasSpace() {
         int stripe = guard.tryEnter();
         if (stripe < 0) {
@@ -298,13 +317,19 @@ public final class RocksStorageEngine implements StorageEngine {
     }
 
     private boolean hasResumed() {
-        return loss.failure() == null && syncs.failure() == null && writer.probe();
+        return loss.failure() == null && syncs.failure() == null && (writer.probe() || isRepairOver());
+    }
+
+    /** If the repair has failed, the next write has to report that. */
+    private boolean isRepairOver() {
+        return repairOverdue && !damaged.isRepairPending();
     }
 
     @Override
     public byte[] get(Space space, byte[] key) {
         int stripe = guard.enter();
         try {
+            fence.check(space, key);
             return space == Space.DOTS
                     ? journal.get(key)
                     : rocks.db().get(rocks.family(space), rocks.readOptions(), key);
@@ -323,6 +348,7 @@ public final class RocksStorageEngine implements StorageEngine {
         }
         int stripe = guard.enter();
         try {
+            fence.check(space, key);
             byte[] start = new byte[ValuePrefix.MAX_BYTES];
             int length = rocks.db().get(rocks.family(space), rocks.readOptions(), key, start);
             return length == RocksDB.NOT_FOUND ? null : ValuePrefix.copyOf(start, length);
@@ -354,6 +380,7 @@ public final class RocksStorageEngine implements StorageEngine {
     private Cursor scan(Space space, byte[] from, byte[] to, ScanMode mode) {
         int stripe = guard.enter();
         try {
+            fence.check(space, from);
             Supplier<RocksCursor> family =
                     () -> new RocksCursor(rocks.db(), rocks.family(space), from, to, mode, guard, errors, cursors);
             return space == Space.DOTS ? journal.scan(from, to, family) : family.get();
@@ -396,6 +423,79 @@ public final class RocksStorageEngine implements StorageEngine {
 
     @Override
     public void apply(WriteBatch batch) {
+        while (true) {
+            try {
+                applyOnce(batch);
+                return;
+            } catch (StorageException e) {
+                if (!e.isRepairable()) {
+                    throw e;
+                }
+                awaitRepair(e);
+            }
+        }
+    }
+
+    /** RocksDB has rejected a batch before logging it, because a compaction had found damage. */
+    private void awaitRepair(StorageException damage) {
+        long deadline = System.nanoTime() + REPAIR_TIMEOUT_NANOS;
+        while (damaged.isRepairPending() && !guard.isClosed()) {
+            if (repairOverdue || System.nanoTime() - deadline > 0) {
+                repairOverdue = true;
+                throw new StorageException(
+                        StorageErrorType.FULL,
+                        "a write was rejected and not applied: a damaged file in " + directory
+                                + " has to be repaired first, which takes space for a copy of it. Writes will resume automatically",
+                        damage);
+            }
+            CloseGuard.pause(this, REPAIR_POLL_NANOS);
+        }
+    }
+
+    /** Installs a repaired file while all other calls wait. Returns false if the engine stays in use. */
+    private boolean install(TableRepair repair) throws IOException, RocksDBException {
+        if (!watcher.checkIntact() || !suspendCalls()) {
+            return false;
+        }
+        try {
+            synchronized (syncLock) {
+                if (syncs.failure() != null) {
+                    throw syncs.failure();
+                }
+                synchronized (watcher) {
+                    upkeep.runOffline(() -> repair.install(this, fence));
+                }
+            }
+            repairOverdue = false;
+            return true;
+        } finally {
+            if (!rocks.isOpen()) {
+                guard.fail(reopenFailure());
+                loss.report(reopenFailure());
+            }
+            guard.resume();
+        }
+    }
+
+    private boolean suspendCalls() {
+        long deadline = System.nanoTime() + REPAIR_TIMEOUT_NANOS;
+        while (!guard.trySuspend(cursors::isEmpty)) {
+            if (closing.get() || System.nanoTime() - deadline > 0) {
+                return false;
+            }
+            CloseGuard.pause(this, REPAIR_POLL_NANOS);
+        }
+        return true;
+    }
+
+    private StorageException reopenFailure() {
+        return new StorageException(
+                StorageErrorType.IO,
+                "the database in " + directory
+                        + " could not be reopened to repair a damaged file. Check the log and the disk, and restart the node");
+    }
+
+    private void applyOnce(WriteBatch batch) {
         int stripe = guard.enter();
         try {
             rejectAfterFailure();
@@ -403,7 +503,12 @@ public final class RocksStorageEngine implements StorageEngine {
             if (putBytes > 0 && !freeSpace.admits(putBytes) && needsSpace(batch) && !isAdmittedDelete(batch)) {
                 throw freeSpace.rejection();
             }
-            journal.apply(batch.changes());
+            if (fence.isEmpty()) {
+                journal.apply(batch.changes());
+            } else {
+                journal.apply(fence.keepingMarks(batch.changes()));
+                fence.onApplied(batch.changes());
+            }
             dropped.onApplied(batch.changes());
         } catch (RocksDBException e) {
             throw errors.translateWrite("applying a batch", e);
@@ -426,7 +531,7 @@ public final class RocksStorageEngine implements StorageEngine {
     }
 
     private boolean drainJournalIfOpen() {
-        int stripe = guard.tryEnter();
+        int stripe = guard.tryEnterNow();
         if (stripe < 0) {
             return false;
         }
@@ -504,6 +609,15 @@ public final class RocksStorageEngine implements StorageEngine {
      * thread has exited.
      */
     private void syncNow() {
+        synchronized (syncLock) {
+            if (!rocks.isOpen()) {
+                throw reopenFailure();
+            }
+            syncWal();
+        }
+    }
+
+    private void syncWal() {
         if (loss.failure() != null) {
             throw loss.failure();
         }
@@ -546,6 +660,7 @@ public final class RocksStorageEngine implements StorageEngine {
             return;
         }
         try {
+            damaged.stop();
             guard.close();
             watcher.close();
             // Check once more, so that closing does not write into a directory that has replaced this one.

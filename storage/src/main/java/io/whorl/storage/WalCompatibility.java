@@ -36,8 +36,14 @@ final class WalCompatibility {
      * must close the options.
      */
     static DBOptions chainingOptions() {
+        return chainingOptions(new Properties());
+    }
+
+    /** Like {@link #chainingOptions()}, with further options. */
+    static DBOptions chainingOptions(Properties others) {
         // The Java binding has no setter for this option.
         Properties properties = new Properties();
+        properties.putAll(others);
         properties.setProperty(OPTION, "true");
         return DBOptions.getDBOptionsFromProps(properties);
     }

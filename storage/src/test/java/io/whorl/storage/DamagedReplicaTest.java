@@ -1,6 +1,8 @@
 package io.whorl.storage;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.core.bugs.PlantedBugs;
@@ -52,13 +54,15 @@ class DamagedReplicaTest {
             Replica replica = open(engine, 2);
             assertThat(read(replica)).isLessThan(KEYS);
             assertThat(replica.health()).isEqualTo(ReplicaHealth.UNREADABLE);
+            await("the repair of the file").until(() -> engine.hasLostEntries(ID));
+            assertThatThrownBy(() -> replica.maintenance().salvage(100)).hasMessageContaining("blocks were removed");
             while (replica.maintenance().salvage(100)) {
                 assertThat(replica.quarantineReason()).isPresent();
             }
             assertThat(replica.health()).isEqualTo(ReplicaHealth.SALVAGED);
             replica.maintenance().markHealthy();
             salvaged = read(replica);
-            assertThat(salvaged).as("the records before the corrupt block").isBetween(1L, KEYS - 1L);
+            assertThat(salvaged).as("the records outside the corrupt block").isBetween(KEYS - 30L, KEYS - 1L);
             replica.write(key(KEYS), Mutation.put(new byte[1], 0), KEYS);
         }
         try (StorageEngine engine = RocksStorageEngine.open(data, RocksOptions.defaults())) {

@@ -128,7 +128,7 @@ class PurgeCompactorTest {
     @Test
     void remembers_the_time_of_the_last_purge() throws Exception {
         try (RocksHandles rocks = open()) {
-            PurgeMarker marker = new PurgeMarker(directory.resolve("rocks"));
+            TimeMarker marker = new TimeMarker(directory.resolve("rocks/PURGED"));
             marker.write(Instant.now().minus(Duration.ofDays(2)));
             assertThat(marker.age()).isGreaterThan(Duration.ofDays(1));
             try (PurgeCompactor purge = purge(rocks)) {

@@ -1,5 +1,6 @@
 package io.whorl.testkit;
 
+import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.SpaceReserve;
 import io.whorl.core.spi.StorageCache;
@@ -44,6 +45,11 @@ final class CrashableStorageEngine implements StorageEngine {
     @Override
     public StorageCache cache() {
         return disk.cache();
+    }
+
+    @Override
+    public boolean hasLostEntries(ReplicaId replica) {
+        return disk.hasLostEntries(replica);
     }
 
     @Override

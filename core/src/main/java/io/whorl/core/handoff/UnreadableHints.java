@@ -98,7 +98,8 @@ final class UnreadableHints {
             listingFailure = "the hints kept here cannot be listed: " + cause.getMessage();
             LOG.error(
                     "Some hints cannot be listed: {}. This node stores no further hints, serves no reads from hints,"
-                            + " and hands over those that it has found. Replace it with an empty node when convenient",
+                            + " and hands over those that it has found. Restart it when convenient, and replace it if the"
+                            + " error recurs",
                     cause.getMessage());
         }
     }

@@ -8,11 +8,13 @@ import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.ring.ReplicaSlots;
+import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.state.ZoneSlots;
 import io.whorl.core.store.layout.ReplicaHealth;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -124,6 +126,7 @@ public final class ReplicaRecovery {
 
     /** Continues the recoveries that are not waiting for a response. Returns true if any replica is recovering. */
     public boolean runRound() {
+        List.copyOf(replicas.values()).forEach(replica -> replica.maintenance().quarantineIfEntriesLost());
         detectQuarantined();
         for (RecoveryProgress recovery : List.copyOf(recoveries.values())) {
             if (!recovery.stepScheduled) {
@@ -190,9 +193,14 @@ public final class ReplicaRecovery {
         }
         Replica replica = recovery.replica;
         if (!replica.isReadable()) {
-            boolean more = replica.maintenance().salvage(MAX_ENTRIES_PER_STEP);
+            Optional<Boolean> more = StorageFailure.getUnlessQuarantined(
+                    () -> Optional.of(replica.maintenance().salvage(MAX_ENTRIES_PER_STEP)),
+                    failure -> Optional.empty());
             countRemoved(recovery);
-            if (more) {
+            if (more.isEmpty()) {
+                return; // The storage engine is repairing a file.
+            }
+            if (more.get()) {
                 scheduleStep(recovery);
                 return;
             }

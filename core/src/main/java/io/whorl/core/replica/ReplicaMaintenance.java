@@ -87,6 +87,14 @@ public final class ReplicaMaintenance {
         return !readable;
     }
 
+    /** Quarantines the replica if the storage engine has removed damaged entries of it. */
+    public void quarantineIfEntriesLost() {
+        if (healthTracker.hasLostEntries()) {
+            steps.flush();
+            store.quarantine(StorageException.repairable("damaged blocks were removed from a file", null));
+        }
+    }
+
     /** Marks the replica as healthy, because it is rebuilt, has caught up, or its loss was accepted. */
     public void markHealthy() {
         steps.run(() -> {

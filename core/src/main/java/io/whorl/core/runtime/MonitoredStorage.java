@@ -2,6 +2,7 @@ package io.whorl.core.runtime;
 
 import io.whorl.core.meter.Counter;
 import io.whorl.core.meter.Meters;
+import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.SpaceReserve;
 import io.whorl.core.spi.StorageEngine;
@@ -83,6 +84,11 @@ final class MonitoredStorage implements StorageEngine {
     @Override
     public long position() {
         return engine.position();
+    }
+
+    @Override
+    public boolean hasLostEntries(ReplicaId replica) {
+        return engine.hasLostEntries(replica);
     }
 
     @Override

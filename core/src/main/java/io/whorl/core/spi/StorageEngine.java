@@ -1,5 +1,6 @@
 package io.whorl.core.spi;
 
+import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.StorageException.StorageErrorType;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -78,6 +79,14 @@ public interface StorageEngine extends AutoCloseable {
      */
     default boolean hasSpace() {
         return true;
+    }
+
+    /**
+     * Returns true if the engine has removed damaged entries of a replica, which has not been quarantined since. All reads
+     * of its records and dots fail until then. The call is cheap.
+     */
+    default boolean hasLostEntries(ReplicaId replica) {
+        return false;
     }
 
     /** Returns the memory limit of an engine that keeps its data on the heap, and empty for any other engine. */

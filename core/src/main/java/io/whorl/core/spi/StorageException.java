@@ -26,14 +26,33 @@ public final class StorageException extends RuntimeException {
     }
 
     private final StorageErrorType kind;
+    private final boolean repairable;
 
     public StorageException(StorageErrorType kind, String message) {
         this(kind, message, null);
     }
 
     public StorageException(StorageErrorType kind, String message, Throwable cause) {
+        this(kind, message, cause, false);
+    }
+
+    private StorageException(StorageErrorType kind, String message, Throwable cause, boolean repairable) {
         super(message, cause);
         this.kind = kind;
+        this.repairable = repairable;
+    }
+
+    /** Returns an exception of kind {@code CORRUPTION} that {@linkplain #isRepairable is repairable}. */
+    public static StorageException repairable(String message, Throwable cause) {
+        return new StorageException(StorageErrorType.CORRUPTION, message, cause, true);
+    }
+
+    /**
+     * Returns true for corruption that the engine removes itself, so that the entries around it become readable. A
+     * salvage that meets it has to start again.
+     */
+    public boolean isRepairable() {
+        return repairable;
     }
 
     /** Returns true if the only problem is a full disk. Nothing was applied in that case. */

@@ -59,8 +59,10 @@ class SweepSchedulerTest {
                 "expires",
                 Mutation.put(WorldNode.bytes("v"), node.node.clock().lower() + 30_000),
                 0);
+        world.run(100);
         node.storage.full = true;
         node.write(bucket, "rejected", Mutation.put(WorldNode.bytes("v"), 0), 0);
+        world.run(100);
         node.storage.full = false;
         node.storage.onlyReserveLeft = true;
 

@@ -17,7 +17,7 @@ public final class DirectoryLossSignal {
     }
 
     /** Reports the loss and notifies the listener. Only the first report has an effect. */
-    void report(StorageException reason) {
+    public void report(StorageException reason) {
         Consumer<StorageException> currentListener;
         synchronized (this) {
             if (failure != null) {

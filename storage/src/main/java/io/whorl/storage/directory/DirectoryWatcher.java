@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
@@ -46,7 +47,7 @@ public final class DirectoryWatcher implements AutoCloseable {
 
     private final DataDirectory data;
     private final DirectoryLock lock;
-    private final RocksDB db;
+    private final Supplier<RocksDB> db;
     private final DirectoryLossSignal loss;
     private final Object lockFileKey;
     private final Object databaseKey;
@@ -60,9 +61,10 @@ public final class DirectoryWatcher implements AutoCloseable {
     /**
      * Starts the watcher thread.
      *
+     * @param db returns the database, which may be reopened by a thread that holds this watcher's monitor
      * @param loss receives the failure if a check fails
      */
-    public DirectoryWatcher(DataDirectory data, DirectoryLock lock, RocksDB db, DirectoryLossSignal loss)
+    public DirectoryWatcher(DataDirectory data, DirectoryLock lock, Supplier<RocksDB> db, DirectoryLossSignal loss)
             throws IOException {
         this.data = data;
         this.lock = lock;
@@ -85,15 +87,18 @@ public final class DirectoryWatcher implements AutoCloseable {
     }
 
     /**
-     * Runs one check, reports any failure, and returns true if the directory is intact. Must not be called
-     * concurrently.
+     * Runs one check, reports any failure, and returns true if the directory is intact.
      */
     public boolean checkIntact() {
-        Optional<StorageException> result = check();
-        result.ifPresent(failure -> {
-            loss.report(failure);
-            stopModifyingFiles();
-        });
+        Optional<StorageException> result;
+        synchronized (this) {
+            if (!db.get().isOwningHandle()) {
+                return true; // The engine reports that it could not reopen the database.
+            }
+            result = check();
+            result.ifPresent(failure -> stopModifyingFiles());
+        }
+        result.ifPresent(loss::report);
         return result.isEmpty();
     }
 
@@ -103,8 +108,8 @@ public final class DirectoryWatcher implements AutoCloseable {
      */
     private void stopModifyingFiles() {
         try {
-            db.disableFileDeletions();
-            db.cancelAllBackgroundWork(false);
+            db.get().disableFileDeletions();
+            db.get().cancelAllBackgroundWork(false);
         } catch (RocksDBException e) {
             LOG.warn("could not stop the database in {} from deleting files", data.path(), e);
         }
@@ -193,16 +198,16 @@ public final class DirectoryWatcher implements AutoCloseable {
             return Optional.empty();
         }
         Set<String> existing = list();
-        for (String name : db.getLiveFiles(false).files) {
+        for (String name : db.get().getLiveFiles(false).files) {
             String file = name.substring(name.lastIndexOf('/') + 1);
             if (!existing.contains(file) && Files.notExists(data.database().resolve(file))) {
                 // Check again: the file may have been created and become obsolete since the directory was listed.
-                if (db.getLiveFiles(false).files.contains(name)) {
+                if (db.get().getLiveFiles(false).files.contains(name)) {
                     return Optional.of(file);
                 }
             }
         }
-        long oldest = db.getLongProperty(OLDEST_WAL_PROPERTY);
+        long oldest = db.get().getLongProperty(OLDEST_WAL_PROPERTY);
         for (String walFile : walFiles) {
             if (!existing.contains(walFile) && walNumber(walFile) >= oldest) {
                 return Optional.of(walFile);

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.function.Predicate;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
@@ -39,9 +40,16 @@ public final class StorageErrorTranslator {
     private static final int PROBE_BYTES = 4 << 20;
 
     private final Path directory;
+    private final Predicate<RocksDBException> repair;
 
     public StorageErrorTranslator(Path directory) {
+        this(directory, corruption -> false);
+    }
+
+    /** @param repair receives each report of corruption, and returns true if a repair will be tried */
+    public StorageErrorTranslator(Path directory, Predicate<RocksDBException> repair) {
         this.directory = directory;
+        this.repair = repair;
     }
 
     /**
@@ -54,6 +62,10 @@ public final class StorageErrorTranslator {
         String message = String.valueOf(cause.getMessage());
         if (isFull(status, message)) {
             return diskFull(operation, cause);
+        }
+        if (code(status) == Status.Code.Corruption && repair.test(cause)) {
+            return StorageException.repairable(
+                    operation + " found corrupt data in " + directory + ": " + message, cause);
         }
         // RocksDB reports a missing file as an I/O error, but a retry will not bring the file back.
         if (code(status) == Status.Code.Corruption || isMissingFile(status)) {
@@ -75,11 +87,12 @@ public final class StorageErrorTranslator {
 
     /**
      * Translates an error of a write. Corruption is reported as kind {@code IO}: RocksDB detected it in the background,
-     * so it is a reason to stop, but says nothing about the keys of this batch.
+     * so it is a reason to stop, but says nothing about the keys of this batch. Repairable corruption is returned as
+     * it is.
      */
     public StorageException translateWrite(String operation, RocksDBException cause) {
         StorageException failure = translate(operation, cause);
-        return failure.kind() != StorageErrorType.CORRUPTION
+        return failure.kind() != StorageErrorType.CORRUPTION || failure.isRepairable()
                 ? failure
                 : new StorageException(
                         StorageErrorType.IO,

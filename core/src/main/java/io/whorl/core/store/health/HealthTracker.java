@@ -96,7 +96,16 @@ public final class HealthTracker {
         markStored = true;
     }
 
-    /** Salvages up to {@code maxEntries} more entries. Returns false when the salvage is complete. */
+    /** See {@link StorageEngine#hasLostEntries}. */
+    public boolean hasLostEntries() {
+        return storage.hasLostEntries(id);
+    }
+
+    /**
+     * Salvages up to {@code maxEntries} more entries. Returns false when the salvage is complete.
+     *
+     * @throws QuarantinedException if the salvage has to start again, once the engine has repaired its files
+     */
     public boolean salvage(int maxEntries) {
         if (!markStored) {
             storeMark();
@@ -104,7 +113,9 @@ public final class HealthTracker {
         if (salvage == null) {
             salvage = new ReplicaSalvager(id, storage, records, mark, bugs);
         }
-        boolean more = salvage.step(maxEntries);
+        boolean more = StorageFailure.getUnlessCorrupt(() -> salvage.step(maxEntries), corruption -> {
+            throw corruption.isRepairable() ? quarantine(corruption) : corruption;
+        });
         mark = salvage.mark();
         return more;
     }

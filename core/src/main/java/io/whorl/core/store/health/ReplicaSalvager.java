@@ -164,11 +164,18 @@ final class ReplicaSalvager {
             }
             return last;
         } catch (StorageException e) {
-            StorageFailure.requireCorruption(e);
+            requireBeyondRepair(e);
             // The engine cannot scan past the corruption and does not report where it ends, so remove the rest.
             batch.deleteRange(space, last == null ? prefix : ReplicaKeys.after(last), end);
             pendingRemovals++;
             return null;
+        }
+    }
+
+    /** Giving up a range is the last resort, because this replica may have the only copy of its intact entries. */
+    private static void requireBeyondRepair(StorageException e) {
+        if (StorageFailure.requireCorruption(e).isRepairable()) {
+            throw e;
         }
     }
 
@@ -191,7 +198,7 @@ final class ReplicaSalvager {
                 seen.add(ReplicaKeys.dotOf(cursor.key()));
             }
         } catch (StorageException e) {
-            StorageFailure.requireCorruption(e);
+            requireBeyondRepair(e);
         }
         long closed = RetirementMark.salvage(id, storage).retired();
         if (closed > 0) {
@@ -207,7 +214,7 @@ final class ReplicaSalvager {
         } catch (MalformedBytesException e) {
             onUnreadableMetadata(e);
         } catch (StorageException e) {
-            StorageFailure.requireCorruption(e);
+            requireBeyondRepair(e);
         }
     }
 

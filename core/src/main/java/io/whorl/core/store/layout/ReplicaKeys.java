@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 
 /**
@@ -113,6 +114,18 @@ public final class ReplicaKeys {
         return bytes;
     }
 
+    /** Returns the replica with which a key of the record space or the dot space begins, if any. */
+    public static Optional<ReplicaId> replicaOf(byte[] stored) {
+        return stored.length < REPLICA_BYTES ? Optional.empty() : replicaAt(stored, 0);
+    }
+
+    private static Optional<ReplicaId> replicaAt(byte[] stored, int offset) {
+        long bucket = (long) LONGS.get(stored, offset);
+        int partition = (int) INTS.get(stored, offset + Long.BYTES);
+        boolean valid = bucket >= 1 && partition >= 0 && partition < Ring.MAX_PARTITIONS;
+        return valid ? Optional.of(new ReplicaId(bucket, partition)) : Optional.empty();
+    }
+
     public static byte[] record(ReplicaId replica, byte[] key) {
         byte[] bytes = new byte[REPLICA_BYTES + key.length];
         put(bytes, 0, replica);
@@ -189,6 +202,10 @@ public final class ReplicaKeys {
 
     public static byte[] health(ReplicaId replica) {
         return tagged(HEALTH, replica, 0);
+    }
+
+    public static boolean isHealth(byte[] stored) {
+        return stored.length == 1 + REPLICA_BYTES && stored[0] == HEALTH;
     }
 
     public static byte[] used(ReplicaId replica) {
@@ -413,17 +430,9 @@ public final class ReplicaKeys {
             while (cursor.next()) {
                 byte[] stored = cursor.key();
                 if (stored.length == length) {
-                    add(stored, replicas);
+                    replicaAt(stored, 1).ifPresent(replicas::add);
                 }
             }
-        }
-    }
-
-    private static void add(byte[] tagged, TreeSet<ReplicaId> replicas) {
-        long bucket = (long) LONGS.get(tagged, 1);
-        int partition = (int) INTS.get(tagged, 1 + Long.BYTES);
-        if (bucket >= 1 && partition >= 0 && partition < Ring.MAX_PARTITIONS) {
-            replicas.add(new ReplicaId(bucket, partition));
         }
     }
 
@@ -442,7 +451,7 @@ public final class ReplicaKeys {
                 byte[] key = cursor.key();
                 boolean isOwnContext = key.length > REPLICA_BYTES; // the node's own entries are shorter
                 if (isOwnContext) {
-                    add(key, replicas);
+                    replicaAt(key, 1).ifPresent(replicas::add);
                 }
                 from = isOwnContext ? end(Arrays.copyOf(key, 1 + REPLICA_BYTES)) : after(key);
             }

@@ -1,0 +1,90 @@
+package io.whorl.storage;
+
+import io.whorl.core.spi.StorageException;
+import io.whorl.storage.PurgeSchedule.PurgeDelay;
+import io.whorl.storage.directory.DirectoryLossSignal;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.rocksdb.RocksDBException;
+
+/** Runs the threads that compact a database, and reopens the database for a repair without them. */
+final class DatabaseUpkeep implements AutoCloseable {
+    /** Work that needs a database which accepts writes and does not compact. */
+    interface OfflineWork {
+        void run() throws IOException, RocksDBException;
+    }
+
+    private final Path directory;
+    private final RocksHandles rocks;
+    private final FreeSpaceGuard freeSpace;
+    private final DirectoryLossSignal loss;
+    private final DroppedRanges dropped;
+    private final TieringPolicy tiering;
+    private final BooleanSupplier drainJournal;
+    private volatile Consumer<StorageException> onPurgeBlocked = failure -> {};
+
+    // Both are null while the threads are stopped.
+    private TieredCompactor merges;
+    private PurgeCompactor purges;
+
+    DatabaseUpkeep(
+            Path directory,
+            RocksHandles rocks,
+            FreeSpaceGuard freeSpace,
+            DirectoryLossSignal loss,
+            DroppedRanges dropped,
+            TieringPolicy tiering,
+            BooleanSupplier drainJournal) {
+        this.directory = directory;
+        this.rocks = rocks;
+        this.freeSpace = freeSpace;
+        this.loss = loss;
+        this.dropped = dropped;
+        this.tiering = tiering;
+        this.drainJournal = drainJournal;
+    }
+
+    void start() {
+        dropped.reset();
+        merges = new TieredCompactor(directory, rocks, freeSpace, loss, tiering).start();
+        purges = new PurgeCompactor(directory, rocks, freeSpace, loss, dropped, PurgeDelay.DEFAULT, drainJournal);
+        purges.onBlocked(failure -> onPurgeBlocked.accept(failure));
+        freeSpace.onChecked(purges::onWritten);
+        freeSpace.measureTemporaryBytesWith(purges::temporaryBytes);
+    }
+
+    void onPurgeBlocked(Consumer<StorageException> listener) {
+        onPurgeBlocked = listener;
+    }
+
+    /**
+     * Reopens the database before and after the work. Only that clears the error of a compaction, and makes RocksDB read
+     * a file that was replaced. No other thread may use the database, which is closed if it cannot be reopened.
+     */
+    void runOffline(OfflineWork work) throws IOException, RocksDBException {
+        close();
+        rocks.reopen(false);
+        try {
+            work.run();
+            rocks.reopen(false);
+            new RepairedTables(rocks.database()).rewrite(rocks, freeSpace);
+        } finally {
+            rocks.reopen(true);
+            start();
+        }
+    }
+
+    @Override
+    public void close() {
+        if (purges != null) {
+            purges.close();
+            purges = null;
+        }
+        if (merges != null) {
+            merges.close();
+            merges = null;
+        }
+    }
+}

@@ -1,0 +1,235 @@
+package io.whorl.storage;
+
+import static io.whorl.support.Waits.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.spi.Space;
+import io.whorl.core.spi.StorageEngine;
+import io.whorl.core.spi.StorageException;
+import io.whorl.core.spi.WriteBatch;
+import io.whorl.core.store.layout.ReplicaHealth;
+import io.whorl.core.store.layout.ReplicaKeys;
+import io.whorl.core.store.layout.StoredValueCodec;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.rocksdb.RocksDBException;
+
+/** Damages a database of three replicas, whose newer file overwrites the even keys and deletes the odd ones. */
+class TableRepairTest {
+    private static final int KEYS = 300;
+    private static final int OLD = 1;
+    private static final int NEW = 2;
+
+    @TempDir
+    Path directory;
+
+    private final RocksMemory memory = RocksMemory.of(64 << 20, 2 << 20, 1);
+    private Space space = Space.RECORDS;
+
+    @ParameterizedTest
+    @CsvSource({"RECORDS, 0", "RECORDS, 150", "RECORDS, 298", "DOTS, 150", "HINTS, 150"})
+    void removes_only_the_damaged_block_and_brings_no_old_value_back(Space damagedSpace, int number) throws Exception {
+        space = damagedSpace;
+        writeFiles();
+        Path file = flip(number, NEW);
+        try (StorageEngine engine = open()) {
+            assertUnreadable(engine, number);
+            awaitGone(file);
+
+            for (int i = 0; i < KEYS; i += 100) {
+                assertThat(engine.hasLostEntries(replica(i)))
+                        .isEqualTo(space != Space.HINTS && i / 100 == number / 100);
+            }
+            quarantine(engine, number);
+            assertLostOnlyAround(engine, number);
+        }
+    }
+
+    @Test
+    void repairs_an_older_file_that_is_damaged_at_the_same_keys() throws Exception {
+        writeFiles();
+        flip(150, OLD);
+        Path file = flip(150, NEW);
+        try (StorageEngine engine = open()) {
+            assertUnreadable(engine, 150);
+            awaitGone(file);
+            quarantine(engine, 150);
+            assertLostOnlyAround(engine, 150);
+        }
+    }
+
+    @Test
+    void a_replica_reads_nothing_and_keeps_its_mark_until_it_has_noticed_the_loss() throws Exception {
+        writeFiles();
+        flip(50, NEW);
+        Path file = flip(250, NEW);
+        byte[] health = ReplicaKeys.health(replica(250));
+        try (StorageEngine engine = open()) {
+            assertUnreadable(engine, 50);
+            awaitGone(file);
+            assertUnreadable(engine, 250);
+            assertThatThrownBy(() -> engine.scan(space, key(200), null)).hasMessageContaining("were removed");
+            assertThat(engine.get(space, key(150))).isEqualTo(value(150, NEW));
+            engine.apply(new WriteBatch().delete(Space.META, health));
+
+            WriteBatch erase = new WriteBatch();
+            ReplicaKeys.erase(replica(50), erase);
+            engine.apply(erase);
+            assertThat(engine.get(space, key(50))).isNull();
+        }
+        try (StorageEngine engine = open()) {
+            assertThat(StoredValueCodec.openHealth(engine.get(Space.META, health))
+                            .health())
+                    .isEqualTo(ReplicaHealth.UNREADABLE);
+        }
+    }
+
+    @Test
+    void accepts_writes_after_a_compaction_has_found_damage_behind_the_caches(@TempDir Path other) throws Exception {
+        writeFiles();
+        try (StorageEngine neighbour = RocksStorageEngine.open(other, RocksOptions.defaults(), memory);
+                StorageEngine engine = new CachingStorageEngine(open(), 8 << 20, 1)) {
+            assertThat(neighbour.memory().bytes())
+                    .as("the block cache that outlives the repair")
+                    .isPositive();
+            assertThat(engine.get(space, key(150))).isEqualTo(value(150, NEW));
+            flip(150, NEW);
+            Path file = flip(120, NEW);
+            await("the repair").until(() -> {
+                causeFlush(engine);
+                return Files.notExists(file);
+            });
+            quarantine(engine, 150);
+            assertThat(engine.get(space, key(150))).isNull();
+        }
+    }
+
+    @Test
+    void does_not_remove_metadata() throws Exception {
+        space = Space.META;
+        writeFiles();
+        flip(150, NEW);
+        try (StorageEngine engine = open()) {
+            await("the verdict")
+                    .untilAsserted(() -> assertThatThrownBy(() -> engine.get(space, key(150)))
+                            .hasMessageContaining("Keep the directory"));
+        }
+    }
+
+    @Test
+    void the_scrubber_makes_up_for_the_time_in_which_the_node_was_down() throws Exception {
+        writeFiles();
+        Path file = flip(150, OLD);
+        new TimeMarker(file.resolveSibling("SCRUBBED")).write(Instant.now().minus(Duration.ofDays(7)));
+        List<RocksDBException> errors = new ArrayList<>();
+        try (RocksHandles rocks =
+                RocksHandles.open(file.getParent(), RocksOptions.defaults(), RocksMemory.defaults(), false)) {
+            Instant now = Instant.now();
+            for (int start = 0; start < 10; start++) {
+                new TableScrubber(rocks).scrub(now, errors::add);
+            }
+        }
+        assertThat(errors).hasSize(1);
+        assertThat(errors.get(0)).hasMessageContaining(file.getFileName().toString());
+    }
+
+    private void causeFlush(StorageEngine engine) {
+        engine.apply(new WriteBatch().put(space, key(1), new byte[1 << 20]).put(space, key(KEYS - 1), new byte[1]));
+    }
+
+    private void assertUnreadable(StorageEngine engine, int number) {
+        assertThatThrownBy(() -> engine.get(space, key(number)))
+                .isInstanceOfSatisfying(
+                        StorageException.class,
+                        e -> assertThat(e.isRepairable()).isTrue());
+    }
+
+    private void assertLostOnlyAround(StorageEngine engine, int damaged) {
+        assertThat(engine.get(space, key(damaged))).isNull();
+        for (int i = 0; i < KEYS; i++) {
+            byte[] stored = engine.get(space, key(i));
+            if (stored != null || Math.abs(i - damaged) > 10) {
+                assertThat(stored).as("key %d", i).isEqualTo(i % 2 == 0 ? value(i, NEW) : null);
+            }
+        }
+    }
+
+    private static void quarantine(StorageEngine engine, int number) {
+        engine.apply(new WriteBatch().add(LossFence.quarantine(replica(number), "damaged")));
+    }
+
+    private static void awaitGone(Path file) {
+        await("the repair of " + file).until(() -> Files.notExists(file));
+    }
+
+    private StorageEngine open() {
+        return RocksStorageEngine.open(directory, RocksOptions.defaults(), memory);
+    }
+
+    /** Each start moves the WAL into a table file. */
+    private void writeFiles() {
+        for (int version = OLD; version <= NEW; version++) {
+            WriteBatch batch = new WriteBatch();
+            for (int i = 0; i < KEYS; i++) {
+                batch.put(Space.META, ReplicaKeys.used(replica(i)), new byte[0]);
+                if (version == NEW && i % 2 == 1) {
+                    batch.delete(space, key(i));
+                } else {
+                    batch.put(space, key(i), value(i, version));
+                }
+            }
+            try (StorageEngine engine = open()) {
+                engine.apply(batch);
+            }
+        }
+        open().close();
+    }
+
+    /** Flips a bit of a value, and returns its file. */
+    private Path flip(int number, int version) throws IOException {
+        String part = new String(value(number, version), 500, 32, StandardCharsets.ISO_8859_1);
+        try (Stream<Path> files = Files.list(directory.resolve("rocks"))) {
+            for (Path file :
+                    files.filter(path -> path.toString().endsWith(".sst")).toList()) {
+                int offset = Files.readString(file, StandardCharsets.ISO_8859_1).indexOf(part);
+                if (offset >= 0) {
+                    try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
+                        bytes.seek(offset);
+                        bytes.write(part.charAt(0) ^ 1);
+                    }
+                    return file;
+                }
+            }
+        }
+        throw new AssertionError("no table file has value " + number);
+    }
+
+    private static ReplicaId replica(int number) {
+        return new ReplicaId(1, number / 100);
+    }
+
+    private static byte[] key(int number) {
+        return ReplicaKeys.record(replica(number), StorageProcess.key(number));
+    }
+
+    private static byte[] value(int number, int version) {
+        byte[] value = new byte[1_000];
+        new SplittableRandom(version * KEYS + number).nextBytes(value);
+        return value;
+    }
+}
