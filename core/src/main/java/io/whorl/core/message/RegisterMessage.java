@@ -220,7 +220,10 @@ public sealed interface RegisterMessage extends Message {
          * a majority.
          */
         UNABLE,
-        /** The node has stopped being the writer, and does not know whether the change will be committed. */
+        /**
+         * The node does not know whether the change will be committed. Without a detail, it has stopped being the writer.
+         * With one, it is still waiting for the reason given, and another response follows.
+         */
         LOST
     }
 
@@ -230,7 +233,7 @@ public sealed interface RegisterMessage extends Message {
      * @param version the version of the current value; if there is no value, at least the version of the register's
      *     last change
      * @param value the current value; null if there is none, and if the change was applied with the request's value
-     * @param detail the reason for a rejection, otherwise empty
+     * @param detail the reason for a rejection or a wait, otherwise empty
      * @param age how long the register has had the value
      * @param unappliedAfter for {@code STANDS}, a version after which no change of the register was made by this
      *     operation. It equals {@code version} if the writer knows nothing about the earlier changes

@@ -57,6 +57,9 @@ final class RegisterChange implements RegisterRequestTable.ResponseListener {
     private boolean ended;
     private String lastRejection = "";
 
+    /** Why a writer had to wait, or null if none has reported that. */
+    private String waitReason;
+
     private RegisterChange(RegisterContext context, RegisterCommand command, Callback<RegisterResult> callback) {
         this.context = context;
         this.command = command;
@@ -184,7 +187,18 @@ final class RegisterChange implements RegisterRequestTable.ResponseListener {
                         ? RequestFailures.overloaded(
                                 ATTEMPT_TIMEOUT_NANOS,
                                 "no node could execute the operation on the register in time: " + lastRejection)
-                        : RequestFailures.timedOut(0, 1, "the operation on a register"));
+                        : timedOut());
+    }
+
+    private Failure timedOut() {
+        return waitReason == null
+                ? RequestFailures.timedOut(0, 1, "the operation on a register")
+                : new GeneralFailure(
+                        FailureType.TIMED_OUT,
+                        Outcome.UNKNOWN,
+                        0,
+                        1,
+                        "the operation on a register timed out, because " + waitReason);
     }
 
     @Override
@@ -197,7 +211,15 @@ final class RegisterChange implements RegisterRequestTable.ResponseListener {
             case STANDS -> onNotApplied(response);
             case REFUSED -> onRejected(response);
             case UNABLE -> tryNextReplica(from, response);
-            case LOST -> retryDue = true;
+            case LOST -> onUndecided(response);
+        }
+    }
+
+    private void onUndecided(RegisterWriterResponse response) {
+        if (response.detail().isEmpty()) {
+            retryDue = true;
+        } else {
+            waitReason = response.detail();
         }
     }
 

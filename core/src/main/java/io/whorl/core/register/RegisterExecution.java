@@ -40,7 +40,12 @@ final class RegisterExecution implements WriterTask {
     private final RegisterWriterRequest request;
     private final long deadline;
     private final ExecutionListener listener;
+
+    /** Runs once if the execution has to wait for replicas that cannot store or read. */
+    private final Runnable onBlocked;
+
     private boolean changing;
+    private boolean blocked;
     private RegisterAge age = RegisterAge.UNKNOWN;
     private RegisterAttributes attributes = RegisterAttributes.NONE;
 
@@ -69,12 +74,14 @@ final class RegisterExecution implements WriterTask {
             TermWriter writer,
             RegisterWriterRequest request,
             long deadline,
+            Runnable onBlocked,
             ExecutionListener listener) {
         this.context = context;
         this.writer = writer;
         this.key = new ByteKey(request.key());
         this.request = request;
         this.deadline = deadline;
+        this.onBlocked = onBlocked;
         this.listener = listener;
     }
 
@@ -290,6 +297,14 @@ final class RegisterExecution implements WriterTask {
                 unappliedAfter,
                 value == null ? RegisterAttributes.NONE : attributes);
         writer.onTaskDone(this);
+    }
+
+    @Override
+    public void onBlockedByStorage() {
+        if (!blocked) {
+            blocked = true;
+            onBlocked.run();
+        }
     }
 
     @Override

@@ -386,6 +386,11 @@ final class RegisterPartition {
         return !cutOff && slots.isMajority(context::isReachable);
     }
 
+    private String blockedMessage() {
+        return "too many replica nodes of partition " + id.partition() + " have no space left, or cannot read their"
+                + " registers. Check the status of the nodes, and free space on those that are full";
+    }
+
     private String noMajorityMessage() {
         return "node " + context.self() + " cannot reach a majority of the replicas of partition " + id.partition()
                 + "; nothing was done. Check the network between the nodes";
@@ -408,6 +413,7 @@ final class RegisterPartition {
                 writer,
                 request,
                 operation.deadline(),
+                () -> respond(operation, RegisterWriterStatus.LOST, blockedMessage()),
                 (reply, version, value, age, unappliedAfter, attributes) -> context.respond(
                         operation.from(),
                         operation.incarnation(),

@@ -36,6 +36,7 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
     private final Map<NodeId, RegisterReplicaResponse> responses = new LinkedHashMap<>(4);
     private final long startedAt;
     private Map<NodeId, RegisterReplicaResponse> lacking = Collections.emptyMap();
+    private Set<NodeId> unable = Collections.emptySet();
     private long sentAt;
     private int retries;
     private boolean ended;
@@ -85,13 +86,13 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
 
     @Override
     public void onResponse(NodeId from, RegisterMessage message) {
-        if (ended
-                || !(message instanceof RegisterReplicaResponse response)
-                || !replicaNodes.contains(from)
-                || response.verdict() == RegisterReplicaStatus.UNABLE) {
+        if (ended || !(message instanceof RegisterReplicaResponse response) || !replicaNodes.contains(from)) {
             return;
         }
-        if (response.verdict() == RegisterReplicaStatus.LACKING) {
+        if (response.verdict() == RegisterReplicaStatus.UNABLE) {
+            unable = new LinkedHashSet<>(unable);
+            unable.add(from);
+        } else if (response.verdict() == RegisterReplicaStatus.LACKING) {
             lacking = new LinkedHashMap<>(lacking);
             lacking.put(from, response);
             endIfEnough();
@@ -148,6 +149,12 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
     /** Returns true if a majority is impossible, because too many replicas lack data that no node can provide. */
     boolean isMajorityLost() {
         return !lacking.isEmpty() && !slots.isMajority(replicaNode -> !lacking.containsKey(replicaNode));
+    }
+
+    /** Returns true if a majority needs a replica that has reported full storage or unreadable data. */
+    boolean isBlockedByStorage() {
+        return !unable.isEmpty()
+                && !canReachMajority(replicaNode -> !unable.contains(replicaNode) && context.isReachable(replicaNode));
     }
 
     boolean isMajority() {

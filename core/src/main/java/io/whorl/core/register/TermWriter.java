@@ -260,7 +260,7 @@ final class TermWriter {
 
     /** Sends a request in this term to all replicas. */
     void poll(RegisterReplicaAction task, byte[] key, RegisterRecord record, Predicate<RegisterPoll> isEnough) {
-        RegisterPoll poll = new RegisterPoll(context, slots, new PollCondition(task, isEnough), this::onRejection);
+        RegisterPoll poll = new RegisterPoll(context, slots, new PollCondition(task, key, isEnough), this::onRejection);
         polls.add(poll);
         poll.begin(id, term, purgedVersion, task, key, record);
     }
@@ -277,11 +277,13 @@ final class TermWriter {
      */
     private final class PollCondition implements Predicate<RegisterPoll> {
         private final RegisterReplicaAction task;
+        private final byte[] key;
         private final Predicate<RegisterPoll> isEnough;
         private boolean satisfied;
 
-        PollCondition(RegisterReplicaAction task, Predicate<RegisterPoll> isEnough) {
+        PollCondition(RegisterReplicaAction task, byte[] key, Predicate<RegisterPoll> isEnough) {
             this.task = task;
+            this.key = key;
             this.isEnough = isEnough;
         }
 
@@ -304,6 +306,9 @@ final class TermWriter {
             }
             poll.responses().values().forEach(TermWriter.this::observeVersions);
             satisfied = satisfied || isEnough.test(poll);
+            if (!satisfied && poll.isBlockedByStorage()) {
+                onBlockedByStorage(new ByteKey(key));
+            }
             boolean incomplete = task != RegisterReplicaAction.READ && !poll.allResponded();
             if (!satisfied || incomplete && !needsSweep && poll.retries() == 0) {
                 return false;
@@ -311,6 +316,13 @@ final class TermWriter {
             polls.remove(poll);
             needsSweep |= incomplete;
             return true;
+        }
+    }
+
+    private void onBlockedByStorage(ByteKey key) {
+        Queue<WriterTask> queue = tasks.get(key);
+        if (queue != null) {
+            List.copyOf(queue).forEach(WriterTask::onBlockedByStorage);
         }
     }
 

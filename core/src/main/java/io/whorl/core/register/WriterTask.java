@@ -13,6 +13,9 @@ interface WriterTask {
      */
     void begin();
 
+    /** Called repeatedly while this task, or one before it, waits for replicas that cannot store or read. */
+    default void onBlockedByStorage() {}
+
     /** Called if the writer's term ends before the task is done. */
     void abandon();
 }

@@ -64,6 +64,24 @@ class RegisterRetryTest {
     }
 
     @Test
+    void a_put_names_a_full_majority_and_can_be_retried_when_there_is_space() {
+        world.run(5_000);
+        for (WorldNode withSpace : nodes) {
+            byte[] key = {(byte) ++lastOperation};
+            RegisterOperation put = new RegisterOperation(key, PUT_IF_ABSENT, 0, lastOperation, KEY, true);
+            nodes.forEach(node -> node.storage.onlyReserveLeft = node != withSpace);
+            for (int attempt = 0; attempt < 2; attempt++) {
+                RecordingCallback<RegisterResult> answer = send(put);
+                assertThat(answer.failure.outcome()).isEqualTo(Outcome.UNKNOWN);
+                assertThat(answer.failure.detail()).contains("no space left");
+            }
+
+            nodes.forEach(node -> node.storage.onlyReserveLeft = false);
+            assertThat(send(put).result.applied()).isTrue();
+        }
+    }
+
+    @Test
     void a_put_that_was_applied_and_removed_is_reported_as_applied_and_not_repeated() {
         long version = retry(PUT_IF_ABSENT, 0).result.version();
         change(KEY, REMOVE, version);
