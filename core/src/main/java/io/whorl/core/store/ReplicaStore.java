@@ -380,7 +380,8 @@ public final class ReplicaStore {
      */
     public Record store(byte[] key, Record stored, Record filled, DotSet after, WriteBatch batch) {
         Record stripped = filled.strip(after);
-        if (inMemory && hasExpiries) {
+        if (hasExpiries
+                && (inMemory || ExpiryIndex.hasLongLivedValue(stripped) || ExpiryIndex.hasLongLivedValue(stored))) {
             expiryIndex.removeReplaced(key, stored.isEmpty() ? records.head(key) : stored, stripped, batch);
         }
         if (!fieldIndexes.isEmpty()) {

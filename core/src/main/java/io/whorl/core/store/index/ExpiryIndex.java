@@ -5,6 +5,7 @@ import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.store.layout.ReplicaKeys;
+import io.whorl.core.version.HybridTimestamp;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.Sibling;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import java.util.List;
  */
 public final class ExpiryIndex {
     private static final long MINUTE_MILLIS = 60_000;
+    private static final long LONG_LIFE_MILLIS = 60 * MINUTE_MILLIS;
     private static final byte[] EMPTY = new byte[0];
 
     private final ReplicaId id;
@@ -62,6 +64,20 @@ public final class ExpiryIndex {
                 batch.delete(Space.META, ReplicaKeys.expiry(id, minute, key));
             }
         }
+    }
+
+    /**
+     * Returns true if a value expires more than an hour after it was written. On disk, only such values are worth the read
+     * that {@link #removeReplaced} may need. Others leave at most one entry for each minute of that hour.
+     */
+    public static boolean hasLongLivedValue(Record record) {
+        for (int i = 0; i < record.siblings().size(); i++) {
+            Sibling sibling = record.siblings().get(i);
+            if (sibling.expiry() - HybridTimestamp.wallMillis(sibling.timestamp()) > LONG_LIFE_MILLIS) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** A value that was stored before may have had its check postponed to any later minute. */
