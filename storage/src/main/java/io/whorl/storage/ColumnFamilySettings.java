@@ -58,6 +58,12 @@ record ColumnFamilySettings(
      */
     private static final int INDEX_RESTART_INTERVAL = 16;
 
+    /**
+     * The number of range deletes at which a memtable is flushed. The first read after each range delete sorts all those
+     * of the memtable again, and dropping a bucket adds thousands.
+     */
+    private static final int MAX_RANGE_DELETES = 1_000;
+
     // The keys of a replica's records start with the replica id. The keys of its dots start with the replica id and an
     // actor, and an actor's next dot is its largest so far. The keys of its registers and its indexes start with a tag
     // and the replica id. These prefixes serve as memtable insert hints: the search for the insert position starts
@@ -78,7 +84,7 @@ record ColumnFamilySettings(
             // Dot logs need no Bloom filter: they are deleted soon, and only keys that exist are looked up.
             case DOTS -> of(3, false, REPLICA_BYTES + ACTOR_BYTES);
             case HINTS -> of(2, true, 0);
-            case META -> of(1, true, TAG_BYTES + REPLICA_BYTES);
+            case META -> of(1, true, TAG_BYTES + REPLICA_BYTES).setMemtableMaxRangeDeletions(MAX_RANGE_DELETES);
         };
     }
 
@@ -86,6 +92,7 @@ record ColumnFamilySettings(
         LevelZeroCapacity levelZero =
                 TieringPolicy.of(writeBufferBytes, disk).maxCapacity(freeBytes - disk.reserveBytes());
         return of(6, true, REPLICA_BYTES)
+                .setMemtableMaxRangeDeletions(MAX_RANGE_DELETES)
                 .setOptimizeFiltersForHits(!filtersLastLevel)
                 .setMemtableWholeKeyFiltering(true)
                 .setMemtablePrefixBloomSizeRatio(MEMTABLE_BLOOM_RATIO)
