@@ -1,8 +1,8 @@
 package io.whorl.transport.connection;
 
 import io.whorl.core.spi.TransportCounters;
+import java.util.HashSet;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,15 +14,18 @@ import org.slf4j.LoggerFactory;
 public final class PeerErrorLog {
     private static final Logger LOG = LoggerFactory.getLogger(PeerErrorLog.class);
     /**
-     * Beyond this many distinct errors, new ones are only counted and logged at DEBUG, so that a peer cannot exhaust
-     * the memory by varying them.
+     * Bounds the memory and the warnings that a peer can cause by varying its errors. Beyond this many distinct errors,
+     * new ones are only counted and logged at DEBUG, until the oldest is an hour old. All are then forgotten.
      */
     private static final int MAX_LOGGED_KEYS = 1_000;
 
-    private final Set<String> loggedKeys = ConcurrentHashMap.newKeySet();
+    private static final long MIN_RETENTION_NANOS = 3_600_000_000_000L;
+
+    private final Set<String> loggedKeys = new HashSet<>();
     private final AtomicLong violations = new AtomicLong();
     private final AtomicLong unknownMessages = new AtomicLong();
     private final AtomicLong rejections = new AtomicLong();
+    private long firstLoggedAt;
 
     /** Records a protocol violation, for which the connection is closed. */
     void violation(String remote, String reason) {
@@ -79,11 +82,21 @@ public final class PeerErrorLog {
 
     /** Logs a warning the first time that the key occurs, and at DEBUG afterwards. */
     void warnOnce(String key, String format, String subject, String reason) {
-        if (loggedKeys.size() < MAX_LOGGED_KEYS && loggedKeys.add(key)) {
+        if (shouldWarn(key, System.nanoTime())) {
             LOG.warn(format, subject, reason);
         } else {
             LOG.debug(format, subject, reason);
         }
+    }
+
+    synchronized boolean shouldWarn(String key, long nanos) {
+        if (loggedKeys.size() == MAX_LOGGED_KEYS && nanos - firstLoggedAt >= MIN_RETENTION_NANOS) {
+            loggedKeys.clear();
+        }
+        if (loggedKeys.isEmpty()) {
+            firstLoggedAt = nanos;
+        }
+        return loggedKeys.size() < MAX_LOGGED_KEYS && loggedKeys.add(key);
     }
 
     public TransportCounters counters() {
