@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Models how concurrent updates of one key are serialized, with N=3 and R=W=2. See "An update" in docs/internals/replication.md.
+ * Models how concurrent updates of one key are serialized, with N=3 and R=W=2. See "An update" in docs/internals/order.md.
  *
  * <p>Each client reads the key from two replica nodes and adds its own entry to the value. The result is written only
  * if the key still has the value that the client read. Otherwise the client receives the current value and adds its
