@@ -131,10 +131,10 @@ public interface Bucket<K, V> {
      * update, but must not wait for an update of its key in another thread or in a future.
      *
      * <p>An update does not undo a concurrent {@link #delete(Object)}: either the delete removes the update's result, or
-     * the function is called again for an absent key. A put is not serialized with updates: if the two race, either may
-     * win, or both remain as siblings.
+     * the function is called again for an absent key. A concurrent put without a context takes effect before or after the
+     * update.
      *
-     * <p>During a network partition, or while a replica is moving, two updates can both succeed and leave siblings; in
+     * <p>If a node crashes or falls silent, or in a network partition, two updates can both succeed and leave siblings; in
      * a last-write-wins bucket the later one wins. An update can then also survive a concurrent delete.
      *
      * @return the value that was written

@@ -245,6 +245,10 @@ public enum PlantedBug {
     DELETE_SKIPS_FIRST_REPLICA,
     /** An update may replace a value that its coordinator has reported to a delete. */
     UPDATE_NOT_FENCED,
+    /** A node coordinates updates without claiming that role from the other replica nodes. */
+    ROLE_NOT_CLAIMED,
+    /** The coordinator of updates does not report their results to a concurrent put. */
+    PUT_SPARES_UPDATES,
     /** An eviction also deletes the values that other replicas report, although they may be newer. */
     EVICTION_REMOVES_UNSEEN,
     /** Each lane keeps the bound of a bucket by itself, so that the node holds a multiple of it. */

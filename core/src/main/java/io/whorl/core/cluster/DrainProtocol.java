@@ -1,5 +1,6 @@
 package io.whorl.core.cluster;
 
+import io.whorl.core.coordinate.PollBackoff;
 import io.whorl.core.message.ClusterMessage;
 import io.whorl.core.message.ClusterMessage.Goodbye;
 import io.whorl.core.message.ClusterMessage.GoodbyeAck;
@@ -18,6 +19,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +27,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Drains a node, so that it can close without failing requests of other nodes.
  *
- * <p>The draining node sends a goodbye to all connected peers, which then send it no new requests. Meanwhile it
+ * <p>The draining node first completes the updates that it coordinates, and leaves new ones to other replica nodes. Then it
+ * sends a goodbye to all connected peers, which then send it no new requests. Meanwhile it
  * responds to the requests that it already has, and completes the writes that it coordinates, because a lost connection
  * would leave their outcome unknown. A peer releases the node once none of the peer's callers waits for a response from
  * it. When all peers have released the node, closing the connections affects no request. A peer of an older version
@@ -39,8 +42,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class DrainProtocol {
     private static final Logger LOG = LoggerFactory.getLogger(DrainProtocol.class);
-    private static final long MIN_POLL_NANOS = 500_000L;
-    private static final long MAX_POLL_NANOS = 50_000_000L;
+
     /** The interval at which a goodbye is repeated, because it may have been lost with a connection. */
     private static final long RESEND_NANOS = 500_000_000L;
 
@@ -98,7 +100,19 @@ public final class DrainProtocol {
         draining = true;
         startedAt = context.ports().cluster().nanoTime();
         awaitingRelease.forEach((peer, incarnation) -> connections.markDraining(peer, incarnation, false));
-        poll(MIN_POLL_NANOS, drained);
+        resign(0, drained);
+    }
+
+    /** Peers pass over a node from its goodbye on, so it must have completed its updates by then. */
+    private void resign(long delayNanos, Runnable drained) {
+        Predicate<Shard> hasResigned = shard -> shard.context.roles().resign();
+        testAllShards(hasResigned, done -> {
+            if (done || context.hasEnded()) {
+                poll(0, drained);
+            } else {
+                retry(delayNanos, next -> resign(next, drained));
+            }
+        });
     }
 
     private void poll(long delayNanos, Runnable drained) {
@@ -107,14 +121,17 @@ public final class DrainProtocol {
             return;
         }
         sendGoodbyes();
-        testAllShards(shard -> !shard.service.isCoordinating(), done -> {
-            if (done && isReleased()) {
-                hasDrained = true;
-                drained.run();
-            } else {
-                schedule(delayNanos, () -> poll(backOff(delayNanos), drained));
-            }
-        });
+        testAllShards(
+                shard -> !shard.service.isCoordinating()
+                        && !shard.requests.hasUnsettledWrite(write -> true, shard.context.now()),
+                done -> {
+                    if (done && isReleased()) {
+                        hasDrained = true;
+                        drained.run();
+                    } else {
+                        retry(delayNanos, next -> poll(next, drained));
+                    }
+                });
     }
 
     private void sendGoodbyes() {
@@ -166,7 +183,7 @@ public final class DrainProtocol {
             }
             Long before = awaitingRelease.put(from, incarnation);
             if (before == null || before != incarnation) {
-                release(from, incarnation, MIN_POLL_NANOS);
+                release(from, incarnation, 0);
             }
         }
     }
@@ -180,23 +197,21 @@ public final class DrainProtocol {
         boolean avoided = connections.isAvoided(peer, incarnation);
         testAllShards(shard -> avoided ? !shard.requests.awaits(peer) : shard.isIdle(), canRelease -> {
             if (!canRelease || avoided != connections.isAvoided(peer, incarnation)) {
-                schedule(delayNanos, () -> release(peer, incarnation, backOff(delayNanos)));
+                retry(delayNanos, next -> release(peer, incarnation, next));
             } else if (avoided) {
                 awaitingRelease.remove(peer, incarnation);
                 outbox.respond(peer, incarnation, context.epoch(), new GoodbyeAck());
             } else {
                 connections.markDraining(peer, incarnation, true);
-                release(peer, incarnation, MIN_POLL_NANOS);
+                release(peer, incarnation, 0);
             }
         });
     }
 
-    private static long backOff(long delayNanos) {
-        return Math.min(MAX_POLL_NANOS, 2 * delayNanos);
-    }
-
-    private void schedule(long nanos, Runnable task) {
-        context.ports().cluster().schedule(nanos, task);
+    /** Runs a task after the next delay, and passes it that delay. */
+    private void retry(long previousNanos, LongConsumer task) {
+        long delayNanos = PollBackoff.nextDelay(previousNanos);
+        context.ports().cluster().schedule(delayNanos, () -> task.accept(delayNanos));
     }
 
     /** Evaluates a condition on every lane, and reports on the cluster lane whether it holds on all of them. */

@@ -4,6 +4,7 @@ import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.state.ClusterState;
+import java.util.function.Predicate;
 
 /** A request that is waiting for responses from other nodes. All methods are called on the request's lane. */
 public interface InFlightRequest {
@@ -19,6 +20,14 @@ public interface InFlightRequest {
 
     /** Returns true if the caller is waiting for a response from the node. */
     boolean awaits(NodeId node);
+
+    /**
+     * Returns true for a write that matches the filter, began no later than the given time, and still expects a response
+     * from a replica node. Its caller may have been notified already.
+     */
+    default boolean isUnsettledWrite(Predicate<RequestParameters> filter, long beganByNanos) {
+        return false;
+    }
 
     /**
      * Called when the shard has adopted a newer cluster state. If the slots of its partition have changed, the request

@@ -78,6 +78,44 @@ public final class PeerHealth {
         return isUnresponsive(peer) && network.isQuiet(peer, QUIET_NANOS);
     }
 
+    /** Returns true if the peer has sent this lane nothing since a request to it timed out. */
+    boolean hasBeenSilentSinceTimeout(NodeId peer) {
+        return silentPeers.isSilent(peer);
+    }
+
+    /**
+     * Returns false if the peer is closing, disconnected or silent. The failure detector alone does not decide that, because
+     * a node that has just restarted serves requests while it is still suspected, or marked dead.
+     */
+    public boolean mayBeServing(NodeId peer) {
+        if (silentPeers.isLongSilent(peer, lane.nanoTime())) {
+            return false;
+        }
+        return network.isReachable(peer)
+                ? !network.isSuspected(peer) || !network.isQuiet(peer, QUIET_NANOS)
+                : network.mayBeArriving(peer);
+    }
+
+    /** See {@link PeerNetwork#isConnected}. */
+    boolean isConnected(NodeId peer) {
+        return network.isConnected(peer);
+    }
+
+    /** See {@link PeerNetwork#mayBeArriving}. */
+    public boolean mayBeArriving(NodeId peer) {
+        return network.mayBeArriving(peer);
+    }
+
+    /** See {@link PeerNetwork#handshakeEpoch}. */
+    long handshakeEpoch(NodeId peer) {
+        return network.handshakeEpoch(peer);
+    }
+
+    /** Returns true if the peer understands claims, and the reports of {@link UpdateFences}. */
+    public boolean supportsWriteOrder(NodeId peer) {
+        return network.supportsLevel(peer, ClusterLevel.WRITE_ORDER);
+    }
+
     /** See {@link PeerNetwork#isExpected}. */
     public boolean isExpected(NodeId peer) {
         return network.isExpected(peer);

@@ -16,6 +16,18 @@ public interface PeerNetwork {
      */
     boolean isExpected(NodeId node);
 
+    /** Returns true if the node is connected and not shutting down. It may be marked dead. */
+    boolean isConnected(NodeId node);
+
+    /**
+     * Returns true if the node is not reachable, but may be running: this node is still making its first connections, or the
+     * node has just connected and is still marked dead.
+     */
+    boolean mayBeArriving(NodeId node);
+
+    /** Returns the epoch that the node knew when it last connected, or 0. */
+    long handshakeEpoch(NodeId node);
+
     /** Returns true if the node is suspected, or does not respond to this node's probes. */
     boolean isSuspected(NodeId node);
 

@@ -52,15 +52,24 @@ public record ReadResult(List<Sibling> siblings, DotSet history) {
      * Merges another record of the same key into this result.
      *
      * @param other a filled record
-     * @return the merged result; empty if actors were retired between the two reads, in which case the records cannot
-     *     be joined and the caller must read the key again
+     * @return the merged result; empty if the caller must read the key again, because actors were retired between the two
+     *     reads, or because this result may lack a value that has become the newest one
      */
     public Optional<ReadResult> merge(Record other, BucketOptions options, LongSupplier now) {
         if (other.context().retiredThrough() != history.retiredThrough()) {
             return Optional.empty();
         }
+        if (options.conflicts() == Conflicts.LAST_WRITE_WINS && mayHaveHidden(other)) {
+            return Optional.empty();
+        }
         List<Sibling> sortedSiblings = new ArrayList<>(siblings);
         sortedSiblings.sort(Comparator.comparing(Sibling::dot));
         return Optional.of(of(new Record(sortedSiblings, history).join(other), options, now));
+    }
+
+    /** Returns true if the other record has kept a value that this result has seen, but not the value that may have hidden it. */
+    private boolean mayHaveHidden(Record other) {
+        return siblings.stream().noneMatch(value -> other.has(value.dot()))
+                && other.siblings().stream().anyMatch(value -> history.contains(value.dot()));
     }
 }

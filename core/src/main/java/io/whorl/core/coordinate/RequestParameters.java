@@ -109,6 +109,22 @@ public record RequestParameters(
                         beginBy);
     }
 
+    /** Returns these parameters for another key of the partition, without an origin. */
+    public RequestParameters withKey(byte[] other) {
+        return new RequestParameters(
+                replicaId,
+                bucket,
+                other,
+                quorum,
+                strict,
+                allowsSingleReplica,
+                zones,
+                deadlineNanos,
+                synced,
+                null,
+                beginBy);
+    }
+
     /** Returns these parameters for another partition of the bucket. */
     public RequestParameters inPartition(int partition) {
         ReplicaId other = new ReplicaId(replicaId.bucket(), partition);

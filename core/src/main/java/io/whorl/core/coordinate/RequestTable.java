@@ -11,6 +11,7 @@ import io.whorl.core.spi.Lane;
 import io.whorl.core.state.ClusterState;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
+import java.util.function.Predicate;
 
 /**
  * The requests in flight on one shard. The table routes responses, disconnections and new cluster states to them, and
@@ -130,6 +131,11 @@ public final class RequestTable {
     /** Returns true if a caller is waiting for a response from the peer. */
     public boolean awaits(NodeId peer) {
         return requests.anyMatch(request -> request.awaits(peer));
+    }
+
+    /** See {@link InFlightRequest#isUnsettledWrite}. */
+    public boolean hasUnsettledWrite(Predicate<RequestParameters> filter, long beganByNanos) {
+        return requests.anyMatch(request -> request.isUnsettledWrite(filter, beganByNanos));
     }
 
     /** Returns the number of requests in flight. */

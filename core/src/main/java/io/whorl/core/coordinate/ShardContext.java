@@ -65,7 +65,8 @@ public final class ShardContext implements ReplicaContext {
     private final QueryQueue queries;
     private final List<NodeId> selfOnly;
     private final SiblingThrottle siblingThrottle = new SiblingThrottle();
-    private final UpdateFences updateFences = new UpdateFences(this::now);
+    private final UpdateFences updateFences = new UpdateFences(this);
+    private final CoordinatorRoles roles = new CoordinatorRoles(this);
 
     private ClusterState state;
     private String zone = "";
@@ -110,9 +111,14 @@ public final class ShardContext implements ReplicaContext {
         return peers;
     }
 
-    /** Returns what orders the shard's updates with the deletes of other nodes. */
+    /** Returns what orders the shard's updates with the puts and deletes of other nodes. */
     public UpdateFences updateFences() {
         return updateFences;
+    }
+
+    /** Returns what the shard knows about which nodes coordinate updates. */
+    public CoordinatorRoles roles() {
+        return roles;
     }
 
     // ---- time
@@ -187,6 +193,7 @@ public final class ShardContext implements ReplicaContext {
 
     /** Switches to a newer cluster state. Requests in flight learn of it from {@link RequestTable#onStateChanged}. */
     public void adopt(ClusterState newer) {
+        roles.onStateChanged(state, newer);
         state = newer;
         zone = newer.zoneOf(node.self);
         slots = new KeySlotsCache(newer, zone, false);

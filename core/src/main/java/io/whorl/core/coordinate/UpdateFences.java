@@ -1,49 +1,58 @@
 package io.whorl.core.coordinate;
 
+import io.whorl.api.BucketOptions;
+import io.whorl.api.Conflicts;
+import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.ReplicaMessage.KeyedRecord;
 import io.whorl.core.replica.BatchMergeResult;
+import io.whorl.core.replica.LocalWriteResult;
 import io.whorl.core.replica.MergeResult;
 import io.whorl.core.replica.RecordExcerpt;
 import io.whorl.core.replica.Replica;
+import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.KeyHash;
+import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.version.ByteKey;
+import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.Sibling;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.LongSupplier;
 
 /**
- * Keeps the updates that a shard coordinates from carrying a value past a concurrent delete.
+ * Orders the updates and adds that a shard coordinates with the puts and deletes that other nodes coordinate. "Put" and
+ * "delete" here mean those without a context.
  *
- * <p>A delete without a context waits for the coordinator of its key's updates. That replica reports the values that
- * the delete has not seen, and the delete removes them in its second step. An update in between would replace a reported
- * value with one that the second step does not know. So the replica <em>fences</em> what it reports: it rejects the
- * updates of those values until they are removed, and their callers retry.
+ * <p>The shard remembers each key's latest {@link UpdateChain}. When a concurrent put or delete arrives, the replica reports
+ * the chain's latest result, and that write removes it in its second step. An update in between would replace the reported
+ * value with one that the second step does not know. So the replica <em>fences</em> what it reports: updates and adds
+ * that build on those values are held up until the values are removed.
  *
- * <p>Read repair or an update's context can bring the delete to the replica before the delete's own message does. The
- * replica may then update the value several times before it can report it. It therefore remembers each key's latest
- * <em>chain</em> of updates, and reports the end of a chain that began before it learned of the delete.
+ * <p>Read repair or an update's context can bring a put or delete to the replica before that write's own message does.
+ * After a delete, the chain may grow meanwhile, and is removed as a whole. After a put, the key is <em>contested</em>: it
+ * has a sibling of unknown kind, which no update may merge until the sibling's message has shown whether it is a put.
  *
  * <p>A delete that this shard coordinates may precede the arrival of a value, which its second step then removes. So the
  * shard rejects all updates of the key's existing values until such a delete has completed.
  *
- * <p>Values are identified by their timestamps, which a touch keeps. This memory is bounded and does not survive a
- * restart. Confined to the shard's lane. See docs/internals/replication.md, "An update and a concurrent delete".
+ * <p>This memory is bounded and does not survive a restart. Confined to the shard's lane. See docs/internals/order.md.
  */
 public final class UpdateFences {
     /** The reason with which a fenced update is rejected. */
-    public static final String REJECTION = "a delete of the key is in progress";
+    public static final String REJECTION = "a put or a delete of the key is in progress";
 
     /** The reason with which an update or a touch is rejected while another touch is relayed. */
     public static final String RELAY_REJECTION = "a touch of the key is in progress";
@@ -53,7 +62,7 @@ public final class UpdateFences {
     /** A fence ends by itself, because the second step never comes if the delete has failed or has stopped waiting. */
     public static final long MAX_FENCE_NANOS = 1_000_000_000L;
 
-    private final LongSupplier now;
+    private final ShardContext shard;
     private final Map<HashedKey, UpdateChain> chains = new RecentKeys<>();
     private final Map<HashedKey, ValueFence> fences = new RecentKeys<>();
     private final Map<HashedKey, OwnDelete> ownDeletes = new RecentKeys<>();
@@ -66,20 +75,9 @@ public final class UpdateFences {
         HashedKey(Replica replica, byte[] key) {
             this(replica.id(), KeyHash.of(key));
         }
-    }
 
-    /**
-     * Updates of a key, each of which has replaced the result of the one before.
-     *
-     * @param origin the filled record that the first update has replaced, without values
-     * @param latest the timestamp of the last update's result
-     */
-    private record UpdateChain(Record origin, long latest) {
-
-        /** @param reported what the replica held when it learned of the delete, as far as it remembers */
-        boolean precedes(DotSet delete, Record reported) {
-            return !origin.history().containsAll(delete)
-                    || origin.siblings().stream().anyMatch(value -> reported.hasTimestamp(value.timestamp()));
+        HashedKey(RequestParameters params) {
+            this(params.replicaId(), KeyHash.of(params.key()));
         }
     }
 
@@ -98,53 +96,158 @@ public final class UpdateFences {
         }
     }
 
-    /** @param now supplies the lane's time in nanoseconds */
-    UpdateFences(LongSupplier now) {
-        this.now = now;
+    UpdateFences(ShardContext shard) {
+        this.shard = shard;
     }
 
-    // ---- updates that this shard coordinates
+    // ---- updates and adds that this shard coordinates
 
     /**
-     * Returns true if an update would replace a value that a delete is about to remove.
+     * Returns true if an update would build on a value that a put or delete may be about to remove.
      *
      * @param current the key's filled record
      */
-    public boolean blocks(Replica replica, byte[] key, Record current, Mutation update) {
-        HashedKey hashed = new HashedKey(replica, key);
-        OwnDelete delete = ownDeletes.get(hashed);
-        if (delete != null && delete.endNanos - now.getAsLong() > 0) {
-            return true;
+    public boolean blocks(RequestParameters params, Record current, Mutation update) {
+        if (update.read().isEmpty()) {
+            return false;
         }
-        ValueFence fence = fences.get(hashed);
-        return fence != null
-                && fence.endNanos - now.getAsLong() > 0
-                && replacedBy(update, current).stream().anyMatch(value -> fence.values.hasTimestamp(value.timestamp()));
+        HashedKey hashed = new HashedKey(params);
+        List<Sibling> read = valuesOf(current, update.read());
+        return isBeingDeleted(hashed)
+                || isFenced(hashed, read)
+                || hasUnexamined(params, chains.get(hashed), read, current.withSiblingDots(update.read()));
     }
 
     /**
-     * Records an update of an existing value. Must be called in the same step as the write.
-     *
-     * @param before the key's filled record before the update
-     * @param timestamp the timestamp of the update's result
+     * Returns true if an update's context may cover a concurrent put that has not arrived. In a last-write-wins bucket, the
+     * result of the previous update can have hidden that put from the caller.
      */
-    public void onUpdated(Replica replica, byte[] key, Record before, Mutation update, long timestamp) {
-        HashedKey hashed = new HashedKey(replica, key);
-        List<Sibling> replaced = replacedBy(update, before);
-        UpdateChain chain = chains.get(hashed);
-        if (chain != null && replaced.stream().anyMatch(value -> value.timestamp() == chain.latest)) {
-            chains.put(hashed, new UpdateChain(chain.origin, timestamp));
-            return;
+    public boolean mayHidePut(RequestParameters params, Mutation update) {
+        if (params.bucket().options().conflicts() != Conflicts.LAST_WRITE_WINS || !ordersPuts(params.bucket())) {
+            return false;
         }
-        // A value that has not reached this replica yet may follow a delete that has not reached it either.
-        DotSet history = replaced.isEmpty() ? before.history().join(update.context()) : before.history();
-        chains.put(hashed, new UpdateChain(new Record(replaced, history).withheld(), timestamp));
+        UpdateChain chain = chains.get(new HashedKey(params));
+        return chain != null
+                && chain.isRecent(shard.now())
+                && !current(params).history().containsAll(update.context());
     }
 
-    private static List<Sibling> replacedBy(Mutation update, Record record) {
-        return record.siblings().stream()
-                .filter(value -> update.read().contains(value.dot()))
-                .toList();
+    /** Returns true if one of the values that replicas have reported to an update may still remove its result. */
+    public boolean isContested(RequestParameters params, DotSet reported) {
+        HashedKey hashed = new HashedKey(params);
+        Record current = current(params);
+        DotSet replaced = current.history().minus(current.siblingDots());
+        return isFenced(hashed, current.siblings())
+                || hasUnexamined(params, chains.get(hashed), current.siblings(), reported.minus(replaced));
+    }
+
+    /**
+     * Returns true if an add would continue a subtotal, or return a total, of which a delete has removed only a part so far.
+     *
+     * @param read what the add's prior read has found
+     */
+    public boolean blocksAdd(RequestParameters params, Mutation add, Record read) {
+        HashedKey hashed = new HashedKey(params);
+        if (add.isOrderedAdd() && isBeingDeleted(hashed)) {
+            return true;
+        }
+        UpdateChain chain = add.isOrderedAdd() ? chains.get(hashed) : null;
+        boolean mayBePartial = chain != null && chain.hasOtherSubtotals() && chain.isRecent(shard.now());
+        if (!mayBePartial && activeFence(hashed) == null) {
+            return false;
+        }
+        Record counter = current(params).join(read);
+        return isFenced(hashed, counter.siblings())
+                || (mayBePartial && chain.latestOf(counter.siblings()) != null && chain.hasLostSubtotal(counter));
+    }
+
+    private boolean isBeingDeleted(HashedKey key) {
+        OwnDelete delete = ownDeletes.get(key);
+        return delete != null && delete.endNanos - shard.now() > 0;
+    }
+
+    private ValueFence activeFence(HashedKey key) {
+        ValueFence fence = fences.get(key);
+        return fence != null && fence.endNanos - shard.now() > 0 ? fence : null;
+    }
+
+    private boolean isFenced(HashedKey key, List<Sibling> values) {
+        ValueFence fence = activeFence(key);
+        return fence != null && values.stream().anyMatch(value -> fence.values.hasTimestamp(value.timestamp()));
+    }
+
+    private boolean hasUnexamined(RequestParameters params, UpdateChain chain, List<Sibling> values, DotSet siblings) {
+        Sibling latest = chain == null ? null : chain.latestOf(values);
+        return latest != null
+                && !siblings.isOnly(latest.dot())
+                && chain.isRecent(shard.now())
+                && ordersPuts(params.bucket())
+                && chain.hasUnexamined(siblings.minus(DotSet.of(latest.dot())));
+    }
+
+    /** Unless all quorums overlap, an update that has missed a put may have begun after it, and must not be removed. */
+    private static boolean ordersPuts(BucketDefinition bucket) {
+        BucketOptions options = bucket.options();
+        return options.writeQuorum() + Math.min(options.readQuorum(), options.writeQuorum()) > options.replicas();
+    }
+
+    /** Returns the key's filled record, or an empty one if it cannot be read. */
+    private Record current(RequestParameters params) {
+        return StorageFailure.getUnlessQuarantined(
+                () -> shard.replica(params.replicaId())
+                        .map(replica -> replica.current(params.key()))
+                        .orElse(Record.empty()),
+                failure -> Record.empty());
+    }
+
+    /**
+     * Records an update. Must be called in the same step as the write.
+     *
+     * @param before the key's filled record before the update
+     */
+    public void onUpdated(RequestParameters params, Record before, Mutation update, Sibling result) {
+        List<Sibling> read = valuesOf(before, update.read());
+        // A value that has not reached this replica yet may follow a delete that has not reached it either.
+        Record known = read.isEmpty() ? new Record(read, before.history().join(update.context())) : before;
+        chainOf(params, known, read, update.read(), result).extend(result, List.of(), params.isLocal(), shard.now());
+    }
+
+    /**
+     * Records an add. Must be called in the same step as the write.
+     *
+     * @param before the counter's filled record before the add, joined with the prior read
+     */
+    public void onAdded(RequestParameters params, Record before, LocalWriteResult add, Sibling result) {
+        List<Sibling> continued = valuesOf(before, add.history());
+        List<Sibling> subtotals = new ArrayList<>(before.siblings());
+        subtotals.removeAll(continued);
+        subtotals.add(result);
+        DotSet dots = new Record(continued, DotSet.empty()).siblingDots();
+        chainOf(params, before, continued, dots, result).extend(result, subtotals, params.isLocal(), shard.now());
+    }
+
+    /** Returns the chain that a write continues or begins, given the values on which it builds and their dots. */
+    private UpdateChain chainOf(
+            RequestParameters params, Record before, List<Sibling> values, DotSet dots, Sibling result) {
+        HashedKey hashed = new HashedKey(params);
+        UpdateChain chain = chains.get(hashed);
+        Sibling latest = chain == null ? null : chain.latestOf(values);
+        if (latest == null) {
+            chain = new UpdateChain(new Record(values, before.history()).withheld(), dots, result);
+            chains.put(hashed, chain);
+        } else if (!dots.isOnly(latest.dot())) {
+            chain.addRoots(values, dots, result);
+        }
+        return chain;
+    }
+
+    private static List<Sibling> valuesOf(Record record, DotSet dots) {
+        Dot only = record.onlyDot();
+        return only != null && dots.contains(only)
+                ? record.siblings()
+                : record.siblings().stream()
+                        .filter(value -> dots.contains(value.dot()))
+                        .toList();
     }
 
     // ---- touches that this shard has another node coordinate
@@ -175,7 +278,7 @@ public final class UpdateFences {
     private final class OwnDelete implements Callback<WriteResult> {
         private final List<HashedKey> keys;
         private final Callback<WriteResult> callback;
-        private final long endNanos = now.getAsLong() + MAX_FENCE_NANOS;
+        private final long endNanos = shard.now() + MAX_FENCE_NANOS;
 
         OwnDelete(List<HashedKey> keys, Callback<WriteResult> callback) {
             this.keys = keys;
@@ -211,7 +314,9 @@ public final class UpdateFences {
      * write is a delete without a context. Must be called in the same step as the merge.
      */
     public MergeResult onMerged(Replica replica, ReplicaMessage.Replicate write, MergeResult merge) {
-        if (!write.reportConcurrent() || !write.record().siblings().isEmpty()) {
+        if (!write.reportConcurrent()
+                || write.continuesDelete()
+                || !write.record().siblings().isEmpty()) {
             return merge;
         }
         Record reported =
@@ -220,8 +325,9 @@ public final class UpdateFences {
         return fenced == reported ? merge : new MergeResult(merge.changed(), new RecordExcerpt(fenced, DotSet.empty()));
     }
 
-    /** Does the same for each delete of a batch. */
-    public BatchMergeResult onMerged(Replica replica, ReplicaMessage.ReplicateAll batch, BatchMergeResult merge) {
+    /** Does the same for each delete of a batch, and what {@link #supersededBy} does for each put. */
+    public BatchMergeResult onMerged(
+            NodeId from, Replica replica, ReplicaMessage.ReplicateAll batch, BatchMergeResult merge) {
         if (!batch.reportConcurrent()) {
             return merge;
         }
@@ -235,6 +341,15 @@ public final class UpdateFences {
                 if (fenced != reported) {
                     reports.put(key, new KeyedRecord(write.key(), fenced, DotSet.empty()));
                 }
+            } else if (!chains.isEmpty()) {
+                KeyedRecord put = new KeyedRecord(write.key(), write.record().fill(batch.bases()), write.dots());
+                UpdateChain chain = examine(replica, put);
+                KeyedRecord superseded = chain != null && precedesPut(from, replica, chain, put)
+                        ? fenceLatest(from, replica, put.key(), chain, batch.timeoutNanos())
+                        : null;
+                if (superseded != null) {
+                    reports.put(new ByteKey(put.key()), superseded);
+                }
             }
         }
         return new BatchMergeResult(merge.changed(), List.copyOf(reports.values()), merge.bases());
@@ -245,14 +360,72 @@ public final class UpdateFences {
         HashedKey hashed = new HashedKey(replica, key);
         Record values = reported;
         UpdateChain chain = chains.get(hashed);
-        if (chain != null && chain.precedes(delete, reported)) {
+        if (chain != null && chain.precedesDelete(delete, reported)) {
             Record current = replica.current(key);
-            values = current.hasTimestamp(chain.latest) ? current.withheld() : reported;
+            values = chain.latestOf(current.siblings()) != null ? current.withheld() : reported;
         }
         if (!values.siblings().isEmpty()) {
-            long endNanos = now.getAsLong() + Math.min(timeoutNanos, MAX_FENCE_NANOS);
-            fences.put(hashed, new ValueFence(values.withheld(), endNanos));
+            addFence(hashed, values, timeoutNanos);
         }
         return values;
+    }
+
+    private void addFence(HashedKey key, Record values, long timeoutNanos) {
+        fences.put(key, new ValueFence(values.withheld(), shard.now() + Math.min(timeoutNanos, MAX_FENCE_NANOS)));
+    }
+
+    // ---- puts that other nodes coordinate, and the second steps of deletes
+
+    /**
+     * Fences the result of a chain that a merged write has to remove whatever its timestamp. Must be called in the same step
+     * as the merge.
+     *
+     * @return the key's filled record with the dot of that result, or null if there is none
+     */
+    public KeyedRecord supersededBy(NodeId from, Replica replica, ReplicaMessage.Replicate write, MergeResult merge) {
+        if (chains.isEmpty() || (merge.changed() && merge.concurrent() == null && !write.continuesDelete())) {
+            return null;
+        }
+        KeyedRecord filled = new KeyedRecord(write.key(), write.record().fill(write.bases()), write.announced());
+        UpdateChain chain = examine(replica, filled);
+        if (chain == null || !write.reportConcurrent()) {
+            return null;
+        }
+        boolean precedes = write.continuesDelete()
+                ? chain.buildsOn(filled.record().history())
+                : precedesPut(from, replica, chain, filled);
+        return precedes ? fenceLatest(from, replica, write.key(), chain, write.timeoutNanos()) : null;
+    }
+
+    /** Returns the chain of the write's key, or null. */
+    private UpdateChain examine(Replica replica, KeyedRecord write) {
+        UpdateChain chain = chains.get(new HashedKey(replica, write.key()));
+        if (chain != null) {
+            chain.onExamined(write.dots(), shard.now());
+        }
+        return chain;
+    }
+
+    private boolean precedesPut(NodeId from, Replica replica, UpdateChain chain, KeyedRecord put) {
+        PlantedBugs bugs = shard.bugs();
+        if (bugs.has(PlantedBug.PUT_SPARES_UPDATES)) {
+            return false;
+        }
+        Record record = put.record();
+        return record.onlyDot() != null
+                && ordersPuts(replica.bucket())
+                && !(chain.isLocal() && shard.isInOtherZone(from))
+                && chain.precedesPut(record.siblings().get(0).timestamp(), record.history())
+                && replica.current(put.key()).has(record.onlyDot());
+    }
+
+    private KeyedRecord fenceLatest(NodeId from, Replica replica, byte[] key, UpdateChain chain, long timeoutNanos) {
+        Record current = replica.current(key);
+        Sibling latest = chain.latestOf(current.siblings());
+        if (latest == null || !shard.peers().supportsWriteOrder(from)) {
+            return null;
+        }
+        addFence(new HashedKey(replica, key), new Record(List.of(latest), DotSet.empty()), timeoutNanos);
+        return new KeyedRecord(key, current.withheld(), DotSet.of(latest.dot()));
     }
 }

@@ -26,8 +26,10 @@ public sealed interface CrossZoneMessage extends ReplicaMessage {
      * A forward whose sender is to receive a {@link DirectAcknowledge} from each replica node.
      *
      * @param read counts toward the read that precedes the write; null if there is none
+     * @param relayed true if the sender orders the write itself, so that the receiver must not claim that role
      */
-    record CrossZoneForward(Forward forward, ZoneRead read) implements CrossZoneMessage, ForwardRequest {
+    record CrossZoneForward(Forward forward, ZoneRead read, boolean relayed)
+            implements CrossZoneMessage, ForwardRequest {
         @Override
         public long request() {
             return forward.request();
@@ -80,7 +82,8 @@ public sealed interface CrossZoneMessage extends ReplicaMessage {
                     read == null
                             ? null
                             : new ZoneRead(
-                                    read.epoch, read.readAt, read.nodes, DotMapping.mapContext(read.record, mapper)));
+                                    read.epoch, read.readAt, read.nodes, DotMapping.mapContext(read.record, mapper)),
+                    relayed);
         }
 
         @Override

@@ -11,6 +11,7 @@ import io.whorl.core.ring.ReplicaId;
 public sealed interface PeerRequest extends Message
         permits ReplicaRequest,
                 CrossZoneMessage.CrossZoneReplicate,
+                OrderMessage.Claim,
                 RepairMessage.Push,
                 StoreHint,
                 HintMessage.HandoffRequest,

@@ -9,6 +9,7 @@ import io.whorl.core.message.ReplicaMessage.ReplicaResponse;
 public sealed interface PeerResponse extends Message
         permits ReplicaResponse,
                 CrossZoneMessage.DirectAcknowledge,
+                OrderMessage.ClaimResponse,
                 HintMessage.HandoffResponse,
                 RepairMessage.SummaryResponse,
                 RepairMessage.PushResponse,

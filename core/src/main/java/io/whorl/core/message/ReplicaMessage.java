@@ -16,6 +16,7 @@ public sealed interface ReplicaMessage extends Message
         permits ReplicaMessage.ReplicaRequest,
                 ReplicaMessage.ReplicaResponse,
                 CrossZoneMessage,
+                OrderMessage,
                 HintMessage,
                 FollowMessage,
                 IndexMessage {
@@ -162,6 +163,11 @@ public sealed interface ReplicaMessage extends Message
         /** Returns true if the record has one sibling, and the message announces that sibling's dot and no other. */
         public boolean announcesOnlySibling() {
             return announced == null;
+        }
+
+        /** Returns true for the second step of a delete, to which the results of concurrent updates are reported. */
+        public boolean continuesDelete() {
+            return reportConcurrent && report == AcknowledgementContent.CURRENT_RECORD;
         }
 
         /** Creates a message for a write that is neither a touch nor a removal. */
@@ -323,9 +329,10 @@ public sealed interface ReplicaMessage extends Message
 
     /**
      * Confirms that a batch was merged, and reports that some of its writes have concurrent siblings. If none has, the
-     * response is an {@link Acknowledge}.
+     * response is an {@link Acknowledge}. The coordinator of updates also sends this message for the write of one key.
      *
-     * @param entries the records of the keys with concurrent siblings, without their values
+     * @param entries the records of the keys with concurrent siblings, without their values. The dots of an entry name
+     *     the result of concurrent updates, which the write has to remove whatever its timestamp
      * @param bases the bases that fill the records, read at the same instant
      */
     record AcknowledgeAll(long request, ReplicaId replica, List<KeyedRecord> entries, DotSet bases)

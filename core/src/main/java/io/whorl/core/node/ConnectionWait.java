@@ -9,10 +9,8 @@ import io.whorl.core.runtime.ConnectionTable;
 import io.whorl.core.runtime.NodeContext;
 import io.whorl.core.runtime.Outbox;
 import io.whorl.core.spi.Lane;
-import io.whorl.core.spi.Transport;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /**
@@ -23,8 +21,6 @@ import java.util.function.LongConsumer;
  * <p>Each partition lane has an instance. On the cluster lane, a backlog could keep a request waiting past its deadline.
  */
 final class ConnectionWait {
-    /** How long the failure detector may take to find that a node which has connected is alive. */
-    private static final long REVIVAL_NANOS = 2_000_000_000L;
 
     private static final long RETRY_DELAY_NANOS = 20_000_000L;
 
@@ -50,24 +46,15 @@ final class ConnectionWait {
     /** Returns true if one of the nodes is about to become reachable. Allocates nothing. */
     boolean isAnyArriving(List<NodeId> nodes) {
         long now = lane.nanoTime();
-        if (!outbox.isStarting() && !connections.hasConnectionSince(now - REVIVAL_NANOS)) {
+        if (!outbox.isStarting() && !connections.hasConnectionSince(now - Outbox.REVIVAL_NANOS)) {
             return false;
         }
         for (int i = 0; i < nodes.size(); i++) {
-            NodeId node = nodes.get(i);
-            if (!outbox.isReachable(node)
-                    && (connections.hasConnectionSince(node, now - REVIVAL_NANOS) || isDialing(node))) {
+            if (outbox.isArriving(nodes.get(i))) {
                 return true;
             }
         }
         return false;
-    }
-
-    private boolean isDialing(NodeId node) {
-        Optional<Transport> transport = context.ports().transport();
-        return outbox.isExpected(node)
-                && transport.isPresent()
-                && transport.get().isConnecting(node);
     }
 
     /**

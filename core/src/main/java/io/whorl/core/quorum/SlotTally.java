@@ -165,6 +165,11 @@ public final class SlotTally {
         return this;
     }
 
+    /** Records that a node which has failed is asked once more. */
+    public void askAgain(NodeId node) {
+        outstanding |= bit(node) & asked & ~acknowledged;
+    }
+
     /**
      * Records that an outstanding node has become overdue. Its acknowledgement still counts, but another node should be
      * asked. Returns this tally.

@@ -70,23 +70,6 @@ final class KeyWriter {
         return true;
     }
 
-    /**
-     * Returns the key's filled record if the write is an update that is based on different values, and empty otherwise.
-     */
-    Optional<Record> changedSince(byte[] key, Mutation write) {
-        if (bugs.has(PlantedBug.UPDATE_UNCHECKED)) {
-            return Optional.empty();
-        }
-        if (write.read() == null) {
-            return Optional.empty();
-        }
-        DotSet seen = store.seen();
-        boolean unchanged = store.records().head(key).fill(seen).isUnchangedSince(write.read(), write.context());
-        return unchanged
-                ? Optional.empty()
-                : Optional.of(store.records().get(key).fill(seen));
-    }
-
     Optional<LocalWriteResult> write(byte[] key, Mutation write, long timestamp, long maxBytes) {
         Record stored = readStored(key, write);
         if (bytesAfter(stored, write) > maxBytes) {

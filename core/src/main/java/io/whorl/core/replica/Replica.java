@@ -348,16 +348,6 @@ public final class Replica implements SyncScheduler.Participant {
     }
 
     /**
-     * Checks whether an update is still based on the key's current values. Must be called in the same step as the
-     * write.
-     *
-     * @return empty if it is, or if the write depends on no values; otherwise the key's filled record
-     */
-    public Optional<Record> changedSince(byte[] key, Mutation write) {
-        return steps.stageRequest(() -> keyWriter.changedSince(key, write));
-    }
-
-    /**
      * Coordinates a write, unless the key's values would then exceed {@code maxBytes} bytes.
      *
      * @return empty if they would, in which case nothing was written

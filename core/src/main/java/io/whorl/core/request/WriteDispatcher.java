@@ -1,6 +1,7 @@
 package io.whorl.core.request;
 
 import io.whorl.core.coordinate.HandoverCheck;
+import io.whorl.core.coordinate.OrderedWrite;
 import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
@@ -113,7 +114,9 @@ final class WriteDispatcher {
     }
 
     /** Starts or retries a write that has not been applied. */
-    private void write(RequestParameters parameters, Mutation requested, Callback<WriteResult> callback) {
+    private void write(RequestParameters parameters, Mutation requested, Callback<WriteResult> caller) {
+        // A retry may go to another node, which needs the role that this write has held.
+        Callback<WriteResult> callback = caller instanceof OrderedWrite ordered ? ordered.release() : caller;
         if (!preconditions.admits(parameters, callback)) {
             return;
         }
@@ -146,11 +149,11 @@ final class WriteDispatcher {
             return;
         }
         Runnable retry = () -> write(parameters, write, callback);
-        Runnable coordinateLocally = () -> {
-            if (!coordinate(parameters, write, callback)) {
-                retry.run();
+        Runnable coordinateLocally = () -> shard.roles().submit(parameters, callback, admitted -> {
+            if (!coordinate(parameters, write, admitted)) {
+                write(parameters, write, admitted);
             }
-        };
+        });
         WriteForwarder.begin(
                 shard,
                 parameters,
@@ -162,7 +165,7 @@ final class WriteDispatcher {
 
     /** Coordinates a write on this node. Returns false, without any effect, if this node has no readable replica. */
     private boolean coordinate(RequestParameters parameters, Mutation write, Callback<WriteResult> callback) {
-        if (!PriorRead.isRequired(write)) {
+        if (!PriorRead.isRequired(shard, parameters, write)) {
             return put(parameters, write, null, callback);
         }
         Optional<Replica> replica = readableReplica(parameters);

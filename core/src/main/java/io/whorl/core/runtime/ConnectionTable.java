@@ -147,6 +147,11 @@ public final class ConnectionTable {
                 : OptionalInt.of(handshake.level());
     }
 
+    long handshakeEpoch(NodeId node) {
+        Hello handshake = handshakes.get(node);
+        return handshake == null ? 0 : handshake.epoch();
+    }
+
     /** Returns true if the node's version responds to goodbyes. */
     public boolean supportsGoodbye(NodeId node) {
         Hello handshake = handshakes.get(node);

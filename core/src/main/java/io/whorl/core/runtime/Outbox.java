@@ -3,6 +3,7 @@ package io.whorl.core.runtime;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.coordinate.DeadlineClock;
 import io.whorl.core.coordinate.PeerNetwork;
+import io.whorl.core.coordinate.ReachabilityChecks;
 import io.whorl.core.message.Envelope;
 import io.whorl.core.message.Message;
 import io.whorl.core.message.RegisterMessage;
@@ -24,6 +25,9 @@ public final class Outbox implements PeerNetwork {
 
     /** For how long after its start a node expects members that it has not been connected to yet. */
     private static final long START_NANOS = 10_000_000_000L;
+
+    /** How long the failure detector may take to find that a node which has connected is alive. */
+    public static final long REVIVAL_NANOS = 2_000_000_000L;
 
     private final NodeContext context;
     private final long startedAt;
@@ -58,6 +62,39 @@ public final class Outbox implements PeerNetwork {
     @Override
     public boolean isExpected(NodeId peer) {
         return isReachable(peer) || (isStarting() && !connections.hasEverConnected(peer) && !liveness.isDead(peer));
+    }
+
+    @Override
+    public boolean isConnected(NodeId peer) {
+        return connections.availableIncarnation(peer) != null;
+    }
+
+    @Override
+    public boolean mayBeArriving(NodeId peer) {
+        // Another node may connect and forward a write before this node has begun to dial.
+        long since = context.ports().cluster().nanoTime() - ReachabilityChecks.TIMEOUT_NANOS;
+        return isArriving(peer)
+                || (!isReachable(peer)
+                        && isExpected(peer)
+                        && (startedAt - since > 0 || connections.hasConnectionSince(since)));
+    }
+
+    /** Returns true if this node is dialing the peer for the first time, or the peer has just connected but is marked dead. */
+    public boolean isArriving(NodeId peer) {
+        return !isReachable(peer)
+                && (connections.hasConnectionSince(
+                                peer, context.ports().cluster().nanoTime() - REVIVAL_NANOS)
+                        || isDialing(peer));
+    }
+
+    private boolean isDialing(NodeId peer) {
+        Optional<Transport> transport = context.ports().transport();
+        return isExpected(peer) && transport.isPresent() && transport.get().isConnecting(peer);
+    }
+
+    @Override
+    public long handshakeEpoch(NodeId peer) {
+        return connections.handshakeEpoch(peer);
     }
 
     /** Returns true during the first seconds of this incarnation. */

@@ -145,7 +145,7 @@ public final class LaneRetirement {
         }
         if (resolved.message() instanceof CrossZoneForward forward) {
             // The coordinator can do without the sender's read.
-            return resolved.withMessage(new CrossZoneForward(forward.forward(), null));
+            return resolved.withMessage(new CrossZoneForward(forward.forward(), null, forward.relayed()));
         }
         return isReadOnly(resolved.message())
                 ? resolved.withMessage(asRejection((ReplicaMessage) resolved.message()))

@@ -466,6 +466,7 @@ public final class Shard {
             requests.onDisconnected(peer);
             followers.onDisconnected(peer);
         }
+        context.roles().onArrived(peer);
         antiEntropy.onConnected(peer, incarnation);
         handover.onTargetReturned(peer);
     }
@@ -473,6 +474,7 @@ public final class Shard {
     /** Starts to send a peer the writes that it has missed, after it was suspected or dead and responds again. */
     public void onPeerReturned(NodeId peer) {
         onPeerActivity(peer);
+        context.roles().onArrived(peer);
         antiEntropy.onPeerReturned(peer);
         handover.onTargetReturned(peer);
     }

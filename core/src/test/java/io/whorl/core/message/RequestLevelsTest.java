@@ -35,7 +35,9 @@ class RequestLevelsTest {
             List.of(
                     IndexMessage.ScanIndex.class,
                     CrossZoneMessage.CrossZoneForward.class,
-                    CrossZoneMessage.CrossZoneReplicate.class));
+                    CrossZoneMessage.CrossZoneReplicate.class),
+            ClusterLevel.WRITE_ORDER,
+            List.of(OrderMessage.Claim.class));
 
     @Test
     void every_request_to_a_replica_belongs_to_a_cluster_level() {

@@ -31,8 +31,9 @@ final class CrossZoneMessageCodec {
     private CrossZoneMessageCodec() {}
 
     private static Wire.CrossZoneForward.Builder encode(CrossZoneForward m) {
-        Wire.CrossZoneForward.Builder out =
-                Wire.CrossZoneForward.newBuilder().setForward(ReplicaMessageCodec.encode(m.forward()));
+        Wire.CrossZoneForward.Builder out = Wire.CrossZoneForward.newBuilder()
+                .setForward(ReplicaMessageCodec.encode(m.forward()))
+                .setRelayed(m.relayed());
         return m.read() == null ? out : out.setRead(encode(m.read()));
     }
 
@@ -62,7 +63,7 @@ final class CrossZoneMessageCodec {
     private static CrossZoneForward decode(Wire.CrossZoneForward m) {
         FieldCodec.require(m.hasForward(), "a forward");
         return new CrossZoneForward(
-                ReplicaMessageCodec.decode(m.getForward()), m.hasRead() ? decode(m.getRead()) : null);
+                ReplicaMessageCodec.decode(m.getForward()), m.hasRead() ? decode(m.getRead()) : null, m.getRelayed());
     }
 
     private static ZoneRead decode(Wire.ZoneRead m) {

@@ -16,6 +16,7 @@ final class MessageKindTable {
                     ReplicaMessageCodec.KINDS,
                     BatchMessageCodec.KINDS,
                     CrossZoneMessageCodec.KINDS,
+                    OrderMessageCodec.KINDS,
                     IndexMessageCodec.KINDS,
                     FollowMessageCodec.KINDS,
                     HintMessageCodec.KINDS,

@@ -43,6 +43,7 @@ import io.whorl.core.message.Mutation.AddMutation;
 import io.whorl.core.message.Mutation.ConditionalDelete;
 import io.whorl.core.message.Mutation.TouchMutation;
 import io.whorl.core.message.Mutation.UpdateMutation;
+import io.whorl.core.message.OrderMessage;
 import io.whorl.core.message.RecoveryMessage;
 import io.whorl.core.message.RecoveryMessage.ProposeRecovery;
 import io.whorl.core.message.RecoveryMessage.RecoveryAgreed;
@@ -105,7 +106,9 @@ public final class MessageGenerator {
             () -> new ReplicaMessage.RequestRejected(number(), replica(), oneOf(RejectionReason.values()), text()),
             this::forward,
             () -> forwardDone(replica()),
-            () -> new CrossZoneMessage.CrossZoneForward(forward(), flag() ? null : zoneRead()),
+            () -> new CrossZoneMessage.CrossZoneForward(forward(), flag() ? null : zoneRead(), flag()),
+            () -> new OrderMessage.Claim(number(), replica(), number(), number(), flag()),
+            () -> new OrderMessage.ClaimResponse(number(), replica(), flag(), flag(), dots()),
             this::crossZoneReplicate,
             () -> new CrossZoneMessage.DirectAcknowledge(forwardDone(replica()), number()),
             () -> new ReplicaMessage.ForwardFailed(number(), replica(), failure()),

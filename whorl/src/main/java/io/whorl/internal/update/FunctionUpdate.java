@@ -25,7 +25,6 @@ public final class FunctionUpdate<V, R> extends ReadModifyWrite<R> {
     private Function<? super V, Optional<Duration>> timeToLive;
 
     private Optional<V> value = Optional.empty();
-    private boolean readForSiblings;
 
     private FunctionUpdate(
             BucketView<?, V> view,
@@ -78,16 +77,9 @@ public final class FunctionUpdate<V, R> extends ReadModifyWrite<R> {
         return true;
     }
 
-    /**
-     * Without a resolver, siblings fail the update. A write that removes one of them may be in flight, so the key is
-     * first read a second time.
-     */
     @Override
-    boolean accepts(ReadResult result) {
-        boolean siblings = result.siblings().size() > 1 && view.resolver().isEmpty();
-        boolean accepted = !siblings || readForSiblings;
-        readForSiblings |= siblings;
-        return accepted;
+    boolean failsOnSiblings() {
+        return view.resolver().isEmpty();
     }
 
     /** @throws io.whorl.api.UnresolvedSiblingsException if there are siblings and no resolver */

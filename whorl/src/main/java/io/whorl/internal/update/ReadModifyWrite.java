@@ -1,5 +1,6 @@
 package io.whorl.internal.update;
 
+import io.whorl.api.NodeClosedException;
 import io.whorl.api.Outcome;
 import io.whorl.api.Quorums;
 import io.whorl.api.ReplicasFailedException;
@@ -14,6 +15,7 @@ import io.whorl.core.message.Callback;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.request.Gateway;
 import io.whorl.core.request.KeyRequest.ReadRequest;
+import io.whorl.core.version.HybridTimestamp;
 import io.whorl.core.version.Record;
 import io.whorl.internal.bucket.BucketView;
 import io.whorl.internal.request.UpdateQueues.UpdateTurn;
@@ -21,6 +23,7 @@ import io.whorl.internal.update.UpdateStep.BackoffStep;
 import io.whorl.internal.update.UpdateStep.ReturnStep;
 import io.whorl.internal.update.UpdateStep.SendStep;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * A call that reads a key of a bucket and then writes something that depends on the result: a {@link FunctionUpdate}, an
@@ -57,9 +60,9 @@ abstract class ReadModifyWrite<R> implements KeyUpdate<R> {
     /** Returns the result of the completed call. */
     abstract R result();
 
-    /** Returns false if the key should be read once more instead of using this result. */
-    boolean accepts(ReadResult result) {
-        return true;
+    /** Returns true if {@link #writeAfter} throws for a result with siblings. */
+    boolean failsOnSiblings() {
+        return false;
     }
 
     /** Returns true if the first write may be based on the nearest replica alone, because its coordinator verifies it. */
@@ -180,8 +183,16 @@ abstract class ReadModifyWrite<R> implements KeyUpdate<R> {
 
     /** @throws ReplicasFailedException if the key had changed, and there is no time for another attempt */
     private UpdateStep<R> afterRead(ReadResult seen) {
-        if (!accepts(seen)) {
-            return new KeyReadStep();
+        if (seen.siblings().size() < 2) {
+            retryPolicy.onNoSiblings();
+        } else if (failsOnSiblings()) {
+            long writtenAt = HybridTimestamp.wallMillis(seen.siblings().get(0).timestamp());
+            OptionalLong delay = retryPolicy.onSiblings(view.requests().node().clusterMillis() - writtenAt);
+            if (delay.isPresent()) {
+                RuntimeException closed =
+                        new NodeClosedException(Outcome.NOT_APPLIED, name + ": this node is closing or closed");
+                return new BackoffStep<>(delay.getAsLong(), closed, KeyReadStep::new);
+            }
         }
         long calledAt = view.requests().platform().nanoTime();
         Optional<Mutation> write = turn.callFunction(() -> writeAfter(seen));

@@ -5,7 +5,11 @@ import io.whorl.api.OverloadedException;
 import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.ReplicasFailedException;
 import io.whorl.api.WhorlException;
+import io.whorl.core.coordinate.PollBackoff;
+import io.whorl.core.coordinate.UpdateFences;
 import io.whorl.internal.platform.Platform;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Decides when an update retries, and until when.
@@ -33,6 +37,11 @@ final class UpdateRetryPolicy {
     private boolean called;
     private long sentAt;
     private long slowestWriteNanos;
+
+    /** The last delay of {@link #onSiblings}; 0 unless the previous read found siblings. */
+    private long siblingDelayNanos;
+
+    private long siblingsAwaitedUntil;
 
     UpdateRetryPolicy(Platform platform, long nanos) {
         this.platform = platform;
@@ -85,6 +94,29 @@ final class UpdateRetryPolicy {
                 || failure instanceof ReplicasFailedException
                 || failure instanceof OverloadedException;
         return isTransient && failure.outcome() == Outcome.NOT_APPLIED && deadline - platform.nanoTime() > backoffNanos;
+    }
+
+    /**
+     * Returns the delay after which a key with siblings is read again, or empty if the siblings are there to stay. A write
+     * that removes one of them may be in flight, so the key is read at least twice, and again while the siblings are new.
+     *
+     * @param ageMillis the time since the newest sibling was written
+     */
+    OptionalLong onSiblings(long ageMillis) {
+        long now = platform.nanoTime();
+        if (siblingDelayNanos == 0) {
+            siblingsAwaitedUntil = now + Math.min(UpdateFences.MAX_FENCE_NANOS, remainingNanos() / 2);
+        } else if (now - siblingsAwaitedUntil >= 0
+                || TimeUnit.MILLISECONDS.toNanos(ageMillis) >= UpdateFences.MAX_FENCE_NANOS) {
+            return OptionalLong.empty();
+        }
+        siblingDelayNanos = PollBackoff.nextDelay(siblingDelayNanos);
+        return OptionalLong.of(siblingDelayNanos);
+    }
+
+    /** Records that a read has found at most one value. */
+    void onNoSiblings() {
+        siblingDelayNanos = 0;
     }
 
     /** Returns true if an earlier attempt has failed. */

@@ -56,8 +56,8 @@ public final class BatchPut extends WriteStep {
             long minTimestamp,
             Map<ByteKey, DotSet> replaced,
             DotSet earlierDots,
-            Callback<WriteResult> callback) {
-        super(shard, replica, params, new Replication(shard, params, WriteMode.REPLICAS, callback));
+            Replication replication) {
+        super(shard, replica, params, replication);
         this.writes = writes;
         this.minTimestamp = minTimestamp;
         this.replaced = replaced;
@@ -102,7 +102,14 @@ public final class BatchPut extends WriteStep {
         Callback<WriteResult> outcome =
                 deleted.isEmpty() ? callback : shard.updateFences().untilDeleted(replica, deleted, callback);
         BatchPut batch = new BatchPut(
-                shard, replica, params, writes, timestamp, Collections.emptyMap(), DotSet.empty(), outcome);
+                shard,
+                replica,
+                params,
+                writes,
+                timestamp,
+                Collections.emptyMap(),
+                DotSet.empty(),
+                new Replication(shard, params, WriteMode.REPLICAS, outcome));
         batch.replication.plan().checkAvailability().ifPresentOrElse(outcome::onFailure, batch::start);
     }
 
@@ -115,7 +122,7 @@ public final class BatchPut extends WriteStep {
     public void committed() {
         DotSet dots = dotsOfAllSteps();
         replicate(
-                new BatchPayload(written.entries(), written.bases(), dots, !isFollowUp()),
+                new BatchPayload(written.entries(), written.bases(), dots, supersedesUpdates()),
                 new WriteResult(dots, written.timestamp()));
     }
 
@@ -127,12 +134,24 @@ public final class BatchPut extends WriteStep {
 
     @Override
     public boolean deletesAll() {
-        return !isFollowUp() && writes.stream().anyMatch(keyed -> keyed.write().isDelete());
+        return !isFollowUp() && hasDelete();
+    }
+
+    private boolean hasDelete() {
+        return writes.stream().anyMatch(keyed -> keyed.write().isDelete());
+    }
+
+    /** A second step with a delete asks for no reports, because replicas would fence values that it does not remove. */
+    @Override
+    public boolean supersedesUpdates() {
+        return !isFollowUp() || !hasDelete();
     }
 
     @Override
     public void onAcknowledgement(ReplicaMessage acknowledgement) {
-        if (acknowledgement instanceof ReplicaMessage.AcknowledgeAll report) {
+        if (isFollowUp() && acknowledgement instanceof ReplicaMessage.AcknowledgeAll report) {
+            onLateReport(report);
+        } else if (acknowledgement instanceof ReplicaMessage.AcknowledgeAll report) {
             for (ReplicaMessage.KeyedRecord entry : report.entries()) {
                 Record filled = entry.record().fill(report.bases());
                 reported.merge(new ByteKey(entry.key()), filled.history(), DotSet::join);
@@ -150,7 +169,15 @@ public final class BatchPut extends WriteStep {
 
     private BatchPut rewrite(Replica current, Callback<WriteResult> callback) {
         long timestamp = shard.nextTimestamp(Math.max(maxReportedTimestamp, written.timestamp()));
-        return new BatchPut(shard, current, params, writes, timestamp, reported, dotsOfAllSteps(), callback);
+        return new BatchPut(
+                shard,
+                current,
+                params,
+                writes,
+                timestamp,
+                reported,
+                dotsOfAllSteps(),
+                replication.next(params, callback));
     }
 
     @Override

@@ -33,17 +33,29 @@ final class CrossZonePut implements ForwardedWrite {
     private final ForwardedPut put;
     private final ZoneRead read;
     private final long minTimestampFloor;
+    private final boolean isRelayed;
 
     // Those of the current attempt; null if it gets no direct acknowledgements.
     private WritePlan plan;
     private SlotTally tally;
     private long countsUntilNanos;
 
+    /** @param read null if this node has read nothing for the write */
+    CrossZonePut(ShardContext shard, Mutation write, ZoneRead read) {
+        this(shard, write, read, 0, false);
+    }
+
     /**
-     * @param read null if this node has read nothing for the write
+     * Returns the write of a {@link ZoneRelay}.
+     *
      * @param minTimestampFloor the write's timestamp will be greater than this
      */
-    CrossZonePut(ShardContext shard, Mutation write, ZoneRead read, long minTimestampFloor) {
+    static CrossZonePut relayed(ShardContext shard, Mutation write, ZoneRead read, long minTimestampFloor) {
+        return new CrossZonePut(shard, write, read, minTimestampFloor, true);
+    }
+
+    private CrossZonePut(ShardContext shard, Mutation write, ZoneRead read, long minTimestampFloor, boolean isRelayed) {
+        this.isRelayed = isRelayed;
         this.shard = shard;
         this.put = new ForwardedPut(write);
         this.read = read;
@@ -63,7 +75,7 @@ final class CrossZonePut implements ForwardedWrite {
                 shard, params, put.write().needsReplicaQuorum() ? WriteMode.REPLICA_QUORUM : WriteMode.REPLICAS);
         tally = plan.newTally();
         countsUntilNanos = shard.now() + ForwardOrigin.countingNanos(timeoutNanos);
-        return new CrossZoneForward(forward, read);
+        return new CrossZoneForward(forward, read, isRelayed);
     }
 
     private boolean savesCrossing(NodeId coordinator, RequestParameters params) {

@@ -29,6 +29,19 @@ sealed interface LocalWrite permits WriteStep, FallbackPut {
         return false;
     }
 
+    /** Returns true if the write has no context, and so removes the results of concurrent updates. */
+    default boolean supersedesUpdates() {
+        return false;
+    }
+
+    /** Returns true if a replica has reported a value that a put spares, unless it is the result of an update. */
+    default boolean sparesReportedValue() {
+        return false;
+    }
+
+    /** Removes the results of concurrent updates that a replica reports after the write has been decided. */
+    default void onLateReport(ReplicaMessage.AcknowledgeAll report) {}
+
     /** Receives an acknowledgement that arrives before the write is decided. It may carry a replica's report. */
     default void onAcknowledgement(ReplicaMessage acknowledgement) {}
 

@@ -3,6 +3,7 @@ package io.whorl.core.coordinate.write;
 import io.whorl.api.Outcome;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.coordinate.read.QuorumGet;
@@ -17,6 +18,7 @@ import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaSlots;
 import io.whorl.core.ring.RetirementState;
 import io.whorl.core.version.Record;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -29,12 +31,15 @@ import java.util.function.Consumer;
  * <p>Without that quorum a touch fails. An add proceeds, in a form that does not rely on the coordinator's record (see
  * {@link io.whorl.core.replica.CounterAdd#unconfirmed}).
  *
+ * <p>A coordinator that has just taken over the updates of a replica may lack the last ones of its predecessor. Until it has
+ * caught up, it reads before every update too, and asks all replicas that are in service.
+ *
  * <p>A node that forwards such a write to another zone first {@linkplain #readOwnZone reads its own zone}, and those
  * responses count toward the coordinator's read.
  */
 public final class PriorRead implements Callback<Record> {
-    /** An add can proceed without the read, so it spends at most a quarter of its timeout on it. */
-    private static final int ADD_TIME_DIVISOR = 4;
+    /** An add or update can proceed without the read, so it spends at most a quarter of its timeout on it. */
+    private static final int TIME_DIVISOR = 4;
 
     private static final int TOUCH_TIME_DIVISOR = 2;
 
@@ -49,6 +54,9 @@ public final class PriorRead implements Callback<Record> {
     private final boolean isClockKnown;
     private final RetirementState retirementsAtStart;
 
+    /** The quorum of the current attempt if that is a read to catch up; otherwise 0. */
+    private int catchUpQuorum;
+
     private PriorRead(ShardContext shard, RequestParameters params, Mutation write, Callback<QuorumRecord> callback) {
         this.shard = shard;
         this.params = params;
@@ -60,9 +68,20 @@ public final class PriorRead implements Callback<Record> {
         this.retirementsAtStart = shard.state().retirement();
     }
 
-    /** Returns true if the write may be coordinated only after such a read. */
-    public static boolean isRequired(Mutation write) {
+    /** Returns true if this node may coordinate the write only after such a read. */
+    public static boolean isRequired(ShardContext shard, RequestParameters params, Mutation write) {
+        return isRequired(write) || mustCatchUp(shard, params, write);
+    }
+
+    /** Returns true if every coordinator of the write needs the read. */
+    static boolean isRequired(Mutation write) {
         return write.adds() || write.isTouch();
+    }
+
+    private static boolean mustCatchUp(ShardContext shard, RequestParameters params, Mutation write) {
+        return write.needsFirstReplica()
+                && (shard.roles().isBehind(params)
+                        || (!isRequired(write) && shard.updateFences().mayHidePut(params, write)));
     }
 
     /**
@@ -129,26 +148,48 @@ public final class PriorRead implements Callback<Record> {
     }
 
     private void run() {
-        ReplicaSlots slots = params.slots(shard);
-        int quorum = quorum(shard, params, write);
-        if (quorum == 1) {
+        int quorum = isRequired(write) ? quorum(shard, params, write) : 1;
+        int serving = countServing(params.slots(shard));
+        if (serving >= Math.max(2, quorum) && (!isRequired(write) || mustCatchUp(shard, params, write))) {
+            catchUp(serving);
+        } else if (quorum == 1) {
             onSuccess(Record.empty());
-        } else if (write.adds() && countResponsive(slots) < quorum) {
-            callback.onSuccess(new QuorumRecord(null, readAt, isClockKnown));
+        } else if (write.adds() && (serving < quorum || mayMissDelete())) {
+            proceed(unconfirmed());
         } else {
-            long now = shard.now();
-            long timeoutNanos = (params.deadlineNanos() - now) / (write.adds() ? ADD_TIME_DIVISOR : TOUCH_TIME_DIVISOR);
-            RequestParameters read = new RequestParameters(
-                    params.replicaId(),
-                    params.bucket(),
-                    params.key(),
-                    params.isLocal() ? params.quorum() : quorum,
-                    true,
-                    false,
-                    1,
-                    now + timeoutNanos);
-            QuorumGet.readRecord(shard, read.withOrigin(params.origin()), this);
+            QuorumGet.readRecord(shard, readOf(quorum).withOrigin(params.origin()), this);
         }
+    }
+
+    /**
+     * A delete does not reach a node that is closing, or that is not connected to the delete's coordinator yet. A plain add,
+     * which needs no role, must not continue its subtotal there.
+     */
+    private boolean mayMissDelete() {
+        return write.adds()
+                && !write.isOrderedAdd()
+                && (shard.roles().isResigning()
+                        || params.slots(shard).readers().stream().anyMatch(shard.peers()::mayBeArriving));
+    }
+
+    /** What the origin has read does not count, because that may have been before the handover. */
+    private void catchUp(int quorum) {
+        catchUpQuorum = quorum;
+        QuorumGet.readRecord(shard, readOf(quorum), this);
+    }
+
+    private RequestParameters readOf(int quorum) {
+        long now = shard.now();
+        long timeoutNanos = (params.deadlineNanos() - now) / (write.isTouch() ? TOUCH_TIME_DIVISOR : TIME_DIVISOR);
+        return new RequestParameters(
+                params.replicaId(),
+                params.bucket(),
+                params.key(),
+                params.isLocal() ? params.quorum() : quorum,
+                true,
+                false,
+                1,
+                now + timeoutNanos);
     }
 
     /**
@@ -167,11 +208,11 @@ public final class PriorRead implements Callback<Record> {
         return Math.max(overlapWithDeletes, overlapWithAdds);
     }
 
-    private int countResponsive(ReplicaSlots slots) {
+    private int countServing(ReplicaSlots slots) {
         int count = 0;
         for (NodeId node : slots.readers()) {
             if (node.equals(shard.self())
-                    || (shard.isReachable(node) && !shard.peers().isUnresponsive(node))) {
+                    || (shard.isReachable(node) && shard.peers().mayBeServing(node))) {
                 count++;
             }
         }
@@ -182,15 +223,41 @@ public final class PriorRead implements Callback<Record> {
     public void onSuccess(Record merged) {
         boolean isRetiring = retirementsAtStart.freeze().isPresent()
                 || !retirementsAtStart.equals(shard.state().retirement());
-        callback.onSuccess(new QuorumRecord(merged, readAt, isClockKnown, !isRetiring));
+        proceed(new QuorumRecord(merged, readAt, isClockKnown, !isRetiring));
+    }
+
+    private QuorumRecord unconfirmed() {
+        return new QuorumRecord(null, readAt, isClockKnown);
+    }
+
+    /** The callback stores the write at once, so an add waits here for the second step of a concurrent delete. */
+    private void proceed(QuorumRecord read) {
+        Record found = read.isConfirmed() ? read.record() : Record.empty();
+        BooleanSupplier isFenced = () -> write.adds() && shard.updateFences().blocksAdd(params, write, found);
+        RetirementState retirements = shard.state().retirement();
+        WritePause.begin(shard, params, isFenced, Outcome.NOT_APPLIED, callback, () -> {
+            if (retirements.equals(shard.state().retirement())) {
+                callback.onSuccess(shard.roles().isResigning() && mayMissDelete() ? unconfirmed() : read);
+            } else {
+                begin(shard, params, write, callback);
+            }
+        });
     }
 
     @Override
     public void onFailure(Failure failure) {
         if (QuorumGet.isFatal(failure)) {
             callback.onFailure(failure);
-        } else if (write.adds()) {
-            callback.onSuccess(new QuorumRecord(null, readAt, isClockKnown));
+        } else if (catchUpQuorum
+                > Math.max(quorum(shard, params, write), params.slots(shard).readSlotCount() / 2 + 1)) {
+            catchUp(catchUpQuorum - 1);
+        } else if (catchUpQuorum > 0
+                && failure.kind() == FailureType.TIMED_OUT
+                && countServing(params.slots(shard)) >= catchUpQuorum) {
+            callback.onFailure(RequestFailures.rejected(
+                    catchUpQuorum, "the write", 1, "its coordinator could not read the key in time"));
+        } else if (!write.isTouch()) {
+            proceed(unconfirmed());
         } else if (failure instanceof GeneralFailure general) {
             callback.onFailure(new GeneralFailure(
                     FailureType.QUORUM_UNAVAILABLE,

@@ -2,10 +2,12 @@ package io.whorl.core.coordinate.write;
 
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.coordinate.write.WritePayload.RecordPayload;
 import io.whorl.core.message.AcknowledgementContent;
 import io.whorl.core.message.Callback;
+import io.whorl.core.message.Failure;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.replica.IncomingRecord;
 import io.whorl.core.replica.LocalWriteResult;
@@ -13,15 +15,32 @@ import io.whorl.core.replica.RecordExcerpt;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
+import io.whorl.core.version.Sibling;
+import java.util.Collections;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The second step of a write to one key: an event without a value, which removes values that replicas have reported.
  * The package documentation explains when it is needed and why it is safe.
  */
 final class Removal extends WriteStep {
+    private static final Logger LOG = LoggerFactory.getLogger(Removal.class);
+
+    private static final Callback<WriteResult> NO_CALLER = new Callback<>() {
+        @Override
+        public void onSuccess(WriteResult result) {}
+
+        @Override
+        public void onFailure(Failure failure) {
+            LOG.debug("The result of an update may remain as the sibling of a concurrent put: {}", failure.detail());
+        }
+    };
+
     private final RemovalTarget target;
     private final Dot previousDot;
+    private final boolean continuesDelete;
     private final ReplicaReports reports = new ReplicaReports();
 
     /** The result of all steps of the write that have been stored so far. */
@@ -31,20 +50,14 @@ final class Removal extends WriteStep {
 
     private Removal(
             WriteStep previous,
+            RequestParameters params,
             Replica replica,
             RemovalTarget target,
             Dot previousDot,
             WriteResult previousResult,
             Callback<WriteResult> callback) {
-        super(
-                previous.shard,
-                replica,
-                previous.params,
-                new Replication(
-                        previous.shard,
-                        previous.params,
-                        previous.replication.plan().mode(),
-                        callback));
+        super(previous.shard, replica, params, previous.replication.next(params, callback));
+        this.continuesDelete = previous.deletesAll() && !(previous instanceof BatchPut) && areReportsUnderstood();
         this.target = target;
         this.previousDot = previousDot;
         this.result = previousResult;
@@ -57,8 +70,23 @@ final class Removal extends WriteStep {
      */
     static Optional<FollowUp> after(
             WriteStep previous, RemovalTarget target, Dot previousDot, WriteResult previousResult) {
-        return previous.followUp(
-                (replica, callback) -> new Removal(previous, replica, target, previousDot, previousResult, callback));
+        return previous.followUp((replica, callback) ->
+                new Removal(previous, previous.params, replica, target, previousDot, previousResult, callback));
+    }
+
+    /** Removes the result of an update that was reported too late for the write's caller to wait for that. */
+    static void inBackground(WriteStep write, ReplicaMessage.KeyedRecord report) {
+        for (Sibling value : report.record().siblings()) {
+            if (report.dots().contains(value.dot())) {
+                RequestParameters params = write.params.withKey(report.key());
+                RemovalTarget target =
+                        new RemovalTarget(report.dots(), Collections.singleton(value.timestamp()), DotSet.empty());
+                WriteResult none = new WriteResult(DotSet.empty(), 0);
+                write.followUp((replica, callback) ->
+                                new Removal(write, params, replica, target, value.dot(), none, callback))
+                        .ifPresent(removal -> removal.accept(NO_CALLER));
+            }
+        }
     }
 
     @Override
@@ -79,21 +107,35 @@ final class Removal extends WriteStep {
         result = new WriteResult(result.history().join(written.history()), result.timestamp());
         RecordExcerpt excerpt = new RecordExcerpt(written.excerpt().record().join(target.successor()), DotSet.empty());
         replicate(
-                new RecordPayload(excerpt, DotSet.of(written.dot()), false, AcknowledgementContent.CURRENT_RECORD),
+                new RecordPayload(
+                        excerpt, DotSet.of(written.dot()), deletesAll(), AcknowledgementContent.CURRENT_RECORD),
                 result);
+    }
+
+    /** An update may have built on a removed value that its coordinator did not have when the delete arrived. */
+    @Override
+    public boolean deletesAll() {
+        return continuesDelete;
+    }
+
+    private boolean areReportsUnderstood() {
+        return params.slots(shard).writers().stream()
+                .allMatch(node -> !shard.isReachable(node) || shard.peers().supportsWriteOrder(node));
     }
 
     @Override
     public void onAcknowledgement(ReplicaMessage acknowledgement) {
         if (acknowledgement instanceof ReplicaMessage.Acknowledge report && report.record() != null) {
             reports.add(report);
+        } else if (acknowledgement instanceof ReplicaMessage.AcknowledgeAll report) {
+            reports.add(report);
         }
     }
 
-    /** Another removal follows if a concurrent touch has copied one of the removed values. */
+    /** Another removal follows if a concurrent touch or update has built on one of the removed values. */
     @Override
     public Optional<FollowUp> followUp() {
-        DotSet copies = reports.dots(target::isCopy);
+        DotSet copies = reports.dots(value -> target.isCopy(value) || reports.isSuperseded(value));
         return copies.isEmpty()
                 ? Optional.empty()
                 : after(this, target.withDots(written.history()).withDots(copies), written.dot(), result);

@@ -1,5 +1,6 @@
 package io.whorl.core.coordinate.write;
 
+import io.whorl.api.Outcome;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.coordinate.ForwardOrigin;
@@ -43,7 +44,7 @@ import java.util.Optional;
  *       one; see the package documentation.
  * </ol>
  *
- * <p>An add to a counter and a touch are preceded by a {@link PriorRead}.
+ * <p>An add to a counter, a touch and some updates are preceded by a {@link PriorRead}.
  */
 public final class ReplicaPut extends WriteStep {
     private final Mutation write;
@@ -130,7 +131,7 @@ public final class ReplicaPut extends WriteStep {
     public void change() {
         discardOutcome();
         if (write instanceof AddMutation add) {
-            written = Optional.of(replica.add(params.key(), add.isOrderedAdd() ? order(add) : add, minTimestamp, read));
+            add(add);
             return;
         }
         if (write.read() != null && shard.updateFences().isRelaying(replica, params.key())) {
@@ -142,14 +143,10 @@ public final class ReplicaPut extends WriteStep {
             conflict = written.isPresent() ? Optional.empty() : Optional.of(replica.joined(params.key(), read));
             return;
         }
-        conflict = write.read() == null ? Optional.empty() : replica.changedSince(params.key(), write);
-        if (conflict.isPresent()) {
-            return;
-        }
-        if (write.read() == null || write.read().isEmpty() || write.isDelete()) {
+        if (write.read() == null) {
             written = replica.writeWithin(params.key(), write, minTimestamp, shard.maxRecordBytes());
         } else {
-            updateExistingValue();
+            update();
         }
     }
 
@@ -164,6 +161,17 @@ public final class ReplicaPut extends WriteStep {
         fence = null;
     }
 
+    private void add(AddMutation add) {
+        Record before = withRead(replica.current(params.key()));
+        LocalWriteResult stored = replica.add(params.key(), add.isOrderedAdd() ? order(add) : add, minTimestamp, read);
+        written = Optional.of(stored);
+        shard.updateFences().onAdded(params, before, stored, valueOf(stored));
+    }
+
+    private Record withRead(Record local) {
+        return read != null && read.isConfirmed() ? local.join(read.record()) : local;
+    }
+
     /** Determines the total of an ordered add, and returns the add with its final expiry. */
     private AddMutation order(AddMutation add) {
         boolean mayStoreRead = read.isStorable() && mayStore(read.record());
@@ -172,11 +180,19 @@ public final class ReplicaPut extends WriteStep {
         return ordered.write();
     }
 
-    private void updateExistingValue() {
-        UpdateFences fences = shard.updateFences();
-        Record before = replica.current(params.key());
-        boolean isFenced = fences.blocks(replica, params.key(), before, write);
+    private void update() {
+        Record before = withRead(replica.current(params.key()));
+        boolean isUnchanged = before.isUnchangedSince(write.read(), write.context());
         PlantedBugs bugs = shard.bugs();
+        if (bugs.has(PlantedBug.UPDATE_UNCHECKED)) {
+            isUnchanged = true;
+        }
+        if (!isUnchanged) {
+            conflict = Optional.of(before);
+            return;
+        }
+        UpdateFences fences = shard.updateFences();
+        boolean isFenced = fences.blocks(params, before, write);
         if (bugs.has(PlantedBug.UPDATE_NOT_FENCED)) {
             isFenced = false;
         }
@@ -184,7 +200,9 @@ public final class ReplicaPut extends WriteStep {
             fence = UpdateFences.REJECTION;
         } else {
             written = replica.writeWithin(params.key(), write, minTimestamp, shard.maxRecordBytes());
-            written.ifPresent(stored -> fences.onUpdated(replica, params.key(), before, write, timestampOf(stored)));
+            if (written.isPresent() && !write.isDelete()) {
+                fences.onUpdated(params, before, write, valueOf(written.get()));
+            }
         }
     }
 
@@ -215,7 +233,8 @@ public final class ReplicaPut extends WriteStep {
     }
 
     private void onWritten(LocalWriteResult stored) {
-        timestamp = timestampOf(stored);
+        // The replica may have raised the timestamp above that of a value that the write replaces.
+        timestamp = write.isDelete() ? minTimestamp : valueOf(stored).timestamp();
         if (!write.adds()) {
             shard.siblingThrottle().onWritten(params, stored.excerpt().record(), shard.now());
         }
@@ -235,8 +254,8 @@ public final class ReplicaPut extends WriteStep {
         ReplicaMessage.ForwardDone done =
                 new ReplicaMessage.ForwardDone(origin.request(), replica.id(), result.history(), timestamp, total);
         planOfOrigin = write.replacesAll() ? replication.plan() : null;
-        // The origin needs every replica node for a write without a context, so one report ends its count.
-        long countsUntilNanos = write.replacesAll() ? shard.now() : origin.countsUntilNanos();
+        // Only a touch could take a second step that undoes what the origin has completed.
+        long countsUntilNanos = write.isTouch() ? origin.countsUntilNanos() : shard.now();
         DeferredReports deferred = new DeferredReports(shard, replication.plan(), countsUntilNanos);
         replicate(new CrossZonePayload(shard, payload, done, deferred), result);
         Runnable acknowledge = () -> DirectAcknowledgements.send(shard, origin.node(), origin.incarnation(), done);
@@ -247,18 +266,16 @@ public final class ReplicaPut extends WriteStep {
         }
     }
 
-    /**
-     * Returns the timestamp of the new value. The replica may have raised it above that of a value that it replaces.
-     */
-    private long timestampOf(LocalWriteResult stored) {
+    /** Returns the new value of a write that is not a delete. */
+    private static Sibling valueOf(LocalWriteResult stored) {
         List<Sibling> siblings = stored.excerpt().record().siblings();
         for (int i = 0; i < siblings.size(); i++) {
             Sibling sibling = siblings.get(i);
             if (sibling.dot().equals(stored.dot())) {
-                return sibling.timestamp();
+                return sibling;
             }
         }
-        return minTimestamp;
+        throw new IllegalStateException("the stored record lacks the value " + stored.dot());
     }
 
     @Override
@@ -267,18 +284,39 @@ public final class ReplicaPut extends WriteStep {
     }
 
     @Override
+    public boolean supersedesUpdates() {
+        return write.replacesAll();
+    }
+
+    @Override
+    public boolean sparesReportedValue() {
+        return reports != null
+                && !reports.dots(reports.newerThan(written.orElseThrow().dot(), timestamp))
+                        .isEmpty();
+    }
+
+    @Override
     public void onAcknowledgement(ReplicaMessage acknowledgement) {
         if (acknowledgement instanceof ReplicaMessage.Acknowledge report && report.record() != null) {
-            reports = reports == null ? new ReplicaReports() : reports;
-            reports.add(report);
-            planOfOrigin = planOfOrigin == replication.plan() ? null : planOfOrigin;
+            onReport().add(report);
+        } else if (acknowledgement instanceof ReplicaMessage.AcknowledgeAll report) {
+            onReport().add(report);
         }
+    }
+
+    private ReplicaReports onReport() {
+        planOfOrigin = planOfOrigin == replication.plan() ? null : planOfOrigin;
+        reports = reports == null ? new ReplicaReports() : reports;
+        return reports;
     }
 
     @Override
     public Optional<FollowUp> followUp() {
         if (reports == null) {
             return Optional.empty();
+        }
+        if (!write.replacesAll() && !write.isTouch()) {
+            return write.read() == null ? Optional.empty() : Optional.of(this::awaitConcurrentPuts);
         }
         Optional<RemovalTarget> target =
                 write instanceof TouchMutation touch ? copyToWithdraw(touch) : valuesToReplace();
@@ -290,6 +328,22 @@ public final class ReplicaPut extends WriteStep {
         LocalWriteResult stored = written.orElseThrow();
         WriteResult result = new WriteResult(stored.history(), timestamp);
         return target.flatMap(removed -> Removal.after(this, removed, stored.dot(), result));
+    }
+
+    /**
+     * Completes an update once the reported values have shown whether they remove its result. A put may have completed
+     * without knowing of the update, and a read after both calls must not find the two values.
+     */
+    private void awaitConcurrentPuts(Callback<WriteResult> callback) {
+        DotSet reported = reports.dots(value -> true);
+        WriteResult result = new WriteResult(written.orElseThrow().history(), timestamp);
+        WritePause.begin(
+                shard,
+                params,
+                () -> shard.updateFences().isContested(params, reported),
+                Outcome.UNKNOWN,
+                callback,
+                () -> callback.onSuccess(result));
     }
 
     /** Returns the reported values that a write without a context has to replace. */

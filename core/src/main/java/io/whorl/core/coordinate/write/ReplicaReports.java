@@ -20,6 +20,26 @@ import java.util.function.Predicate;
 final class ReplicaReports {
     private final List<Record> reports = new ArrayList<>(1);
 
+    /** The results of concurrent updates, which the write removes whatever their timestamps, and what they have replaced. */
+    private DotSet superseded = DotSet.empty();
+
+    /** Adds the report of a node that has coordinated concurrent updates. */
+    void add(ReplicaMessage.AcknowledgeAll acknowledgement) {
+        for (ReplicaMessage.KeyedRecord entry : acknowledgement.entries()) {
+            Record filled = entry.record().fill(acknowledgement.bases());
+            add(filled);
+            for (Dot result : entry.dots().dots()) {
+                DotSet earlierResults =
+                        filled.history().only(result.actor()::equals).minus(filled.siblingDots());
+                superseded = superseded.join(earlierResults).add(result);
+            }
+        }
+    }
+
+    boolean isSuperseded(Sibling value) {
+        return superseded.contains(value.dot());
+    }
+
     /** Adds the record that an acknowledgement reports. */
     void add(ReplicaMessage.Acknowledge acknowledgement) {
         add(acknowledgement.record().fill(acknowledgement.bases()));
@@ -38,8 +58,7 @@ final class ReplicaReports {
      * @return empty if nothing has to be removed
      */
     Optional<RemovalTarget> replacedBy(Dot write, long timestamp) {
-        Predicate<Sibling> newer = sibling -> sibling.timestamp() > timestamp
-                || (sibling.timestamp() == timestamp && sibling.dot().compareTo(write) > 0);
+        Predicate<Sibling> newer = newerThan(write, timestamp);
         Predicate<Sibling> older = newer.negate().and(sibling -> !sibling.dot().equals(write));
         DotSet removed = dots(older);
         if (removed.isEmpty()) {
@@ -51,7 +70,7 @@ final class ReplicaReports {
         for (Record report : reports) {
             seen = seen.join(report.history());
             report.siblings().stream()
-                    .filter(sibling -> sibling.timestamp() < timestamp)
+                    .filter(sibling -> sibling.timestamp() < timestamp || isSuperseded(sibling))
                     .forEach(sibling -> timestamps.add(sibling.timestamp()));
         }
         DotSet context = seen.minus(spared);
@@ -61,6 +80,13 @@ final class ReplicaReports {
         boolean exact = !context.intersect(spared).isEmpty()
                 || !dots(newer.and(sibling -> sibling.expiry() != 0)).isEmpty();
         return Optional.of(new RemovalTarget(exact ? removed : context, timestamps, spared));
+    }
+
+    /** Selects the values that a put spares. */
+    Predicate<Sibling> newerThan(Dot put, long timestamp) {
+        return sibling -> !isSuperseded(sibling)
+                && (sibling.timestamp() > timestamp
+                        || (sibling.timestamp() == timestamp && sibling.dot().compareTo(put) > 0));
     }
 
     /**

@@ -32,6 +32,7 @@ import io.whorl.core.version.Record;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Sends a write that the coordinator has stored to the other nodes, and counts their acknowledgements. It is the state
@@ -93,6 +94,9 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
     private final RequestCompletion<WriteResult> completion;
     private final long startedAt;
 
+    /** When the first step of the write began. */
+    private long writeStartedAt;
+
     private ReplicationPhase phase = ReplicationPhase.STORING;
 
     // Known once the write is stored.
@@ -109,8 +113,17 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
     private boolean fallbackWasOverdue;
     private Lane.Timer reportTimer;
 
+    /** When the wait for {@link CoordinatorReports} began. It begins again whenever such a node says that it is overloaded. */
+    private long reportsAskedAt;
+
+    /** Whether a report that arrives after the quorum is still acted on. */
+    private boolean acceptsLateReports;
+
     /** The replica nodes that were overloaded and wait for a retry; null if there are none. */
     private List<NodeId> overloaded;
+
+    /** The nodes to which a delete could not be sent; null if there are none. */
+    private List<NodeId> unreached;
 
     private long backoffNanos;
     private String lastRejection = "";
@@ -129,8 +142,17 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
         this.params = params;
         this.completion = new RequestCompletion<>(shard, callback);
         this.startedAt = shard.now();
+        this.writeStartedAt = startedAt;
+        this.reportsAskedAt = startedAt;
         this.plan = new WritePlan(shard, params, mode);
         this.tally = plan.newTally();
+    }
+
+    /** Returns the replication of a further step of the same write. */
+    Replication next(RequestParameters nextParams, Callback<WriteResult> callback) {
+        Replication next = new Replication(shard, nextParams, plan.mode(), callback);
+        next.writeStartedAt = writeStartedAt;
+        return next;
     }
 
     /** Returns the current plan. */
@@ -236,12 +258,27 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
             shard.peers().writeLatencies().onRequest(node, number, shard.now());
             return true;
         }
-        if (sent == SendResult.FULL && mayRetry(node)) {
+        if (sent == SendResult.FULL ? mayRetry(node) : expectsReportFrom(node)) {
             retryLater(node);
         } else {
             tally.fail(node);
+            if (localWrite.deletesAll()) {
+                unreached = unreached == null ? new ArrayList<>(1) : unreached;
+                unreached.add(node);
+            }
         }
         return false;
+    }
+
+    /** A node that has connected since the delete was sent may already be adding to the counter. */
+    private void sendToReturnedNodes() {
+        for (NodeId node : unreached == null ? List.<NodeId>of() : List.copyOf(unreached)) {
+            if (expectsReportFrom(node) && !tally.hasAcknowledged(node)) {
+                unreached.remove(node);
+                tally.askAgain(node);
+                send(node, replicateMessage());
+            }
+        }
     }
 
     private ReplicaMessage replicateMessage() {
@@ -312,6 +349,11 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
         if (!completion.isCallerNotified()) {
             // A value that is reported after the write is decided may be newer than the write.
             localWrite.onAcknowledgement(acknowledgement);
+        } else if (acknowledgement instanceof ReplicaMessage.AcknowledgeAll report
+                && mayActOnLateReport()
+                && plan.slots().isReader(from)
+                && tally.isOutstanding(from)) {
+            localWrite.onLateReport(report);
         }
         onAcknowledged(from);
     }
@@ -330,8 +372,9 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
             // The epoch with the new slots is on its way. No further node is asked until it arrives.
             phase = ReplicationPhase.AWAITING_EPOCH;
             cancelOverdueTimer();
-            decide(); // A delete that has its quorum may have been waiting for this node.
+
         } else if (rejection.reason() == RejectionReason.OVERLOADED && mayRetry(from)) {
+            reportsAskedAt = localWrite.deletesAll() && expectsReportFrom(from) ? shard.now() : reportsAskedAt;
             retryLater(from);
             sendToFallbacks();
             decide();
@@ -357,6 +400,18 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
     @Override
     public boolean awaits(NodeId node) {
         return !completion.isCallerNotified() && tally.isOutstanding(node);
+    }
+
+    @Override
+    public boolean isUnsettledWrite(Predicate<RequestParameters> filter, long beganByNanos) {
+        if (writeStartedAt - beganByNanos > 0 || !filter.test(params)) {
+            return false;
+        }
+        return phase == ReplicationPhase.STORING
+                || (shard.now() - reportsAskedAt < UpdateFences.MAX_FENCE_NANOS
+                        && plan.slots().readers().stream()
+                                .anyMatch(node -> tally.isOutstanding(node)
+                                        && shard.peers().mayBeServing(node)));
     }
 
     // ---- REPLICATING: slow and overloaded nodes
@@ -409,9 +464,11 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
         }
     }
 
-    /** An overloaded replica node is retried as long as the caller waits. An overloaded fallback node has failed. */
+    /** An overloaded replica node is retried as long as its response is needed. An overloaded fallback node has failed. */
     private boolean mayRetry(NodeId node) {
-        return !completion.isCallerNotified() && plan.slots().isWriter(node);
+        return completion.isCallerNotified()
+                ? expectsReportFrom(node)
+                : plan.slots().isWriter(node);
     }
 
     /**
@@ -512,7 +569,7 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
         if (!completion.isCallerNotified()) {
             return;
         }
-        if (plan.isComplete(tally) || tally.allResponded()) {
+        if (tally.allResponded() || (plan.isComplete(tally) && !awaitsLateReport())) {
             finish(true);
         } else if (shard.requests().isBusy()) {
             shard.meters().add(Counter.BACKGROUND_REPLICATIONS_SHED);
@@ -528,34 +585,55 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
     }
 
     /**
-     * Returns true if a delete still waits for the report of the node that coordinates the key's updates; see
-     * {@link UpdateFences}. The wait does not end when that node is overdue, because a node that is slow, for example in a
-     * sync, still applies updates. The wait never fails the delete, because it ends within half of the timeout.
+     * Returns true if the caller still has to wait for {@link CoordinatorReports}. A delete always does, because a result that
+     * it has missed looks like a new value. It also waits for a node that is overdue, because a slow node still applies
+     * updates. A put waits only if it has met a concurrent write, or could not act on a late report. The wait for a silent
+     * node never fails the write, because it ends within half of the remaining time.
      */
     private boolean awaitsUpdateCoordinator() {
-        if (!localWrite.deletesAll() || phase != ReplicationPhase.REPLICATING) {
+        boolean isDelete = localWrite.deletesAll();
+        if (!isDelete
+                && !(localWrite.supersedesUpdates()
+                        && (localWrite.sparesReportedValue() || tally.reliesOnFallbacks()))) {
             return false;
         }
-        Optional<NodeId> awaited =
-                plan.updateCoordinator().filter(node -> !node.equals(shard.self()) && tally.isOutstanding(node));
-        long maxNanos = Math.min((params.deadlineNanos() - startedAt) / 2, UpdateFences.MAX_FENCE_NANOS);
-        long remainingNanos = startedAt + maxNanos - shard.now();
-        if (awaited.isEmpty() || remainingNanos <= 0) {
+        sendToReturnedNodes();
+        NodeId awaited = CoordinatorReports.firstAwaited(shard, params, tally);
+        if (awaited == null) {
             return false;
         }
-        if (reportTimer == null) {
-            reportTimer = shard.schedule(remainingNanos, () -> onReportMissing(awaited.get()));
+        long maxNanos = isDelete ? (params.deadlineNanos() - reportsAskedAt) / 2 : overdueNanos(List.of(awaited));
+        long remainingNanos = reportsAskedAt + Math.min(maxNanos, UpdateFences.MAX_FENCE_NANOS) - shard.now();
+        if (remainingNanos <= 0) {
+            // If the node is cut off, it then counts as unresponsive, and later writes do not wait for it.
+            shard.peers().onTimeout(awaited, reportsAskedAt);
+        } else if (reportTimer == null) {
+            reportTimer = shard.schedule(remainingNanos, this::onReportTimer);
         }
-        return true;
+        return remainingNanos > 0;
     }
 
-    /** Has the node probed. If it is cut off, it then counts as unresponsive, and later deletes do not wait for it. */
-    private void onReportMissing(NodeId node) {
+    private void onReportTimer() {
         reportTimer = null;
         if (phase != ReplicationPhase.FINISHED) {
-            shard.peers().onTimeout(node, startedAt);
             decide();
         }
+    }
+
+    private boolean expectsReportFrom(NodeId node) {
+        boolean mayAct = completion.isCallerNotified()
+                ? mayActOnLateReport()
+                : localWrite.deletesAll() || localWrite.supersedesUpdates();
+        return mayAct && CoordinatorReports.isExpectedFrom(shard, params, node);
+    }
+
+    private boolean awaitsLateReport() {
+        return mayActOnLateReport() && CoordinatorReports.firstAwaited(shard, params, tally) != null;
+    }
+
+    /** A later report may come from across a network partition, where updates could not read this write. */
+    private boolean mayActOnLateReport() {
+        return acceptsLateReports && shard.now() - startedAt < UpdateFences.MAX_FENCE_NANOS;
     }
 
     private void cancelReportTimer() {
@@ -570,6 +648,7 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
             shard.meters().add(Counter.WRITES_WITH_FALLBACKS);
         }
         quorumSequence = shard.lagThrottle().onQuorum();
+        acceptsLateReports = localWrite.supersedesUpdates() && CoordinatorReports.mayComeLate(plan, tally);
         Optional<LocalWrite.FollowUp> followUp = localWrite.followUp();
         if (followUp.isPresent()) {
             completion.handOver(followUp.get());

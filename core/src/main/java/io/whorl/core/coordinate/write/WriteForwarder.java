@@ -34,10 +34,10 @@ import java.util.function.Consumer;
 
 /**
  * Forwards a write to the replica node that is to coordinate it. This happens to a write that this node cannot
- * coordinate as a replica node itself, and to every update. All updates of a key are coordinated by the first reachable
- * and responsive one of the {@link KeySlots#updateCoordinators}, even if this node is another replica node. That way each update
- * sees what the previous one has written. The same holds for {@linkplain OrderedAdd ordered adds}. If their coordinator
- * is overloaded, they wait for it, because a burst is exactly when a rate limit must not get a second coordinator. Any other
+ * coordinate as a replica node itself, and to every update. All updates of a key go to the first reachable
+ * and responsive one of the {@link KeySlots#updateCoordinators}, even if this node is another replica node. The same holds
+ * for {@linkplain OrderedAdd ordered adds}. If that node is overloaded, they wait for it, because another node would first
+ * have to claim the role from it. A node that is closing coordinates them only if no other node will. Any other
  * write goes to a replica node in this node's zone if there is one. If the coordinator of updates is in another zone, or all
  * replica nodes are far away, the write is a {@link CrossZonePut}.
  *
@@ -133,7 +133,7 @@ public final class WriteForwarder
         }
         // A plain add gains more from a relay by its coordinator, which a CrossZonePut would rule out.
         ForwardedWrite forwarded = !write.adds() && areReplicasDistant(shard, params)
-                ? new CrossZonePut(shard, write, null, 0)
+                ? new CrossZonePut(shard, write, null)
                 : new ForwardedPut(write);
         new WriteForwarder(shard, params, forwarded, callback, restartAction, localCoordinator).run();
     }
@@ -154,12 +154,7 @@ public final class WriteForwarder
             Runnable restartAction,
             Runnable localCoordinator) {
         Consumer<ZoneRead> forward = read -> new WriteForwarder(
-                        shard,
-                        params,
-                        new CrossZonePut(shard, write, read, 0),
-                        callback,
-                        restartAction,
-                        localCoordinator)
+                        shard, params, new CrossZonePut(shard, write, read), callback, restartAction, localCoordinator)
                 .run();
         if (PriorRead.wouldCrossBack(shard, params, write)) {
             PriorRead.readOwnZone(shard, params, callback, forward);
@@ -211,7 +206,7 @@ public final class WriteForwarder
         for (int i = 0; i < readers.size(); i++) {
             NodeId replicaNode = readers.get(i);
             if (replicaNode.equals(shard.self())) {
-                if (localCoordinator != null) {
+                if (localCoordinator != null && !shard.roles().isResigning()) {
                     candidates.add(responsive++, replicaNode);
                 }
             } else if (shard.isReachable(replicaNode)) {
@@ -220,6 +215,9 @@ public final class WriteForwarder
                         : shard.peers().isSilent(replicaNode);
                 candidates.add(tryLast ? candidates.size() : responsive++, replicaNode);
             }
+        }
+        if (localCoordinator != null && shard.roles().isResigning()) {
+            candidates.add(shard.self());
         }
         // This node would coordinate the write itself if it were not about to give up its slot.
         awaitsEpoch = slots.isReader(shard.self())
@@ -312,7 +310,7 @@ public final class WriteForwarder
 
     private void tryNext() {
         awaitsCheck = false;
-        while (!candidates.isEmpty() && !(overloaded && write.isOrderedAdd())) {
+        while (!candidates.isEmpty() && !(overloaded && write.needsFirstReplica())) {
             if (pendingChecks.contains(candidates.get(0))) {
                 awaitCheck();
                 return;
@@ -348,7 +346,7 @@ public final class WriteForwarder
         // Otherwise FallbackPut explains why it is rejected.
         boolean fallsBack =
                 mayFallBack() || (!params.strict() && !overloaded && rejections == 0 && !write.isOrderedAdd());
-        if (fallsBack && write.plain() instanceof ForwardedPut put) {
+        if (fallsBack && !(overloaded && write.needsFirstReplica()) && write.plain() instanceof ForwardedPut put) {
             fallBack(put.write());
         } else if (overloaded) {
             shard.schedule(OVERLOAD_DELAY_NANOS, this::restart);

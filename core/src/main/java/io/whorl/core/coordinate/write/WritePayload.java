@@ -60,7 +60,8 @@ sealed interface WritePayload {
 
         @Override
         public boolean asksForFirstReport() {
-            return replacesAll || report == AcknowledgementContent.PREVIOUS_RECORD;
+            return (replacesAll && report == AcknowledgementContent.NONE)
+                    || report == AcknowledgementContent.PREVIOUS_RECORD;
         }
 
         @Override

@@ -229,28 +229,6 @@ final class WritePlan {
 
     // ---- the outcome
 
-    /**
-     * Returns the replica node whose report a delete needs in order to remove the results of concurrent updates: the one
-     * that {@link WriteForwarder} chooses for them. Empty for counters, which have no updates, and for write quorums that
-     * do not overlap, with which a delete removes only what it happens to meet.
-     */
-    Optional<NodeId> updateCoordinator() {
-        PlantedBugs bugs = shard.bugs();
-        if (bugs.has(PlantedBug.DELETE_SKIPS_FIRST_REPLICA)) {
-            return Optional.empty();
-        }
-        if (params.bucket().options().counters() || 2 * params.writeQuorum(shard) <= slots().readSlotCount()) {
-            return Optional.empty();
-        }
-        for (NodeId node : keySlots.updateCoordinators()) {
-            if (node.equals(shard.self())
-                    || (shard.isReachable(node) && !shard.peers().isUnresponsive(node))) {
-                return Optional.of(node);
-            }
-        }
-        return Optional.empty();
-    }
-
     /** Returns whether the write has reached its quorum, never will, or still may. */
     QuorumVerdict verdict(SlotTally tally) {
         QuorumVerdict verdict = verdictWithFallbacks(tally);

@@ -6,6 +6,7 @@ import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Callback;
+import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.replica.IncomingRecord;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.ring.NodeId;
@@ -137,6 +138,11 @@ abstract sealed class WriteStep implements LocalWrite, GroupCommit.Step
                         params.writeQuorum(shard), subject(), "the coordinator has lost its replica of the partition"));
             }
         });
+    }
+
+    @Override
+    public final void onLateReport(ReplicaMessage.AcknowledgeAll report) {
+        report.entries().forEach(entry -> Removal.inBackground(this, entry));
     }
 
     @Override

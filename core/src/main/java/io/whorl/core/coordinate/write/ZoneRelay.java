@@ -44,6 +44,9 @@ public final class ZoneRelay implements Callback<WriteResult> {
         if (!peers.hasDistantPeers() || params.isLocal() || params.origin() != null || write.isOrderedAdd()) {
             return Optional.empty();
         }
+        if (!PriorRead.isRequired(write) || (write.isTouch() && shard.roles().isBehind(params))) {
+            return Optional.empty(); // The read is for this node's own replica.
+        }
         int readQuorum = PriorRead.quorum(shard, params, write);
         int near = readersNear(shard, params, shard.self());
         if (near >= readQuorum || near >= params.writeQuorum(shard)) {
@@ -106,7 +109,7 @@ public final class ZoneRelay implements Callback<WriteResult> {
                 takeBack.run();
             } else {
                 WriteForwarder.relay(
-                        shard, params, new CrossZonePut(shard, write, read, floor), target, relay, takeBack);
+                        shard, params, CrossZonePut.relayed(shard, write, read, floor), target, relay, takeBack);
             }
         });
     }

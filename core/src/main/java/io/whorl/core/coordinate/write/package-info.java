@@ -56,6 +56,9 @@
  *       in front of this one. A value that only the second step meets belongs to a concurrent batch, and stays.
  * </ul>
  *
+ * <p>A put or delete also removes what the coordinator of updates reports as the result of concurrent updates; see
+ * {@link io.whorl.core.coordinate.UpdateFences}. That is the only report on which a put acts after its quorum.
+ *
  * <p>A removal is an event of its own: it has seen the reported values but not the write, and it creates no value. It
  * has its own dot, so that a replica that misses it can find that out. It does not send the written value again,
  * because another write may have replaced that value already.

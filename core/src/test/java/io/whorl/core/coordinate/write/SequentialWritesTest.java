@@ -140,9 +140,7 @@ class SequentialWritesTest {
         BucketDefinition bucket = bucket(BucketOptions.builder());
         holdBetween(0, 2);
         nodes.get(0).put(bucket, "k", "old");
-        world.loses = sent -> sent.envelope().message() instanceof ReplicaMessage.Replicate replicate
-                && !replicate.reportConcurrent()
-                && !replicate.announced().isEmpty();
+        world.loses = KeyRaceFixture::isRemoval;
         long startedAt = world.now();
         RecordingCallback<WriteResult> delete = nodes.get(2).delete(bucket, "k");
         assertThat(delete.failure.outcome()).isEqualTo(Outcome.UNKNOWN);

@@ -1,0 +1,41 @@
+package io.whorl.core.coordinate.write;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.api.BucketOptions;
+import io.whorl.core.coordinate.WriteResult;
+import io.whorl.core.message.Mutation;
+import io.whorl.core.message.Mutation.AddMutation;
+import io.whorl.core.testing.RecordingCallback;
+import io.whorl.core.testing.TestWorld;
+import io.whorl.core.testing.WorldNode;
+import io.whorl.core.version.Subtotal;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests adds that race with a delete of their counter. */
+class AddAndDeleteTest extends KeyRaceFixture {
+    private RecordingCallback<WriteResult> add(WorldNode node, long delta, boolean ordered) {
+        AddMutation add = Mutation.addition(delta, 0);
+        return node.write(bucket, KEY, ordered ? add.returningTotal() : add, 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void no_add_carries_the_old_total_past_a_delete(boolean ordered) {
+        startEmpty(BucketOptions.builder().counters());
+        WorldNode adder = ordered ? first : third;
+        release(List.of(add(adder, 1_000, ordered)));
+        world.holds = message -> (message.from() == adder && isWrite(message)) || isRemoval(message);
+        RecordingCallback<WriteResult> before = add(adder, 10, ordered);
+        world.until(() -> world.held.size() == 2);
+        world.delays = message -> message.to() == adder ? 5 * TestWorld.MILLISECOND : 0;
+        RecordingCallback<WriteResult> delete = second.write(bucket, KEY, Mutation.delete(), 0);
+        world.run(20);
+
+        release(List.of(before, delete, add(adder, 1, ordered)));
+
+        assertThat(Subtotal.total(read(second, 3).siblings())).isEqualTo(1);
+    }
+}

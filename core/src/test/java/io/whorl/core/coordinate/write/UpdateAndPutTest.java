@@ -1,0 +1,123 @@
+package io.whorl.core.coordinate.write;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.api.BucketOptions;
+import io.whorl.api.Conflicts;
+import io.whorl.core.coordinate.ReadResult;
+import io.whorl.core.coordinate.UpdateFences;
+import io.whorl.core.coordinate.WriteResult;
+import io.whorl.core.message.Mutation;
+import io.whorl.core.testing.RecordingCallback;
+import io.whorl.core.testing.WorldNode;
+import java.util.List;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Tests updates that race with a put. */
+class UpdateAndPutTest extends KeyRaceFixture {
+    private static final Mutation PUT = Mutation.put(WorldNode.bytes("lamp"), 0);
+
+    /** Completes a write without the first replica, and then starts a newer update that has not seen it. */
+    private RecordingCallback<WriteResult> updateThatMisses(Supplier<RecordingCallback<WriteResult>> write) {
+        ReadResult seen = read(first, 2);
+        world.holds = message -> message.to() == first && isWrite(message);
+        assertThat(await(write.get()).failure).isNull();
+        RecordingCallback<WriteResult> update = update("book+pen", seen);
+        world.run(20);
+        return update;
+    }
+
+    @ParameterizedTest
+    @EnumSource(Conflicts.class)
+    void a_completed_put_removes_the_result_before_the_update_completes(Conflicts conflicts) {
+        start(BucketOptions.builder().conflicts(conflicts));
+        RecordingCallback<WriteResult> update = updateThatMisses(() -> second.write(bucket, KEY, PUT, 0));
+
+        assertThat(update.isDone()).isFalse();
+        release(List.of(update));
+
+        assertValues("lamp");
+    }
+
+    @Test
+    void a_put_in_a_batch_does_so_too() {
+        start(BucketOptions.builder());
+
+        release(List.of(updateThatMisses(() -> writeInBatch(second, PUT))));
+
+        assertValues("lamp");
+    }
+
+    @Test
+    void a_put_replaces_a_value_that_an_update_has_created_concurrently() {
+        startEmpty(BucketOptions.builder());
+
+        release(List.of(updateThatMisses(() -> second.write(bucket, KEY, PUT, 0))));
+
+        assertValues("lamp");
+    }
+
+    @ParameterizedTest
+    @EnumSource(Conflicts.class)
+    void a_later_update_does_not_merge_the_put_with_the_result_that_it_is_about_to_remove(Conflicts conflicts) {
+        start(BucketOptions.builder().conflicts(conflicts));
+        RecordingCallback<WriteResult> update = updateThatMisses(() -> second.write(bucket, KEY, PUT, 0));
+
+        RecordingCallback<WriteResult> later = await(update("book+pen+ink", read(third, 1)));
+        release(List.of(update));
+
+        assertValues("lamp");
+        assertThat(later.failure.detail()).contains(UpdateFences.REJECTION);
+    }
+
+    @Test
+    void a_put_that_the_removed_result_has_hidden_is_not_taken_for_deleted() {
+        start(BucketOptions.builder().conflicts(Conflicts.LAST_WRITE_WINS));
+        RecordingCallback<WriteResult> update = updateThatMisses(() -> second.write(bucket, KEY, PUT, 0));
+        ReadResult seen = read(third, 1);
+        release(List.of(update));
+
+        WriteResult later = await(update("book+pen+ink", seen)).result;
+
+        assertThat(seen.merge(later.conflict().orElseThrow(), bucket.options(), () -> 0))
+                .isEmpty();
+    }
+
+    @Test
+    void a_put_with_a_context_leaves_a_sibling_that_can_be_merged_at_once() {
+        start(BucketOptions.builder());
+        Mutation put = Mutation.put(WorldNode.bytes("lamp"), read(second, 2).history(), 0);
+
+        release(List.of(updateThatMisses(() -> second.write(bucket, KEY, put, 0))));
+
+        assertValues("book+pen", "lamp");
+        release(List.of(update("all", read(first, 2))));
+        assertValues("all");
+    }
+
+    @Test
+    void a_put_that_a_later_update_may_have_missed_removes_nothing() {
+        start(BucketOptions.builder());
+
+        release(List.of(updateThatMisses(() -> second.write(bucket, KEY, PUT, 1))));
+
+        assertValues("book+pen", "lamp");
+    }
+
+    @Test
+    void a_put_spares_an_update_of_a_newer_put() {
+        start(BucketOptions.builder());
+        world.holds = message -> message.from() == second && isWrite(message);
+        RecordingCallback<WriteResult> older = second.write(bucket, KEY, PUT, 0);
+        world.run(5);
+        third.put(bucket, KEY, "cup");
+        world.run(5);
+
+        release(List.of(older, update("cup+pen", read(first, 1))));
+
+        assertThat(third.values(bucket, KEY, 3)).contains("cup+pen");
+    }
+}

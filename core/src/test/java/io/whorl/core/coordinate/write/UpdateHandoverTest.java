@@ -1,0 +1,117 @@
+package io.whorl.core.coordinate.write;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.api.BucketOptions;
+import io.whorl.core.coordinate.ReadResult;
+import io.whorl.core.coordinate.WriteResult;
+import io.whorl.core.message.Mutation;
+import io.whorl.core.message.OrderMessage.Claim;
+import io.whorl.core.message.RepairMessage;
+import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.testing.RecordingCallback;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Tests updates while their coordinator changes. */
+class UpdateHandoverTest extends KeyRaceFixture {
+    private void closeFirst() {
+        boolean[] drained = {false};
+        first.node.drain(() -> drained[0] = true);
+        world.until(() -> drained[0]);
+        first.kill();
+        world.run(10);
+    }
+
+    /** Starts the first node again, and keeps repair from reaching it. */
+    private void startFirstBehind() {
+        world.loses = message -> message.is(RepairMessage.class) || message.is(ReplicaMessage.Pull.class);
+        first.start();
+        world.until(() -> first.ready && first.node.isReachable(second.id()) && first.node.isReachable(third.id()));
+    }
+
+    @Test
+    void a_stable_cluster_sends_no_claim() {
+        start(BucketOptions.builder());
+
+        release(List.of(update(second, "book+pen", read(second, 2))));
+
+        assertThat(world.count(Claim.class)).isZero();
+    }
+
+    @Test
+    void a_restarted_node_builds_on_the_updates_that_it_has_missed() {
+        start(BucketOptions.builder());
+        ReadResult old = read(second, 2);
+        closeFirst();
+        release(List.of(update(second, "book+pen", old)));
+        startFirstBehind();
+
+        assertThat(await(update("book+ink", old)).result.conflict()).isPresent();
+
+        release(List.of(update("book+pen+ink", read(second, 1))));
+        assertValues("book+pen+ink");
+    }
+
+    @Test
+    void a_predecessor_that_responds_is_awaited_however_slow_its_update_is() {
+        start(BucketOptions.builder());
+        ReadResult old = read(second, 2);
+        closeFirst();
+        world.holds = KeyRaceFixture::isWrite;
+        RecordingCallback<WriteResult> slow = update(second, "book+pen", old);
+        world.until(() -> !world.held.isEmpty());
+        startFirstBehind();
+
+        RecordingCallback<WriteResult> next = update("book+ink", old);
+        world.run(3_500);
+        release(List.of(slow, next));
+
+        assertThat(next.result.conflict()).isPresent();
+        assertValues("book+pen");
+    }
+
+    @Test
+    void a_closing_node_completes_its_updates_before_its_successor_begins() {
+        start(BucketOptions.builder());
+        ReadResult old = read(second, 2);
+        world.holds = message -> message.from() == first && isWrite(message);
+        RecordingCallback<WriteResult> last = update("book+pen", old);
+        world.run(5);
+        first.node.drain(() -> {});
+        world.run(5);
+
+        RecordingCallback<WriteResult> next = update(third, "book+ink", old);
+        release(List.of(last, next));
+
+        assertThat(next.result.conflict()).isPresent();
+        assertThat(third.values(bucket, KEY, 2)).containsExactly("book+pen");
+    }
+
+    @Test
+    void a_silent_node_is_passed_over() {
+        start(BucketOptions.builder());
+        ReadResult seen = read(second, 2);
+        closeFirst();
+        startFirstBehind();
+        world.loses = message -> message.from() == third || message.to() == third;
+
+        release(List.of(update("book+pen", seen)));
+
+        assertThat(second.values(bucket, KEY, 1)).containsExactly("book+pen");
+    }
+
+    @Test
+    void a_delete_on_a_restarted_node_removes_the_last_update_of_its_predecessor() {
+        start(BucketOptions.builder());
+        closeFirst();
+        world.holds = message -> (message.from() == second || message.to() == second) && isWrite(message);
+        RecordingCallback<WriteResult> update = update(second, "book+pen", read(second, 2));
+        world.until(() -> !world.held.isEmpty());
+        startFirstBehind();
+
+        release(List.of(update, first.write(bucket, KEY, Mutation.delete(), 0)));
+
+        assertValues();
+    }
+}
