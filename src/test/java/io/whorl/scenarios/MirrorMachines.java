@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Machines that each run a mirror of all buckets, as under a supervisor. The faults of both clusters kill, pause and cut
@@ -120,9 +121,15 @@ final class MirrorMachines {
 
     /** Returns true if some bucket is blocked. */
     boolean isBlocked() {
+        return problems().findAny().isPresent();
+    }
+
+    /** Returns why buckets are blocked. */
+    Stream<String> problems() {
         return mirrors.values().stream()
                 .flatMap(mirror -> mirror.status().values().stream())
-                .anyMatch(status -> status.state() == MirrorState.BLOCKED);
+                .filter(status -> status.state() == MirrorState.BLOCKED)
+                .map(status -> status.problem().orElseThrow());
     }
 
     /** Kills all processes but those of the first machine. Two mirrors may each write one bucket, so neither is current. */

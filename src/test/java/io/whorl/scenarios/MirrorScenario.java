@@ -12,6 +12,7 @@ import io.whorl.backup.Mirror;
 import io.whorl.backup.RunningMirror;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.ring.NodeId;
+import io.whorl.scenarios.LiveSpareCheck.LiveChange;
 import io.whorl.testkit.simulation.Checker;
 import io.whorl.testkit.simulation.FaultClass;
 import io.whorl.testkit.simulation.product.Caller;
@@ -41,6 +42,7 @@ import java.util.stream.Stream;
  *
  * <ol>
  *   <li>The spare never loses what only it may have; see {@link ConfirmedOrdersCheck}.
+ *   <li>No mirror undoes what an application has changed in the spare; see {@link LiveSpareCheck}.
  *   <li>When the faults have ended, a mirror whose source lacks confirmed orders is blocked.
  *   <li>The spare ends equal to the source, once an operator has done what the manual says.
  * </ol>
@@ -71,7 +73,9 @@ public final class MirrorScenario implements Scenario {
         /** Like {@link #REPLICA_LOST}, but the operator accepts it at once, perhaps before a mirror has seen it. */
         REPLICA_LOST_AND_ACCEPTED,
         /** All nodes of the source start from older directories. No member reports that. */
-        SOURCE_ROLLED_BACK;
+        SOURCE_ROLLED_BACK,
+        /** The source goes down, the application switches to the spare, and the source returns. No mirror is stopped. */
+        FAILED_OVER;
 
         boolean mayNeedOverwrite() {
             return this != NONE && this != DROPPED_IN_SPARE && this != REPLICA_LOST;
@@ -91,6 +95,7 @@ public final class MirrorScenario implements Scenario {
     private WhorlClient spareClient;
     private MirroredShop shop;
     private ConfirmedOrdersCheck confirmedOrders;
+    private LiveSpareCheck liveSpare;
     private MirrorMachines mirrors;
     private List<SimulatedDiskImage> olderDisks;
 
@@ -130,15 +135,10 @@ public final class MirrorScenario implements Scenario {
         world = newWorld;
         random = world.random("mirror");
         disaster = random.pick(List.of(Disaster.values()));
-        ClusterBuilder sourceBuilder = cluster("source").without(disaster == Disaster.NONE ? List.of() : MOVES);
-        // A mirror finds an unreported loss by its position. The manual names the two things that make that useless: a
-        // retirement of the lost writes' actors, and a position that was discarded, as by a second mirror.
-        boolean needsPosition = disaster == Disaster.SOURCE_ROLLED_BACK;
-        if (needsPosition) {
-            sourceBuilder.options(config -> config.with(NodeOptions.RETIREMENT_THRESHOLD, Integer.MAX_VALUE));
-        }
-        source = sourceBuilder.start();
-        cutsSparePower = world.random("spare-power").chance(0.2);
+        source = cluster("source")
+                .without(disaster == Disaster.NONE ? List.of() : MOVES)
+                .start();
+        cutsSparePower = world.random("spare-power").chance(0.2) && disaster != Disaster.FAILED_OVER;
         ClusterBuilder spareBuilder = cluster("spare").without(MOVES);
         if (cutsSparePower) {
             spareBuilder.permitDataLoss().options(config -> config.with(NodeOptions.SYNC_INTERVAL, SLOW_SYNC_INTERVAL));
@@ -153,8 +153,9 @@ public final class MirrorScenario implements Scenario {
         shop.open(source.anyNode());
         olderDisks = sourceDisks();
         shop.placeOrders(source.anyNode(), 5);
-        confirmedOrders = new ConfirmedOrdersCheck(
-                world, shop, source.anyNode().bucketIds().get(ORDERS));
+        String bucketId = source.anyNode().bucketIds().get(ORDERS);
+        confirmedOrders = new ConfirmedOrdersCheck(world, shop, bucketId);
+        liveSpare = new LiveSpareCheck(world, shop, bucketId);
         mirrors = new MirrorMachines(world, source, spare, confirmedOrders);
         mirrors.add();
         if (disaster != Disaster.NONE) {
@@ -162,7 +163,7 @@ public final class MirrorScenario implements Scenario {
             world.await("the first copy is made", () -> mirrors.isCurrentAsOf(0));
             world.sleep(Duration.ofSeconds(2));
         }
-        if (random.chance(0.3) && !needsPosition) {
+        if (random.chance(0.3)) {
             mirrors.add();
         }
     }
@@ -197,6 +198,7 @@ public final class MirrorScenario implements Scenario {
             world.sleep(VERIFY_INTERVAL);
             try {
                 confirmedOrders.verify(spareClient);
+                liveSpare.verify(spareClient);
                 world.count(true);
             } catch (WhorlException e) {
                 world.count(false);
@@ -231,6 +233,23 @@ public final class MirrorScenario implements Scenario {
                 acceptLoss();
             }
             case SOURCE_ROLLED_BACK -> rollBackSource();
+            case FAILED_OVER -> failOver();
+        }
+    }
+
+    private void failOver() throws InterruptedException {
+        source.hosts().stream().filter(SimulatedHost::isRunning).forEach(host -> host.crash(true, random));
+        if (random.chance(0.5)) {
+            mirrors.restartAll();
+        }
+        List<LiveChange> changes = liveSpare.pickChanges(random);
+        for (LiveChange change : changes) {
+            operate(spare, change.inSpare()::accept);
+            liveSpare.onAcknowledged(change);
+        }
+        source.startAll();
+        for (LiveChange change : changes) {
+            operate(source, change.inSource()::accept);
         }
     }
 
@@ -350,6 +369,7 @@ public final class MirrorScenario implements Scenario {
 
     private void requireLastCopiesKept(boolean isCurrent) {
         confirmedOrders.verify(spareClient);
+        liveSpare.verify(spareClient);
         List<String> onlyInSpare = confirmedOrders.missingIn(MirroredShop.readOrders(source.anyNode()));
         if (isCurrent && !onlyInSpare.isEmpty() && disaster != Disaster.REPLICA_LOST_AND_ACCEPTED) {
             fail(Checker.FALSE_OUTCOME, "only the spare has " + onlyInSpare + ", but the mirror is not blocked");
@@ -358,8 +378,22 @@ public final class MirrorScenario implements Scenario {
 
     /** Replaces the supervised mirror by one run with {@code overwrite()}. */
     private void overwrite() {
-        if (!disaster.mayNeedOverwrite()) {
+        // A retirement that the mirror has not followed makes a missed delete look like a loss.
+        boolean hasRetiredActors = source.anyNode()
+                        .protocol()
+                        .state()
+                        .orElseThrow()
+                        .retirement()
+                        .retired()
+                        .latestNumber()
+                > 0;
+        if (!disaster.mayNeedOverwrite()
+                && !(hasRetiredActors && mirrors.problems().allMatch(problem -> problem.contains("cannot verify")))) {
             fail(Checker.UNAVAILABLE, "the mirror stays blocked");
+        }
+        if (disaster != Disaster.FAILED_OVER
+                && mirrors.problems().anyMatch(problem -> problem.contains("no mirror has made"))) {
+            fail(Checker.FALSE_OUTCOME, "the mirror takes a mirror's write for an application's");
         }
         mirrors.killAll();
         // A mirror never overwrites from an empty bucket.

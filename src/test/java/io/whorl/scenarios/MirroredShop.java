@@ -136,7 +136,7 @@ final class MirroredShop {
         return cluster.bucket(ORDERS, Codec.utf8(), Codec.utf8());
     }
 
-    private static Counters<String> visits(BucketOperations cluster) {
+    static Counters<String> visits(BucketOperations cluster) {
         return cluster.counters(VISITS, Codec.utf8());
     }
 

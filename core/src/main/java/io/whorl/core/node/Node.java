@@ -166,6 +166,12 @@ public final class Node implements Gateway, ShutdownControl {
         return outbox.isReachable(member);
     }
 
+    /** Returns true if every member has reported within this time that it holds no hints. Can be called on any thread. */
+    public boolean haveAllReportedNoHints(long maxAgeNanos) {
+        return liveness.hintReports()
+                .haveAllReportedNone(maxAgeNanos, context.ports().cluster().nanoTime());
+    }
+
     @Override
     public boolean doAllSupportCrossZoneWrites() {
         int level = ClusterLevel.CROSS_ZONE_WRITES;

@@ -70,6 +70,13 @@ public final class HintReports {
         return false;
     }
 
+    /** Returns true if every member's latest report names no hints, and is at most this old. */
+    public boolean haveAllReportedNone(long maxAgeNanos, long now) {
+        return members.stream()
+                .map(hintFree::get)
+                .allMatch(period -> period != null && now - period.last() <= maxAgeNanos);
+    }
+
     private boolean isRecent(HintFreePeriod period, long now) {
         return now - period.last() <= MAX_ROUNDS_BETWEEN_REPORTS * probeIntervalNanos * members.size();
     }

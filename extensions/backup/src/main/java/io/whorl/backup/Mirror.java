@@ -17,14 +17,14 @@ import java.util.TreeSet;
  * }
  * }</pre>
  *
- * <p>A mirror goes <b>one way</b>. Nothing is copied back, and whatever an application writes to a mirrored bucket of
- * the spare can be overwritten or removed. A mirror is asynchronous: no write waits for it, so the spare lacks the
+ * <p>A mirror goes <b>one way</b>. Nothing is copied back. If the mirror would undo what an application has changed in
+ * the spare, it blocks that bucket instead. A mirror is asynchronous: no write waits for it, so the spare lacks the
  * latest writes if the source is lost.
  *
  * <p>Values, siblings, expiries, sets, counters and deletes are mirrored. Registers and locks are not, because a copy
  * that lags behind cannot keep their promise of a single winner.
  *
- * <p>A key that the source has lost stays in the spare, and its bucket is {@link MirrorStatus.MirrorState#BLOCKED}, until
+ * <p>A value that the source has lost stays in the spare, and its bucket is {@link MirrorStatus.MirrorState#BLOCKED}, until
  * an operator {@linkplain io.whorl.NodeOperations#acceptLoss accepts the loss} or orders an {@link #overwrite}.
  *
  * <p>The mirror keeps its position in the spare, so any process can resume it. If several mirrors run for one bucket,

@@ -1,7 +1,9 @@
 package io.whorl.backup;
 
+import io.whorl.api.BucketOptions;
 import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.WhorlException;
+import io.whorl.backup.bucket.HintWait;
 import io.whorl.backup.mirror.CheckpointStore;
 import io.whorl.backup.mirror.MirrorFailures;
 import io.whorl.backup.mirror.MirrorGuard;
@@ -10,6 +12,7 @@ import io.whorl.internal.platform.Platform;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -78,11 +81,10 @@ public final class RunningMirror implements AutoCloseable {
             return named.stream().map(this::mirrorOf).toList();
         }
         return guard.sourceBuckets().entrySet().stream()
+                .filter(bucket -> !CheckpointStore.isOwnBucket(bucket.getKey()))
                 .filter(bucket -> {
                     boolean holdsRegisters = bucket.getValue().linearizable();
-                    if (holdsRegisters
-                            && !CheckpointStore.isOwnBucket(bucket.getKey())
-                            && reportedRegisters.add(bucket.getKey())) {
+                    if (holdsRegisters && reportedRegisters.add(bucket.getKey())) {
                         LOG.warn("The mirror leaves out bucket '{}', which holds registers or locks", bucket.getKey());
                     }
                     return !holdsRegisters;
@@ -97,6 +99,7 @@ public final class RunningMirror implements AutoCloseable {
             if (buckets.get(name).status().state() == MirrorStatus.MirrorState.BLOCKED
                     && !guard.source().buckets().containsKey(name)
                     && !guard.spare().buckets().containsKey(name)) {
+                new CheckpointStore(guard.spare(), name).clearLedger();
                 buckets.remove(name).stop();
             }
         }
@@ -129,7 +132,8 @@ public final class RunningMirror implements AutoCloseable {
 
     /**
      * Waits until the spare has everything that a strict read of the source would have seen when the call began. For a
-     * planned switch, stop the application's writes, call this method, and close the mirror.
+     * planned switch, stop the application's writes, call this method, and close the mirror. The method first waits for
+     * hinted handoff in the source, and logs a warning if hints may remain.
      *
      * @throws BackupException if a bucket is blocked, or is not current in time. A mirror that stands by is not current
      * @throws IllegalArgumentException if the timeout is not positive
@@ -145,6 +149,7 @@ public final class RunningMirror implements AutoCloseable {
             throw new IllegalStateException("the mirror is closed");
         }
         long deadline = platform.nanoTime() + (timeout.compareTo(MAX_TIMEOUT) > 0 ? MAX_TIMEOUT : timeout).toNanos();
+        awaitHints(deadline);
         try {
             for (BucketMirror bucket : MirrorFailures.namingCluster(this::discover)) {
                 bucket.awaitCurrent(deadline);
@@ -152,6 +157,21 @@ public final class RunningMirror implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new RequestInterruptedException("awaitCurrent: the calling thread was interrupted");
+        }
+    }
+
+    /** Leaves half of the time for the changes that the handoff causes. */
+    private void awaitHints(long deadline) {
+        try {
+            List<BucketOptions> mirrored = guard.source().buckets().entrySet().stream()
+                    .filter(bucket -> named.isEmpty() || named.contains(bucket.getKey()))
+                    .map(Map.Entry::getValue)
+                    .toList();
+            if (!HintWait.await(guard.source(), mirrored, (deadline - platform.nanoTime()) / 2)) {
+                LOG.warn("The spare {}. Keep a mirror running until the source is healthy", HintWait.WARNING);
+            }
+        } catch (WhorlException e) {
+            LOG.debug("The mirror cannot list the buckets: {}", e.getMessage());
         }
     }
 

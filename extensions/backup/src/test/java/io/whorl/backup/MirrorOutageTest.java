@@ -44,6 +44,7 @@ class MirrorOutageTest {
     private SimulatedCluster spare;
     private WhorlClient sourceClient;
     private WhorlClient spareClient;
+    private int retirementThreshold = Integer.MAX_VALUE;
 
     /** Runs a script with two clusters, of which the source has {@link #KEYS} with this many replicas. */
     private void withClusters(int replicas, World.Task script) {
@@ -51,7 +52,7 @@ class MirrorOutageTest {
             world = newWorld;
             source = world.cluster("source")
                     .options(config -> config.with(NodeOptions.PARTITIONS, 8)
-                            .with(NodeOptions.RETIREMENT_THRESHOLD, Integer.MAX_VALUE))
+                            .with(NodeOptions.RETIREMENT_THRESHOLD, retirementThreshold))
                     .start();
             spare = world.cluster("spare").start();
             sourceClient = world.home().connect(source);
@@ -337,7 +338,39 @@ class MirrorOutageTest {
 
             assertBlocked(mirror().to(spareClient), "has lost writes");
             assertThat(keys(spareClient)).containsAll(KEYS).contains("late");
-            assertThat(orders(spareClient).get("order-1")).contains("paid");
+            assertThat(orders(spareClient).get("order-1")).contains("refunded");
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"position discarded", "actors retired"})
+    void a_mirror_that_cannot_verify_its_position_keeps_what_the_source_may_have_lost(String cause) {
+        retirementThreshold = cause.equals("actors retired") ? 1 : Integer.MAX_VALUE;
+        withClusters(3, () -> {
+            List<SimulatedDiskImage> older = sourceDisks();
+            orders(sourceClient).put("late", "paid");
+            orders(sourceClient).put("order-1", "refunded");
+            runOnce(mirror());
+            rollBackSource(older);
+            if (cause.equals("actors retired")) {
+                world.sleep(Duration.ofMinutes(5));
+            } else {
+                spareClient
+                        .registers("whorl-mirror", Codec.utf8(), Codec.utf8())
+                        .update("orders", checkpoint -> checkpoint.orElseThrow().replaceFirst("[^ ]*$", ""));
+            }
+
+            for (int start = 0; start < 2; start++) {
+                try (RunningMirror mirror = mirror().to(spareClient)) {
+                    assertBlocked(mirror, "cannot tell whether", "--overwrite");
+                }
+            }
+            assertThat(orders(spareClient).get("late")).contains("paid");
+            assertThat(orders(spareClient).get("order-1")).contains("refunded");
+
+            orders(sourceClient).put("late", "paid");
+            orders(sourceClient).put("order-1", "refunded");
+            runOnce(mirror());
         });
     }
 

@@ -259,11 +259,16 @@ class MirrorTest {
     }
 
     @Test
-    void a_bucket_that_was_cleared_in_the_spare_is_copied_again() {
+    void a_bucket_that_was_cleared_in_the_spare_is_copied_again_only_by_an_overwrite() {
         mirrorTwoCarts();
         carts(spare).clear();
 
-        catchUp(Mirror.of(source), spare);
+        assertThatExceptionOfType(BackupException.class)
+                .isThrownBy(() -> catchUp(Mirror.of(source), spare))
+                .withMessageContaining("no mirror has made");
+        assertThat(contents(spare)).isEmpty();
+
+        catchUp(Mirror.of(source).bucket("carts").overwrite(), spare);
 
         assertThat(contents(spare)).isEqualTo(Map.of("alice", "book", "bob", "pen"));
     }

@@ -8,6 +8,7 @@ import io.whorl.api.Registers;
 import io.whorl.internal.platform.Platform;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** The checkpoint and the lock of one mirrored bucket. Both are registers in the spare, under the bucket's name. */
 public final class CheckpointStore {
@@ -25,9 +26,14 @@ public final class CheckpointStore {
         this.bucket = bucket;
     }
 
-    /** Returns true for the buckets in which mirrors keep their checkpoints and locks. */
+    /** Returns true for the buckets in which mirrors keep their checkpoints, locks and ledgers. */
     public static boolean isOwnBucket(String name) {
-        return name.equals(CHECKPOINTS) || name.equals(LOCKS);
+        return name.equals(CHECKPOINTS) || name.equals(LOCKS) || isLedger(name);
+    }
+
+    /** Returns true for the bucket that describes the keys of its own cluster, so that a copy of it is useless. */
+    public static boolean isLedger(String name) {
+        return name.equals(WriteLedger.BUCKET);
     }
 
     /** Acquires the bucket's lock, unless another mirror holds it. */
@@ -86,6 +92,19 @@ public final class CheckpointStore {
             MirrorCheckpoint current = stored.orElse(own);
             return current.withoutPosition().ownedBy("", current.turn());
         });
+    }
+
+    /** Frees the ledger of a bucket that the spare has dropped. Does nothing while a mirror holds the lock. */
+    public void clearLedger() {
+        if (spare.buckets().containsKey(WriteLedger.BUCKET)) {
+            tryLock().ifPresent(lock -> {
+                try (lock) {
+                    if (!spare.buckets().containsKey(bucket)) {
+                        new WriteLedger(spare, bucket).clear(Supplier::get);
+                    }
+                }
+            });
+        }
     }
 
     private Registers<String, MirrorCheckpoint> registers() {

@@ -1,5 +1,6 @@
 package io.whorl.backup.mirror;
 
+import io.whorl.api.CausalContext;
 import io.whorl.api.Versioned;
 import io.whorl.core.version.BoundContext;
 import io.whorl.core.version.DotSet;
@@ -15,16 +16,14 @@ import java.util.function.Function;
  *
  * @param values the siblings, newest first, or the total of a counter; empty if the key is absent
  * @param history the writes that the state has seen, in the cluster from which it comes
+ * @param latest the newest write among the values, in that cluster
  */
-record KeyCopy(ByteBuffer key, List<ValueCopy> values, DotSet history) {
+record KeyCopy(ByteBuffer key, List<ValueCopy> values, DotSet history, LatestWrite latest) {
     private static final int OVERHEAD_BYTES = 128;
 
-    /** @param expiry in milliseconds of the source's cluster time, or {@link #NEVER} or {@link #UNCHANGED} */
+    /** @param expiry in milliseconds of the source's cluster time, or {@link #NEVER}  */
     record ValueCopy(ByteBuffer bytes, long expiry) {
         static final long NEVER = 0;
-
-        /** For a counter that was read, because a read does not reveal the expiry. */
-        static final long UNCHANGED = -1;
     }
 
     static <V> KeyCopy of(ByteBuffer key, Versioned<V> state, Function<V, byte[]> encode) {
@@ -35,11 +34,19 @@ record KeyCopy(ByteBuffer key, List<ValueCopy> values, DotSet history) {
                     ByteBuffer.wrap(encode.apply(state.values().get(i))),
                     expiries.get(i).map(Instant::toEpochMilli).orElse(ValueCopy.NEVER)));
         }
-        return new KeyCopy(key, values, historyOf(state));
+        return new KeyCopy(key, values, dotsOf(state.context()), LatestWrite.of(state));
     }
 
-    static DotSet historyOf(Versioned<?> state) {
-        return BoundContext.decode(state.context().toBytes()).dots();
+    static DotSet dotsOf(CausalContext context) {
+        return BoundContext.decode(context.toBytes()).dots();
+    }
+
+    /** Returns when the last value expires: {@link Long#MAX_VALUE} for never, and 0 if the key is absent. */
+    long lastExpiry() {
+        return values.stream()
+                .mapToLong(value -> value.expiry() == ValueCopy.NEVER ? Long.MAX_VALUE : value.expiry())
+                .max()
+                .orElse(0);
     }
 
     boolean isAbsent() {
@@ -60,9 +67,10 @@ record KeyCopy(ByteBuffer key, List<ValueCopy> values, DotSet history) {
         return new KeyCopy(
                 key,
                 values.stream()
-                        .filter(value -> value.expiry() <= 0 || value.expiry() > nowMillis)
+                        .filter(value -> value.expiry() == ValueCopy.NEVER || value.expiry() > nowMillis)
                         .toList(),
-                history);
+                history,
+                latest);
     }
 
     long heapBytes() {

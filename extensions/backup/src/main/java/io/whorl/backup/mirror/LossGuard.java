@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Tells whether the source has deleted or lost the keys that a comparison finds only in the spare. A read cannot tell,
- * so the guard uses two other signs:
+ * Tells whether the source has deleted or lost the values that only the spare has. A read cannot tell, so the guard
+ * uses three other signs:
  *
  * <ul>
  *   <li><b>The members report a loss</b> until an operator accepts it. They do not notice the writes that a power loss
@@ -25,6 +25,9 @@ import java.util.Optional;
  *   <li><b>The replicas lack writes that the stream has delivered.</b> This sign needs an earlier position, and shows
  *       only once, so the checkpoint keeps it. Nothing can be accepted for it: it holds until the source has the keys
  *       again, an operator orders an overwrite, or a report takes its place.
+ *   <li><b>A key's history lacks the write that the spare has.</b> This sign is used while the second has shown, or
+ *       cannot show because there is no position that the replicas can verify. A history does not list the writes of
+ *       retired actors, so those count as lost.
  * </ul>
  *
  * Used on the thread of one session.
@@ -37,6 +40,9 @@ final class LossGuard {
     /** Whether the session began without a position that covers all keys of the spare. */
     private final boolean beganUnverified;
 
+    /** Whether the source may have lost writes without the stream finding that. */
+    private boolean isUnverified;
+
     private boolean hasLostWrites;
     private long notedLosses;
     private boolean seesReports = true;
@@ -47,6 +53,7 @@ final class LossGuard {
         this.bugs = bugs;
         this.beganUnverified = atStart != DueComparison.NONE;
         this.hasLostWrites = atStart == DueComparison.AFTER_LOST_WRITES;
+        this.isUnverified = atStart == DueComparison.UNVERIFIED;
     }
 
     /**
@@ -97,6 +104,38 @@ final class LossGuard {
         return isNew;
     }
 
+    /** Called when the stream has missed changes. If it has rolled back, it has given up its position. */
+    void onMissed(FeedHealth stream) {
+        isUnverified |= stream.hasRolledBack();
+    }
+
+    /**
+     * Returns true if a state of the source may lack the spare's value because of a loss. A later put or a delivered delete
+     * is a change, unless the members may be reporting a loss that the mirror cannot see.
+     *
+     * @param mirrored the source's write that the spare has
+     * @param isDelivered whether the state comes from the stream, and not from a comparison
+     */
+    boolean mayHaveLost(LatestWrite mirrored, KeyCopy state, boolean isDelivered) {
+        if (bugs.has(PlantedBug.MIRROR_IGNORES_LOST_WRITES)) {
+            return false;
+        }
+        if (!(hasLostWrites || isUnverified) || mirrored.isListedIn(state.history())) {
+            return false;
+        }
+        boolean isChange = state.isAbsent() ? isDelivered : state.latest().timestamp() >= mirrored.timestamp();
+        return !isChange || !seesReports;
+    }
+
+    /** Returns why the values for which {@link #mayHaveLost} is true must stay. */
+    Optional<MirrorRejectedException> reasonToKeepValues(FeedHealth stream) {
+        return reasonToKeep(stream)
+                .or(() ->
+                        keeping("The mirror cannot tell whether the source has deleted or lost them, because the source"
+                                + " cannot verify the mirror's position. If the source has lost power, a disk or"
+                                + " a directory, restore what you need from a backup of the spare"));
+    }
+
     /** Returns true if the stream may be about to find lost writes, or has found some that are not noted yet. */
     boolean isUndecided(FeedHealth stream) {
         return stream.outage().isPresent() || stream.losses() != notedLosses;
@@ -119,19 +158,23 @@ final class LossGuard {
     }
 
     private Optional<MirrorRejectedException> keeping(String reasonAndAdvice) {
-        return Optional.of(new MirrorRejectedException("bucket '" + bucket + "' of the spare keeps keys that the"
-                + " source lacks, and still receives changes. " + reasonAndAdvice + ". To remove the keys from "
+        return Optional.of(new MirrorRejectedException("bucket '" + bucket + "' of the spare keeps values that the"
+                + " source lacks, and still receives changes. " + reasonAndAdvice + ". To remove them from "
                 + MirrorGuard.TARGET + ", back them up, and then start the mirror for this bucket with overwrite(),"
                 + " or --overwrite"));
     }
 
     /** Called when a comparison has ended, so that the spare has no key that the source lacks. */
     void onCompared() {
+        isUnverified = false;
         hasLostWrites = false;
     }
 
     /** Returns what the checkpoint has to say while a comparison is due. */
     DueComparison dueComparison() {
-        return hasLostWrites ? DueComparison.AFTER_LOST_WRITES : DueComparison.AFTER_GAP;
+        if (hasLostWrites) {
+            return DueComparison.AFTER_LOST_WRITES;
+        }
+        return isUnverified ? DueComparison.UNVERIFIED : DueComparison.AFTER_GAP;
     }
 }

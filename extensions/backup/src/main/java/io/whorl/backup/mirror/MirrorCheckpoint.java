@@ -13,20 +13,31 @@ import java.util.Arrays;
  * @param turn orders this checkpoint and that of the opposite direction, which the source keeps: the direction that
  *     was mirrored last has the greater turn
  * @param owner identifies the session that may save the next checkpoint; empty if none may
+ * @param hasLedger whether the {@link WriteLedger} describes the spare's bucket. It is stored as a "+" after the owner, so
+ *     an older mirror, which keeps no ledger, clears it when it takes over
  * @param comparison whether the spare may differ from the source in keys that the stream will not deliver
  * @param token where the stream resumes; empty to start from the beginning
  */
 record MirrorCheckpoint(
-        String sourceId, String spareId, long turn, String owner, DueComparison comparison, String token) {
+        String sourceId,
+        String spareId,
+        long turn,
+        String owner,
+        boolean hasLedger,
+        DueComparison comparison,
+        String token) {
     static final Codec<MirrorCheckpoint> CODEC = Codec.of(MirrorCheckpoint::encode, MirrorCheckpoint::decode);
 
     private static final String FORMAT = "1";
     private static final int FIELDS = 7;
+    private static final String WITH_LEDGER = "+";
 
     /** Why a comparison is due. Older mirrors read the stored word as a boolean, and ignore its case. */
     enum DueComparison {
         NONE("false"),
         AFTER_GAP("true"),
+        /** The position does not show whether the source still has all writes that the spare has. */
+        UNVERIFIED("True"),
         /** The source has lost writes without reporting it; see {@link LossGuard}. */
         AFTER_LOST_WRITES("TRUE");
 
@@ -46,12 +57,18 @@ record MirrorCheckpoint(
 
     /** Returns a checkpoint that makes the next session copy and compare everything. */
     static MirrorCheckpoint fromBeginning(String sourceId, String spareId, long turn) {
-        return new MirrorCheckpoint(sourceId, spareId, turn, "", DueComparison.AFTER_GAP, "");
+        return new MirrorCheckpoint(sourceId, spareId, turn, "", false, DueComparison.UNVERIFIED, "");
     }
 
     /** Returns this checkpoint without its position, so that everything is copied and compared. */
     MirrorCheckpoint withoutPosition() {
-        return at("", needsComparison() ? comparison : DueComparison.AFTER_GAP);
+        // After a reported loss there is no position, and nothing is left to verify once the loss is accepted.
+        boolean keepsReason = comparison == DueComparison.AFTER_LOST_WRITES || (token.isEmpty() && needsComparison());
+        return at("", keepsReason ? comparison : DueComparison.UNVERIFIED);
+    }
+
+    MirrorCheckpoint withLedger(boolean isComplete) {
+        return new MirrorCheckpoint(sourceId, spareId, turn, owner, isComplete, comparison, token);
     }
 
     boolean needsComparison() {
@@ -63,15 +80,23 @@ record MirrorCheckpoint(
     }
 
     MirrorCheckpoint ownedBy(String session, long sessionTurn) {
-        return new MirrorCheckpoint(sourceId, spareId, sessionTurn, session, comparison, token);
+        return new MirrorCheckpoint(sourceId, spareId, sessionTurn, session, hasLedger, comparison, token);
     }
 
     MirrorCheckpoint at(String nextToken, DueComparison due) {
-        return new MirrorCheckpoint(sourceId, spareId, turn, owner, due, nextToken);
+        return new MirrorCheckpoint(sourceId, spareId, turn, owner, hasLedger, due, nextToken);
     }
 
     private byte[] encode() {
-        return String.join(" ", FORMAT, sourceId, spareId, String.valueOf(turn), owner, comparison.word, token)
+        return String.join(
+                        " ",
+                        FORMAT,
+                        sourceId,
+                        spareId,
+                        String.valueOf(turn),
+                        hasLedger ? owner + WITH_LEDGER : owner,
+                        comparison.word,
+                        token)
                 .getBytes(StandardCharsets.UTF_8);
     }
 
@@ -82,6 +107,12 @@ record MirrorCheckpoint(
                     + " delete the bucket's register in '" + CheckpointStore.CHECKPOINTS + "'");
         }
         return new MirrorCheckpoint(
-                fields[1], fields[2], Long.parseLong(fields[3]), fields[4], DueComparison.of(fields[5]), fields[6]);
+                fields[1],
+                fields[2],
+                Long.parseLong(fields[3]),
+                fields[4].replace(WITH_LEDGER, ""),
+                fields[4].endsWith(WITH_LEDGER),
+                DueComparison.of(fields[5]),
+                fields[6]);
     }
 }

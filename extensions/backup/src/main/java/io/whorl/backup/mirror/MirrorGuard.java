@@ -113,6 +113,10 @@ public final class MirrorGuard {
             throw new MirrorRejectedException("the source has no bucket '" + name + "'. If it was dropped, " + TARGET
                     + " keeps its copy, which may be the only one");
         }
+        if (name.equals(WriteLedger.BUCKET)) {
+            throw new MirrorRejectedException(
+                    "bucket '" + name + "' belongs to the mirrors of its own cluster; leave it out");
+        }
         if (options.linearizable()) {
             throw new MirrorRejectedException("bucket '" + name + "' holds registers or locks, which cannot be"
                     + " mirrored; save registers with a backup");

@@ -11,6 +11,7 @@ import io.whorl.api.WhorlException;
 import io.whorl.backup.mirror.ChangeBuffer.ChangeBatch;
 import io.whorl.backup.mirror.MirrorCheckpoint.DueComparison;
 import io.whorl.backup.mirror.SpareComparison.ComparingSession;
+import io.whorl.backup.mirror.SpareWriter.WriteRules;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.internal.changes.FeedHealth;
@@ -22,6 +23,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -43,7 +45,7 @@ import org.slf4j.LoggerFactory;
  *       know them. It takes the keys with which it catches up for uncertain, because they include the last batch of its
  *       predecessor, and all keys if the checkpoint says that a comparison is due.
  *   <li><b>The lock was lost during a write</b>, for example in a long pause of this process. If another mirror has
- *       taken over, the write may have replaced a newer one. The session then resets the checkpoint, which makes the
+ *       taken over, the write may have landed after a newer one. The session then resets the checkpoint, which makes the
  *       other mirror copy everything again.
  * </ol>
  *
@@ -54,6 +56,8 @@ import org.slf4j.LoggerFactory;
  * <p>A comparison removes a key because the source lacks it, which is also what a lost key looks like. It therefore asks
  * the {@link LossGuard} first. A reported loss ends the session, because the source may serve outdated values and
  * restarted counters too. Other doubts only suspend the comparison.
+ *
+ * <p>All writes go through a {@link SpareWriter}, which ends the session at a change that no mirror has made.
  */
 public final class MirrorSession implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MirrorSession.class);
@@ -76,12 +80,17 @@ public final class MirrorSession implements AutoCloseable {
     private final MirroredBucket<?> source;
     private final MirroredBucket<?> spare;
     private final MirroredIndexes indexes;
+    private final WriteLedger ledger;
+    private final SpareWriter writer;
     private final LossGuard losses;
     private final SpareComparison comparison;
     private final ChangeBuffer buffer;
     private final TokenFloor floor;
     private final KeyEventStream<?, ?> stream;
     private final long subscribedAt;
+
+    /** The checkpoint from which this session resumes, if a mirror without a ledger has saved it. */
+    private final Optional<MirrorCheckpoint> adopted;
 
     /** Why the spare keeps keys that the source lacks, if it does. */
     private Optional<MirrorRejectedException> keeping = Optional.empty();
@@ -98,6 +107,9 @@ public final class MirrorSession implements AutoCloseable {
 
     /** Whether the stream may still deliver keys that an earlier session was writing when it ended. */
     private boolean isTakingOver;
+
+    /** Whether the session has begun with an empty spare, and some partitions may not have a position yet. */
+    private boolean isFirstCopy;
 
     private volatile boolean hasCaughtUp;
 
@@ -128,25 +140,29 @@ public final class MirrorSession implements AutoCloseable {
         this.source = fromSource(() -> MirroredBucket.open(guard.source(), name, options));
         this.spare = MirroredBucket.open(
                 guard.spare(), name, present(guard.spare().buckets().get(name)));
-        // An empty bucket may have been cleared, so a saved position does not describe it.
+        this.ledger = new WriteLedger(guard.spare(), name);
+        this.writer = new SpareWriter(guard, name, spare, ledger);
         boolean isEmpty = spare.isEmpty();
-        this.isTakingOver = checkpoints
-                .read()
-                .filter(stored -> stored.spareId().equals(spareId))
-                .isPresent();
-        this.checkpoint = checkpoints.claim(
-                sourceId,
-                spareId,
-                guard.nextTurn(name, sourceId, spareId),
-                !isEmpty && !guard.isOverwriteDue(name, sourceId, spareId));
+        boolean resumes = !guard.isOverwriteDue(name, sourceId, spareId);
+        Optional<MirrorCheckpoint> previous =
+                checkpoints.read().filter(stored -> stored.spareId().equals(spareId));
+        Optional<MirrorCheckpoint> resumed = previous.filter(stored -> resumes && stored.connects(sourceId, spareId));
+        if (resumed.filter(MirrorCheckpoint::hasLedger).isPresent()) {
+            writer.requireUnblocked(source);
+        }
+        this.isTakingOver = previous.isPresent();
+        this.adopted = resumed.filter(stored -> !stored.hasLedger());
+        this.checkpoint = checkpoints.claim(sourceId, spareId, guard.nextTurn(name, sourceId, spareId), resumes);
         guard.onOverwriteBegun(name);
         // A handle stays bound to its bucket, so from here on no request can reach a namesake.
         if (!bucketsAreUnchanged()) {
             throw dropped();
         }
-        // Looks again, because an earlier mirror may have written until the claim.
+        // An empty bucket may have been cleared, so a saved position does not describe it. The session looks again,
+        // because an earlier mirror may have written until the claim.
         if (isEmpty && spare.isEmpty()) {
             checkpoint = checkpoint.at("", DueComparison.NONE);
+            isFirstCopy = true;
         }
         this.comparison = new SpareComparison(platform, source, spare, new SessionForComparison());
         this.indexes = new MirroredIndexes(RawBucket.withStoredKeys(guard.source(), name, options), spare);
@@ -218,6 +234,9 @@ public final class MirrorSession implements AutoCloseable {
     /** Returns when the mirror is stopped, the lock is lost, or a bucket is dropped. Throws if the mirror is blocked. */
     public void run() {
         try {
+            if (!checkpoint.hasLedger()) {
+                startLedger();
+            }
             while (true) {
                 buffer.awaitWork(IDLE_NANOS);
                 step();
@@ -228,6 +247,13 @@ public final class MirrorSession implements AutoCloseable {
             close();
             reportOpenWrite();
         }
+    }
+
+    private void startLedger() {
+        ledger.clear(this::retry);
+        adopted.ifPresent(new LedgerAdoption(source, spare, ledger, writer, new SessionForComparison())::run);
+        save(checkpoint.withLedger(true));
+        retryCheck(() -> writer.requireUnblocked(source));
     }
 
     private void step() {
@@ -242,7 +268,9 @@ public final class MirrorSession implements AutoCloseable {
         boolean isCurrent = false;
         try {
             noteMissed(batch);
-            write(batch.copies());
+            if (!write(batch.copies(), true) && !comparison.hasMissed()) {
+                comparison.addMissed(key -> true);
+            }
             if (isTakingOver) {
                 batch.copies().forEach(comparison::addUncertain);
             }
@@ -254,10 +282,10 @@ public final class MirrorSession implements AutoCloseable {
             }
             if (isLoaded) {
                 isTakingOver = false;
+                isFirstCopy &= batch.token().isEmpty() && !isAwaited;
                 compareUncertain();
             }
-            DueComparison due =
-                    comparison.hasMissed() || comparison.hasUncertain() ? losses.dueComparison() : DueComparison.NONE;
+            DueComparison due = dueComparison();
             if (batch.token().isPresent()) {
                 save(checkpoint.at(withUncoveredWrites(batch.token().get()), due));
                 requireFloorReached(now, lag);
@@ -292,6 +320,12 @@ public final class MirrorSession implements AutoCloseable {
         }
     }
 
+    private DueComparison dueComparison() {
+        DueComparison due =
+                comparison.hasMissed() || comparison.hasUncertain() ? losses.dueComparison() : DueComparison.NONE;
+        return isFirstCopy && due != DueComparison.AFTER_LOST_WRITES ? DueComparison.UNVERIFIED : due;
+    }
+
     private FeedHealth health() {
         return stream.feed().health();
     }
@@ -309,10 +343,15 @@ public final class MirrorSession implements AutoCloseable {
     private void requireActive() {
         if (progress.isStopped()) {
             throw new SessionEndedException("the mirror was closed");
-        } else if (!lock.isHeld()) {
-            throw new SessionEndedException("the lock was lost");
         } else if (!stream.feed().isRunning()) {
             throw new SessionEndedException("the stream has ended");
+        }
+        requireLock();
+    }
+
+    private void requireLock() {
+        if (!lock.isHeld()) {
+            throw new SessionEndedException("the lock was lost");
         }
     }
 
@@ -357,27 +396,68 @@ public final class MirrorSession implements AutoCloseable {
 
     // ---- writing
 
-    private void write(List<KeyCopy> copies) {
+    /** Returns false if some keys were left as they are, because the source may have lost their values. */
+    private boolean write(List<KeyCopy> copies, boolean areDelivered) {
         if (copies.isEmpty()) {
-            return;
+            return true;
         }
         saveFloorOf(copies);
-        retry(() -> {
+        Set<ByteBuffer> kept = retry(() -> {
             isWriteOpen = true;
             try {
-                spare.write(copies, stream.feed()::clusterMillis);
+                Set<ByteBuffer> skipped = writer.write(copies, new SessionForWriter(areDelivered));
+                isWriteOpen = !lock.isHeld();
+                return skipped;
             } catch (WhorlException e) {
                 copies.forEach(comparison::addUncertain);
                 postponeUncertain();
                 throw e;
             }
-            isWriteOpen = !lock.isHeld();
-            return copies;
         });
-        progress.onWritten(copies);
+        progress.onWritten(
+                copies.stream().filter(copy -> !kept.contains(copy.key())).toList());
+        if (!kept.isEmpty()) {
+            keeping = losses.reasonToKeepValues(health());
+        }
         if (progress.failure().filter(MirrorFailures::isTransient).isPresent()
                 && problem().isEmpty()) {
             progress.onSuccess();
+        }
+        return kept.isEmpty();
+    }
+
+    private final class SessionForWriter implements WriteRules {
+        private final boolean isDelivered;
+
+        SessionForWriter(boolean isDelivered) {
+            this.isDelivered = isDelivered;
+        }
+
+        @Override
+        public void requireLock() {
+            MirrorSession.this.requireLock();
+        }
+
+        @Override
+        public long sourceMillis() {
+            return stream.feed().clusterMillis();
+        }
+
+        /** An adoption cannot tell the older mirror's last keys from an application's. A delete shows that the source had them. */
+        @Override
+        public boolean isForced(KeyCopy wanted, LedgerEntry entry) {
+            boolean endsAdoption = adopted.isPresent() && isTakingOver && entry.equals(LedgerEntry.ABSENT);
+            return isOverwriting() || (endsAdoption && isDelivered && wanted.isAbsent());
+        }
+
+        @Override
+        public boolean mayBeLastCopy(KeyCopy wanted, LedgerEntry entry) {
+            return losses.mayHaveLost(entry.origin(), wanted, isDelivered);
+        }
+
+        @Override
+        public boolean hasUncertainWrites() {
+            return isTakingOver || comparison.hasUncertain();
         }
     }
 
@@ -459,6 +539,7 @@ public final class MirrorSession implements AutoCloseable {
         }
         batch.missed().forEach(comparison::addMissed);
         if (hasLostWrites || !batch.missed().isEmpty()) {
+            losses.onMissed(health());
             retryCheck(this::requireNoReportedLoss);
         }
     }
@@ -503,8 +584,8 @@ public final class MirrorSession implements AutoCloseable {
         }
 
         @Override
-        public void write(List<KeyCopy> copies) {
-            MirrorSession.this.write(copies);
+        public boolean write(List<KeyCopy> copies) {
+            return MirrorSession.this.write(copies, false);
         }
 
         @Override

@@ -16,6 +16,7 @@ import io.whorl.backup.bucket.BucketWriter;
 import io.whorl.backup.mirror.KeyCopy.ValueCopy;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.version.DotSet;
 import io.whorl.internal.platform.OnPlatform;
 import io.whorl.internal.platform.Platform;
 import io.whorl.internal.raw.RawBucket;
@@ -28,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 
 /**
  * A bucket on either side of a mirror, with its keys and values as stored bytes. All requests are strict, and writes go
@@ -38,7 +40,10 @@ import java.util.function.LongSupplier;
  */
 abstract sealed class MirroredBucket<V> permits MirroredValues, MirroredCounters {
     /** Hides the round trip to another region, without overloading a small cluster. */
-    private static final int MAX_IN_FLIGHT = 128;
+    static final int MAX_IN_FLIGHT = 256;
+
+    /** Bounds the values that are read at once from either side. */
+    private static final long MAX_GROUP_BYTES = 4 << 20;
 
     final Platform platform;
     private final BucketOptions options;
@@ -84,12 +89,31 @@ abstract sealed class MirroredBucket<V> permits MirroredValues, MirroredCounters
 
     abstract List<KeyCopy> read(List<ByteBuffer> keys, ReadOptions reading);
 
+    /** Returns what the ledger records of a state: a hash of each value, or a counter's total unless that is 0. */
+    abstract List<Long> marksOf(KeyCopy copy);
+
+    abstract CompletableFuture<SpareState> inspect(ByteBuffer key);
+
+    /** Returns true if the writes that an entry records can have led to the state. */
+    abstract boolean explains(LedgerEntry entry, SpareState found, boolean mayBeAbsent);
+
+    /** Returns the {@linkplain LedgerEntry#strays strays} of a key while a write of this state is not acknowledged. */
+    abstract List<Long> straysOf(KeyCopy copy, SpareState found, List<Long> earlier);
+
+    /** Returns the strays of a key once a write of this state is acknowledged. */
+    abstract List<Long> straysAfter(KeyCopy copy, List<Long> earlier);
+
     /**
-     * Gives each key its state. When this method returns or throws, none of its requests is in flight.
+     * Replaces the state that was found.
      *
      * @param clock the source's cluster time, in milliseconds
+     * @return the {@linkplain LedgerEntry#dots dots} of the new values; empty if the key may have another state
      */
-    abstract void write(List<KeyCopy> copies, LongSupplier clock);
+    abstract CompletableFuture<Optional<DotSet>> write(KeyCopy copy, SpareState found, LongSupplier clock);
+
+    final boolean isBounded() {
+        return options.maxBytes().isPresent();
+    }
 
     final boolean isEmpty() {
         return scan().pageSize(1).keys().findAny().isEmpty();
@@ -161,6 +185,20 @@ abstract sealed class MirroredBucket<V> permits MirroredValues, MirroredCounters
 
     /** Returns true if a write without a time to live gives the value the right expiry. */
     abstract boolean takesDefaultExpiry(ValueCopy value);
+
+    /** Returns as many of the first items as may be read at once, and at least one. */
+    static <T> List<T> firstGroup(Iterable<T> items, int maxItems, ToLongFunction<T> size) {
+        List<T> group = new ArrayList<>();
+        long bytes = 0;
+        for (T item : items) {
+            group.add(item);
+            bytes += size.applyAsLong(item);
+            if (group.size() == maxItems || bytes >= MAX_GROUP_BYTES) {
+                break;
+            }
+        }
+        return group;
+    }
 
     /** Sends one request for each item, several at a time, and returns the results in the order of the items. */
     final <T, R> List<R> forAll(List<T> items, Function<T, CompletableFuture<R>> request) {

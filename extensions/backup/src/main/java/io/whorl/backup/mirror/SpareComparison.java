@@ -14,7 +14,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,9 +28,6 @@ final class SpareComparison {
 
     /** Beyond this, all keys count as uncertain. */
     private static final int MAX_UNCERTAIN_KEYS = 100_000;
-
-    /** Bounds the values that are read at once from either side. */
-    private static final long MAX_GROUP_BYTES = 4 << 20;
 
     private final Platform platform;
     private final MirroredBucket<?> source;
@@ -59,7 +55,8 @@ final class SpareComparison {
         /** Repeats a request through an outage. */
         <T> T retry(Supplier<T> request);
 
-        void write(List<KeyCopy> copies);
+        /** Returns false if some keys were left as they are, because the source may have lost their values. */
+        boolean write(List<KeyCopy> copies);
 
         /** Returns true if the source has deleted, and not lost, the values that reads before this call have missed. */
         boolean mayRemove();
@@ -128,7 +125,7 @@ final class SpareComparison {
     }
 
     private boolean compareUncertainGroup() {
-        List<ByteBuffer> keys = firstGroup(uncertain.keySet(), uncertain::get);
+        List<ByteBuffer> keys = MirroredBucket.firstGroup(uncertain.keySet(), MAX_GROUP_KEYS, uncertain::get);
         Optional<List<KeyCopy>> actual = tryRead(() -> spare.readFromAll(keys));
         if (actual.isPresent()) {
             keys.forEach(uncertain::remove);
@@ -163,27 +160,14 @@ final class SpareComparison {
     /** Returns false if it has stopped at a key that may not be removed. */
     private boolean repairInGroups(List<KeyCopy> actual) {
         for (int from = 0; from < actual.size(); ) {
-            List<KeyCopy> group = firstGroup(actual.subList(from, actual.size()), KeyCopy::heapBytes);
+            List<KeyCopy> group =
+                    MirroredBucket.firstGroup(actual.subList(from, actual.size()), MAX_GROUP_KEYS, KeyCopy::heapBytes);
             if (!repair(group)) {
                 return false;
             }
             from += group.size();
         }
         return true;
-    }
-
-    /** Returns as many of the first items as may be read at once, and at least one. */
-    private static <T> List<T> firstGroup(Iterable<T> items, ToLongFunction<T> size) {
-        List<T> group = new ArrayList<>();
-        long bytes = 0;
-        for (T item : items) {
-            group.add(item);
-            bytes += size.applyAsLong(item);
-            if (group.size() == MAX_GROUP_KEYS || bytes >= MAX_GROUP_BYTES) {
-                break;
-            }
-        }
-        return group;
     }
 
     /**
@@ -208,7 +192,6 @@ final class SpareComparison {
         if (isComplete) {
             differing.addAll(removals);
         }
-        session.write(differing);
-        return isComplete;
+        return session.write(differing) && isComplete;
     }
 }

@@ -103,7 +103,8 @@ public final class MirrorCommand extends ClusterCommand {
                 StopSignal signal = StopSignal.install();
                 RunningMirror running = mirror.to(target)) {
             hasStarted = true;
-            remark("mirroring one way: what others write to these buckets of the spare may be overwritten or removed");
+            remark("mirroring one way: what others write to these buckets of the spare "
+                    + (overwrites ? "is undone until the spare is current" : "can block the mirror"));
             CompletableFuture<Void> current = once
                     ? CompletableFuture.runAsync(() -> running.awaitCurrent(ChronoUnit.FOREVER.getDuration()))
                     : new CompletableFuture<>();
