@@ -40,6 +40,7 @@ import java.util.function.Consumer;
  * <p>Each key is saved, with all its siblings, as a read would have returned it at some point during the backup. A
  * backup is not a snapshot: two keys that were written together may be saved at different points in time. Registers are
  * saved with their versions, and are restored only {@linkplain Restore#withRegisters on request}. Locks are not saved.
+ * The backup first waits up to 30 seconds for hinted handoff, and logs a warning if hints may remain.
  *
  * <p>In a cluster that uses transactions, the backup finally pauses them while it lists all registers again, so that it
  * contains each transaction {@linkplain BackupReport#transactionsConsistent completely or not at all}.
@@ -136,27 +137,43 @@ public final class Backup {
     }
 
     /**
-     * Reads an entire backup and verifies every byte against its checksums.
+     * Reads an entire backup and verifies every byte against its checksums. Logs a warning if the backup lacks lost
+     * keys, may lack hinted writes, or may contain parts of transactions.
      *
      * @throws BackupException if the backup is damaged or unfinished
      * @throws UncheckedIOException if a file cannot be read
      */
     public static BackupReport verify(Path directory) {
+        BackupManifest manifest = verifyFiles(directory);
+        try {
+            BackupWarnings.log(directory, manifest, manifest.buckets());
+        } catch (IOException e) {
+            throw unreadable(directory, e);
+        }
+        return report(manifest);
+    }
+
+    /** Like {@link #verify(Path)}, but logs nothing. */
+    static BackupManifest verifyFiles(Path directory) {
         try {
             BackupManifest manifest = readFinishedManifest(directory);
             Optional<FullBackup> full = FullBackup.of(directory, manifest);
             if (full.isPresent()) {
-                verify(full.get().directory());
+                verifyFiles(full.get().directory());
             }
             for (int bucket = 0; bucket < manifest.buckets().size(); bucket++) {
                 for (var saved : manifest.buckets().get(bucket).files().entrySet()) {
                     verify(BackupManifest.file(directory, bucket, saved.getKey()), saved.getValue(), entry -> {});
                 }
             }
-            return report(manifest);
+            return manifest;
         } catch (IOException e) {
-            throw new UncheckedIOException("the backup in " + directory + " cannot be read: " + e, e);
+            throw unreadable(directory, e);
         }
+    }
+
+    private static UncheckedIOException unreadable(Path directory, IOException cause) {
+        return new UncheckedIOException("the backup in " + directory + " cannot be read: " + cause, cause);
     }
 
     static BackupManifest readFinishedManifest(Path directory) throws IOException {
@@ -221,9 +238,12 @@ public final class Backup {
                 plan.cluster(),
                 consistent,
                 hasExpiringRegisters(directory, saved),
-                indexes);
+                indexes,
+                plan.bucketIds(),
+                plan.mayLackHints());
         manifest.write(directory, BackupManifest.FINISHED);
         OriginFile.delete(directory);
+        BackupWarnings.logHints(directory, manifest);
         return report(manifest);
     }
 

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -36,6 +37,8 @@ import java.util.zip.CRC32C;
  * @param transactionsConsistent see {@link BackupReport#transactionsConsistent}
  * @param hasExpiringRegisters whether a part file has a register with an expiry
  * @param indexes the indexes of the saved buckets; empty in a plan
+ * @param bucketIds the ids of the saved buckets by name; empty if an earlier release made the backup
+ * @param mayLackHints whether the backup has read the replicas although hinted handoff may not have finished
  */
 record BackupManifest(
         Instant begun,
@@ -46,7 +49,9 @@ record BackupManifest(
         Optional<String> cluster,
         boolean transactionsConsistent,
         boolean hasExpiringRegisters,
-        List<SavedIndex> indexes) {
+        List<SavedIndex> indexes,
+        Map<String, String> bucketIds,
+        boolean mayLackHints) {
     static final String PLAN = "plan";
     static final String FINISHED = "manifest";
     private static final String HEADER = "whorl-backup 1";
@@ -64,12 +69,14 @@ record BackupManifest(
     private static final int POSITIONAL_FIELDS = 12;
     private static final String CLUSTER = " cluster=";
     private static final String CONSISTENT = " transactions=consistent";
+    private static final String HINTS_PENDING = " handoff=pending";
+    private static final String BUCKET_ID = "id=";
     private static final String MAX_BYTES = "max-bytes=";
     private static final String KEEP_CHANGES = "keep-changes=";
 
     private static final Pattern ANY_HEADER = Pattern.compile("whorl-backup [1-9][0-9]*\n");
 
-    /** Creates a plan, or the manifest of a backup that is not known to be consistent. */
+    /** Creates the manifest of a backup that records nothing else. */
     BackupManifest(
             Instant begun,
             Instant ended,
@@ -77,7 +84,14 @@ record BackupManifest(
             List<SavedBucket> buckets,
             Optional<FullBackup.BaseReference> since,
             Optional<String> cluster) {
-        this(begun, ended, hintsHeld, buckets, since, cluster, false, false, List.of());
+        this(begun, ended, hintsHeld, buckets, since, cluster, false, false, List.of(), Map.of(), false);
+    }
+
+    /** Returns true if the registers may have parts of transactions. A release that records no cluster has no transactions. */
+    boolean mayBeTorn() {
+        return !transactionsConsistent
+                && cluster.isPresent()
+                && buckets.stream().anyMatch(bucket -> bucket.options().linearizable());
     }
 
     /**
@@ -102,6 +116,11 @@ record BackupManifest(
         // Earlier releases take the rest of the line for the id of the cluster, so that comes last.
         String text = text((transactionsConsistent ? CONSISTENT : "")
                 + indexes.stream().map(SavedIndex::toNamedField).collect(Collectors.joining())
+                + (mayLackHints ? HINTS_PENDING : "")
+                + new TreeMap<>(bucketIds)
+                        .entrySet().stream()
+                                .map(id -> " " + BUCKET_ID + id.getKey() + ":" + id.getValue())
+                                .collect(Collectors.joining())
                 + cluster.map(id -> CLUSTER + id).orElse(""));
         Files.writeString(DurableFiles.temporaryPath(file), text + "checksum " + checksum(text) + "\n");
         DurableFiles.finish(file);
@@ -258,7 +277,16 @@ record BackupManifest(
                 Arrays.stream(lines[3].split(CLUSTER)).skip(1).findFirst(),
                 lines[3].contains(CONSISTENT),
                 lines[0].equals(EXPIRING_REGISTERS_HEADER),
-                SavedIndex.parseAll(lines[3]));
+                SavedIndex.parseAll(lines[3]),
+                bucketIds(lines[3]),
+                lines[3].contains(HINTS_PENDING));
+    }
+
+    private static Map<String, String> bucketIds(String line) {
+        return Arrays.stream(line.split(" "))
+                .filter(named -> named.startsWith(BUCKET_ID))
+                .map(named -> named.substring(BUCKET_ID.length()).split(":", 2))
+                .collect(Collectors.toMap(parts -> parts[0], parts -> parts[1]));
     }
 
     private static BucketOptions options(String[] fields) {

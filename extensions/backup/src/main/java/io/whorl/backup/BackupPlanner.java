@@ -8,8 +8,10 @@ import io.whorl.api.DataLoss;
 import io.whorl.api.NodeClosedException;
 import io.whorl.backup.bucket.BucketReader;
 import io.whorl.backup.bucket.ClusterNodes;
+import io.whorl.backup.bucket.HintWait;
 import io.whorl.backup.bucket.RegisterReader;
 import io.whorl.backup.bucket.RequestRetrier;
+import io.whorl.backup.mirror.CheckpointStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -89,8 +91,26 @@ final class BackupPlanner {
         List<BackupManifest.SavedBucket> buckets = describe(names, existing, full);
         boolean resumes = unfinished.isPresent() && keepOrDiscardParts(unfinished.get());
         Instant begun = resumes ? unfinished.get().begun() : Instant.now();
+        boolean mayLackHints = !HintWait.await(
+                        cluster,
+                        buckets.stream()
+                                .map(BackupManifest.SavedBucket::options)
+                                .toList())
+                || (resumes && unfinished.get().mayLackHints());
+        Map<String, String> savedIds = new TreeMap<>(ids);
+        savedIds.keySet().retainAll(names);
         BackupManifest plan = new BackupManifest(
-                begun, begun, resumes ? unfinished.get().hintsHeld() : hintsHeld(), buckets, reference, clusterId());
+                begun,
+                begun,
+                resumes ? unfinished.get().hintsHeld() : hintsHeld(),
+                buckets,
+                reference,
+                clusterId(),
+                false,
+                false,
+                List.of(),
+                savedIds,
+                mayLackHints);
         plan.write(directory, BackupManifest.PLAN);
         OriginFile.write(directory, ids);
         recordLostData(plan);
@@ -212,7 +232,7 @@ final class BackupPlanner {
         }
     }
 
-    /** Returns all buckets, except for registers that a client cannot read during a rolling upgrade. */
+    /** Returns all buckets, except for a mirror's ledger, and for registers that a client cannot read during a rolling upgrade. */
     private SortedMap<String, BucketOptions> savableBuckets() {
         if (savable == null) {
             savable = findSavableBuckets();
@@ -222,6 +242,7 @@ final class BackupPlanner {
 
     private SortedMap<String, BucketOptions> findSavableBuckets() {
         SortedMap<String, BucketOptions> buckets = new TreeMap<>(RequestRetrier.retry(cluster::buckets));
+        buckets.keySet().removeIf(CheckpointStore::isLedger);
         List<String> unreadable = selectedBuckets.orElseGet(() -> List.copyOf(buckets.keySet())).stream()
                 .filter(name -> buckets.containsKey(name) && buckets.get(name).linearizable())
                 .filter(name -> cluster instanceof WhorlClient && !RegisterReader.isSupported(cluster, name))

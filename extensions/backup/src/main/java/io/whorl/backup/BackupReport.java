@@ -12,8 +12,8 @@ import java.util.SortedMap;
  * @param keys the number of keys in each bucket
  * @param bytes the total size of the backup's files
  * @param hintsHeld the number of hints that the node held when the backup started, or the sum over all members if a
- *     client made the backup. A hinted write is in the backup if its quorum was strict. Other hinted writes are
- *     included in the first backup after their hints have been handed off
+ *     client made the backup. They are counted after its wait for hinted handoff. A hinted write
+ *     can be missing from the backup, unless its quorum was strict
  * @param transactionsConsistent true if the saved buckets contain each transaction completely or not at all. It is false if
  *     the backup could not pause transactions, which a client can do only with the right {@code operate}, and for a backup
  *     that a version without transactions has made

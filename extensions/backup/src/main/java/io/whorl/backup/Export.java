@@ -8,6 +8,7 @@ import io.whorl.api.WhorlException;
 import io.whorl.backup.bucket.BucketReader;
 import io.whorl.backup.bucket.ClusterNodes;
 import io.whorl.backup.bucket.EntrySource;
+import io.whorl.backup.bucket.HintWait;
 import io.whorl.backup.text.EntryWriter;
 import io.whorl.backup.text.TextLayout;
 import java.io.BufferedWriter;
@@ -81,7 +82,8 @@ public final class Export {
     /**
      * Exports a bucket and waits for the export to finish. The file appears under its name only once it is complete.
      * If the name ends in {@code .gz}, the file is compressed with gzip. If the cluster reports a loss of the
-     * bucket's data that is not yet accepted, a warning is logged; a client needs the right to watch for that.
+     * bucket's data that is not yet accepted, a warning is logged; a client needs the right to watch for that. Like a
+     * backup, the export first waits for hinted handoff.
      *
      * @return the number of exported keys
      * @throws BackupException if the bucket does not exist or has registers, the file already exists, or a key or value is not UTF-8
@@ -99,6 +101,9 @@ public final class Export {
             throw new UncheckedIOException(
                     "the export to " + file + " failed, because its directory does not exist; create it first",
                     new NoSuchFileException(String.valueOf(file.getParent())));
+        }
+        if (!HintWait.await(cluster, List.of(options))) {
+            LOG.warn("The export {}. Export again once the cluster is healthy", HintWait.WARNING);
         }
         Path temporary = DurableFiles.temporaryPath(file);
         try {

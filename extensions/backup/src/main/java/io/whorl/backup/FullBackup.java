@@ -139,7 +139,7 @@ record FullBackup(Path directory, BackupManifest manifest) {
                             .normalize());
         }
         // A backup that is based on a damaged one could not be restored.
-        Backup.verify(directory);
+        Backup.verifyFiles(directory);
         return new FullBackup(directory.toRealPath(), manifest);
     }
 }

@@ -11,9 +11,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the old backups that newer ones do not replace: the last backup of each cluster, and the last one from before
- * each loss that a cluster still reported in its last backup. A schedule goes on backing up and pruning after a cluster
- * has lost keys or has been rebuilt empty, and would otherwise delete the only copy of the data.
+ * Finds the old backups that newer ones do not replace: the last backup of each cluster and of each bucket, the last one
+ * from before each loss that a cluster still reported in its last backup, and the last one with whole transactions. A
+ * schedule goes on backing up and pruning after a bucket was dropped, or a cluster has lost keys or has been rebuilt
+ * empty, and would otherwise delete the only copy of the data.
  */
 final class LastCopies {
     private static final Logger LOG = LoggerFactory.getLogger(Prune.class);
@@ -27,8 +28,8 @@ final class LastCopies {
     private final List<StoredBackup> backups;
     private final String clusterIfUnrecorded;
 
-    /** By cluster, the losses from which all of its kept backups suffer. A cluster without a kept backup is absent. */
-    private final Map<String, Set<String>> unrecovered = new HashMap<>();
+    /** The kept backups by cluster. */
+    private final Map<String, List<StoredBackup>> kept = new HashMap<>();
 
     /** @param backups the intact backups that are kept anyway, followed by the old ones; the newest first */
     private LastCopies(List<StoredBackup> backups) {
@@ -84,15 +85,14 @@ final class LastCopies {
         return recordedCluster(backup).orElse(clusterIfUnrecorded);
     }
 
-    private void keep(StoredBackup backup) throws IOException {
-        Set<String> losses = LossFile.read(backup.directory());
-        unrecovered.computeIfAbsent(cluster(backup), first -> losses).retainAll(losses);
+    private void keep(StoredBackup backup) {
+        kept.computeIfAbsent(cluster(backup), first -> new ArrayList<>()).add(backup);
     }
 
     private Optional<String> reasonToKeep(StoredBackup backup) throws IOException {
         String cluster = cluster(backup);
         String current = cluster(backups.get(0));
-        if (!unrecovered.containsKey(cluster)) {
+        if (!kept.containsKey(cluster)) {
             boolean isCertain = !cluster.equals(UNKNOWN_CLUSTER)
                     && !current.equals(UNKNOWN_CLUSTER)
                     && !current.equals(EMPTY_CLUSTER);
@@ -100,13 +100,40 @@ final class LastCopies {
                     + " of another cluster, such as one that was rebuilt empty. ";
             return backup.keys() == 0 ? Optional.empty() : Optional.of(reason + howToRemove(backup));
         }
-        if (LossFile.read(backup.directory()).containsAll(unrecovered.get(cluster))) {
-            return Optional.empty();
+        for (BackupManifest.SavedBucket bucket : backup.manifest().buckets()) {
+            Optional<String> reason = bucket.keys() == 0 ? Optional.empty() : reasonToKeep(backup, bucket);
+            if (reason.isPresent()) {
+                return reason;
+            }
         }
-        return Optional.of("the newer backups lack data that the cluster has lost. "
-                + (cluster.equals(current)
-                        ? "It is kept until the loss is accepted, and another backup is made"
-                        : howToRemove(backup)));
+        return Optional.empty();
+    }
+
+    private Optional<String> reasonToKeep(StoredBackup backup, BackupManifest.SavedBucket bucket) throws IOException {
+        List<StoredBackup> newer = kept.get(cluster(backup)).stream()
+                .filter(other -> other.continues(backup, bucket))
+                .toList();
+        if (newer.isEmpty()) {
+            return Optional.of("the newer backups lack the keys of its bucket '" + bucket.name()
+                    + "', which was dropped, emptied or left out. " + howToRemove(backup));
+        }
+        Set<String> unrecovered = LossFile.read(newer.get(0).directory());
+        for (StoredBackup other : newer) {
+            unrecovered.retainAll(LossFile.read(other.directory()));
+        }
+        if (!LossFile.read(backup.directory()).containsAll(unrecovered)) {
+            return Optional.of("the newer backups lack data that the cluster has lost. "
+                    + (cluster(backup).equals(cluster(backups.get(0)))
+                            ? "It is kept until the loss is accepted, and another backup is made"
+                            : howToRemove(backup)));
+        }
+        if (bucket.options().linearizable()
+                && !backup.manifest().mayBeTorn()
+                && newer.stream().allMatch(other -> other.manifest().mayBeTorn())) {
+            return Optional.of(
+                    "the newer backups may contain parts of transactions. It is kept until a backup has paused transactions, which needs the right operate");
+        }
+        return Optional.empty();
     }
 
     private String howToRemove(StoredBackup backup) {

@@ -11,7 +11,9 @@ import io.whorl.backup.bucket.EntrySource;
 import io.whorl.backup.bucket.RegisterWriter;
 import io.whorl.backup.bucket.RequestRetrier;
 import io.whorl.backup.bucket.ValueLimit;
+import io.whorl.backup.mirror.CheckpointStore;
 import io.whorl.internal.CountedNoun;
+import io.whorl.internal.changes.GroupRegister;
 import io.whorl.internal.raw.RawBucket;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -96,8 +98,8 @@ public final class Restore {
 
     /**
      * Returns a copy of this restore that also writes the saved registers. Each is written as a change, and gets a
-     * version that is higher than both its current and its saved version. A register that is a held lock is not
-     * overwritten.
+     * version that is higher than any that it has had. Locks, and the positions of consumers and mirrors, stay as they
+     * are. A warning is logged if the backup may contain parts of transactions.
      *
      * <p>This undoes the decisions that were made since the backup: a seat that was sold since then can be sold again.
      * Without this option, the restore leaves the registers out, and logs a warning with their number.
@@ -167,10 +169,12 @@ public final class Restore {
             BackupManifest manifest = Backup.readFinishedManifest(directory);
             List<Integer> bucketIndexes = selectBuckets(manifest);
             warnOfRegisters(manifest);
-            warnOfLostData(manifest, bucketIndexes);
+            List<BackupManifest.SavedBucket> buckets =
+                    bucketIndexes.stream().map(manifest.buckets()::get).toList();
+            BackupWarnings.log(directory, manifest, buckets);
             Optional<FullBackup> full = FullBackup.of(directory, manifest);
             if (full.isPresent()) {
-                Backup.verify(full.get().directory());
+                Backup.verifyFiles(full.get().directory());
             }
             RestoreLog log = new RestoreLog(directory, manifest, keepsExisting);
             SortedMap<String, Long> restored = new TreeMap<>();
@@ -178,8 +182,6 @@ public final class Restore {
             Set<String> tooLarge;
             try (BackupWorkerPool workers = BackupWorkerPool.withMaxThreads("whorl-restore")) {
                 tooLarge = verify(manifest, bucketIndexes, full, cluster, workers);
-                List<BackupManifest.SavedBucket> buckets =
-                        bucketIndexes.stream().map(manifest.buckets()::get).toList();
                 if (resumes) {
                     prepareResume(log, cluster, buckets);
                 }
@@ -195,7 +197,9 @@ public final class Restore {
                             .forEach(index -> index.restore(
                                     RawBucket.withStoredKeys(cluster, name, currentOptions(cluster, name))));
                     long before = totalKeys.get();
-                    restore(cluster, name, i, saved, full, log, workers, totalKeys);
+                    if (!holdsPositions(name)) {
+                        restore(cluster, name, i, saved, full, log, workers, totalKeys);
+                    }
                     restored.put(name, totalKeys.get() - before);
                 }
             }
@@ -214,17 +218,9 @@ public final class Restore {
         }
     }
 
-    /** A differential backup omits the lost keys like deleted ones, although its full backup may have them. */
-    private void warnOfLostData(BackupManifest manifest, List<Integer> bucketIndexes) throws IOException {
-        List<String> incomplete = LossFile.buckets(directory);
-        bucketIndexes.stream()
-                .map(index -> manifest.buckets().get(index).name())
-                .filter(incomplete::contains)
-                .forEach(name -> LOG.warn(
-                        "The backup in {} lacks keys of bucket '{}' that the cluster had lost. To get them back, also"
-                                + " restore a backup from before the loss, with keepExisting(), or --keep-existing",
-                        directory,
-                        name));
+    /** The positions of consumers and mirrors are valid only in their own cluster, where running processes own them. */
+    private static boolean holdsPositions(String name) {
+        return name.equals(GroupRegister.BUCKET) || CheckpointStore.isOwnBucket(name);
     }
 
     /** Returns the indexes of the buckets to restore. */
@@ -257,7 +253,11 @@ public final class Restore {
     private void warnOfRegisters(BackupManifest manifest) {
         SortedMap<String, Long> leftOut = new TreeMap<>();
         for (BackupManifest.SavedBucket saved : manifest.buckets()) {
-            if (bucket.isEmpty() && !writesRegisters && saved.options().linearizable() && saved.keys() > 0) {
+            if (bucket.isEmpty()
+                    && !writesRegisters
+                    && saved.options().linearizable()
+                    && saved.keys() > 0
+                    && !holdsPositions(saved.name())) {
                 leftOut.put(saved.name(), saved.keys());
             }
         }

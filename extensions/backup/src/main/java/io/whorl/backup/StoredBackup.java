@@ -13,7 +13,7 @@ record StoredBackup(Path directory, BackupManifest manifest, boolean finished, b
     /** Reads the whole backup, and logs a warning if it is damaged. */
     boolean isIntact() {
         try {
-            Backup.verify(directory);
+            Backup.verifyFiles(directory);
             return true;
         } catch (BackupException e) {
             LOG.warn("Prune does not count {}, which cannot be restored: {}", directory, e.getMessage());
@@ -30,6 +30,18 @@ record StoredBackup(Path directory, BackupManifest manifest, boolean finished, b
         return manifest.buckets().stream()
                 .mapToLong(BackupManifest.SavedBucket::keys)
                 .sum();
+    }
+
+    /**
+     * Returns true if this backup has keys of the same bucket as an older one of its cluster. If one of them records no
+     * ids, a namesake counts as the same bucket, unless most keys have gone.
+     */
+    boolean continues(StoredBackup older, BackupManifest.SavedBucket bucket) {
+        String id = manifest.bucketIds().get(bucket.name());
+        String olderId = older.manifest.bucketIds().get(bucket.name());
+        return manifest.buckets().stream()
+                .filter(own -> own.name().equals(bucket.name()) && own.keys() > 0)
+                .anyMatch(own -> id == null || olderId == null ? bucket.keys() <= 2 * own.keys() : id.equals(olderId));
     }
 
     boolean isBasedOn(StoredBackup full) {

@@ -114,6 +114,26 @@ class GatedPassTest {
     }
 
     @Test
+    void verify_and_restore_warn_of_a_torn_backup_and_prune_keeps_the_last_consistent_one() {
+        IntStream.range(0, 4).forEach(i -> accounts(node, "east").putIfAbsent("a" + i, 10L));
+        Path whole = directory.resolve("whole");
+        Path torn = directory.resolve("torn");
+        Backup.of(node).to(whole);
+        Backup.of(node).progress(progress -> transfer()).to(torn);
+        String warning = "may contain parts of transactions";
+
+        assertThat(StderrCapture.during(() -> Backup.verify(torn))).contains(warning);
+        assertThat(StderrCapture.during(() -> Restore.from(torn).withRegisters().into(other)))
+                .contains(warning);
+        assertThat(StderrCapture.during(() -> Restore.from(torn).into(other))).doesNotContain(warning);
+        assertThat(StderrCapture.during(() -> Backup.verify(whole))).doesNotContain(warning);
+
+        assertThat(Prune.in(directory).keep(1)).isEmpty();
+        Backup.of(node).to(directory.resolve("next"));
+        assertThat(Prune.in(directory).keep(1)).containsExactly(whole, torn);
+    }
+
+    @Test
     void a_restored_register_keeps_its_expiry() {
         accounts(node, "east").expireAfter(Duration.ofDays(1)).putIfAbsent("held", 1L);
         accounts(node, "east").putIfAbsent("sold", 1L);

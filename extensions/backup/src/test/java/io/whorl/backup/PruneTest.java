@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -282,14 +283,44 @@ class PruneTest {
         assertRestorable(base);
     }
 
-    @Test
-    void a_bucket_that_is_created_again_is_not_another_cluster() {
+    @ParameterizedTest
+    @ValueSource(strings = {"dropped", "created again", "cleared", "not selected"})
+    void keeps_the_last_backup_of_a_bucket_that_the_newer_ones_lack(String cause) {
+        node.bucket("orders", Codec.utf8(), Codec.utf8()).put("1", "paid");
         Path old = full("1");
-        node.dropBucket("carts");
+        Path last = full("2");
+        Backup later = Backup.of(node);
+        switch (cause) {
+            case "dropped" -> node.dropBucket("carts");
+            case "created again" -> {
+                node.dropBucket("carts");
+                put("bob");
+            }
+            case "cleared" -> node.bucket("carts", Codec.utf8(), Codec.utf8()).clear();
+            default -> later = later.buckets("orders");
+        }
+        later.to(backups.resolve("3"));
+        later.to(backups.resolve("4"));
+
+        String log = StderrCapture.during(
+                () -> assertThat(Prune.in(backups).keep(1)).containsExactly(old, backups.resolve("3")));
+
+        assertThat(log).contains("keeps " + last, "bucket 'carts'", "by hand").doesNotContain("another cluster");
+        assertRestorable(last);
+    }
+
+    @Test
+    void a_bucket_whose_id_is_not_recorded_counts_as_another_if_most_of_its_keys_have_gone() throws IOException {
+        IntStream.range(0, 9)
+                .forEach(i -> node.bucket("orders", Codec.utf8(), Codec.utf8()).put("order-" + i, "paid"));
         put("bob");
+        put("carol");
+        forgetCluster(full("1"));
+        node.dropBucket("carts");
+        put("dave");
         full("2");
 
-        assertThat(Prune.in(backups).keep(1)).containsExactly(old);
+        assertThat(Prune.in(backups).keep(1)).isEmpty();
     }
 
     @Test

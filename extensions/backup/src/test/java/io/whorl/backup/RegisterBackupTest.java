@@ -8,13 +8,19 @@ import io.whorl.Whorl;
 import io.whorl.api.BucketMismatchException;
 import io.whorl.api.Codec;
 import io.whorl.api.Held;
+import io.whorl.api.KeyEvent;
 import io.whorl.api.Lock;
 import io.whorl.api.Registers;
+import io.whorl.api.Subscription;
 import io.whorl.support.Waits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -87,8 +93,49 @@ class RegisterBackupTest {
     }
 
     @Test
-    void in_another_cluster_the_versions_are_above_the_saved_ones() {
+    void a_restore_neither_frees_nor_takes_the_lock_of_a_job() {
+        Map<String, String> jobs =
+                node.registers("shedlock", Codec.utf8(), Codec.utf8()).asMap();
+        String ended = "locked until 2020-01-01T00:00:00Z by " + UUID.randomUUID();
+        String running = "locked until 2999-01-01T00:00:00.500Z by " + UUID.randomUUID();
+        jobs.putAll(Map.of("billing", ended, "report", running));
         Backup.of(node).to(monday);
+        jobs.put("billing", running);
+        jobs.remove("report");
+
+        Restore.from(monday).withRegisters().into(node);
+
+        assertThat(jobs).isEqualTo(Map.of("billing", running));
+    }
+
+    @Test
+    void a_consumer_keeps_running_through_a_restore_and_receives_the_restored_keys() {
+        node.bucket("carts", Codec.utf8(), Codec.utf8())
+                .changes()
+                .consume("mail", event -> {})
+                .awaitCurrent(Waits.LIMIT);
+        Backup.of(node).to(monday);
+        Set<String> handled = ConcurrentHashMap.newKeySet();
+        Subscription consumer = other.bucket("carts", Codec.utf8(), Codec.utf8())
+                .changes()
+                .consume("mail", event -> {
+                    if (event instanceof KeyEvent.Changed<String, String> change) {
+                        handled.add(change.key());
+                    }
+                });
+
+        assertThat(Restore.from(monday).withRegisters().into(other)).containsEntry("whorl-consumers", 0L);
+
+        consumer.awaitCurrent(Waits.LIMIT);
+        assertThat(handled).containsExactly("alice");
+    }
+
+    @Test
+    void in_another_cluster_the_versions_are_above_all_that_the_first_has_issued() {
+        Backup.of(node).to(monday);
+        for (int i = 0; i < 50; i++) {
+            seats(node).asMap().put("14C", "carol");
+        }
         seats(other).putIfAbsent("12A", "bob");
 
         Restore.from(monday).withRegisters().into(other);

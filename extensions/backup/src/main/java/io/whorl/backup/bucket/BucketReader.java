@@ -30,14 +30,17 @@ public final class BucketReader {
      */
     public static List<EntrySource> parts(BucketOperations cluster, String name, BucketOptions options) {
         ScanThrottle throttle = ScanThrottle.of(cluster);
-        ReadOptions readOptions =
-                ReadOptions.quorum(Math.max(options.readQuorum(), options.replicas() - options.writeQuorum() + 1));
+        ReadOptions readOptions = overlappingWrites(options);
         return RawBucket.withStoredKeys(cluster, name, options)
                 .open(
                         values ->
                                 sources(values.with(readOptions).scanVersions(), throttle, BucketReader::fromVersions),
                         counters -> sources(
                                 counters.with(readOptions).scanVersions(), throttle, BucketReader::fromCounter));
+    }
+
+    static ReadOptions overlappingWrites(BucketOptions options) {
+        return ReadOptions.quorum(Math.max(options.readQuorum(), options.replicas() - options.writeQuorum() + 1));
     }
 
     private static <V> List<EntrySource> sources(

@@ -7,6 +7,7 @@ import io.whorl.api.CausalContext;
 import io.whorl.api.Codec;
 import io.whorl.api.Counters;
 import io.whorl.api.PartialFailureException;
+import io.whorl.api.ReadOptions;
 import io.whorl.api.WriteOptions;
 import io.whorl.internal.platform.Platform;
 import io.whorl.internal.raw.RawBucket;
@@ -35,16 +36,25 @@ public interface BucketWriter {
     static BucketWriter of(BucketOperations cluster, String name, BucketOptions options, boolean keepsExisting) {
         return RawBucket.withStoredKeys(cluster, name, options)
                 .open(
-                        values -> new ValueBucketWriter(values, options, keepsExisting, cluster::clusterTime),
-                        counters -> new CounterBucketWriter(counters, keepsExisting, cluster::clusterTime));
+                        values -> new ValueBucketWriter(
+                                values.with(reading(options)), options, keepsExisting, cluster::clusterTime),
+                        counters -> new CounterBucketWriter(
+                                counters.with(reading(options)), keepsExisting, cluster::clusterTime));
     }
 
     /** Like {@link #of}, for a caller that records its progress: a power loss does not undo what has been written. */
     static BucketWriter synced(BucketOperations cluster, String name, BucketOptions options, boolean keepsExisting) {
         return RawBucket.withStoredKeys(cluster, name, options)
                 .openSynced(
-                        values -> new ValueBucketWriter(values, options, keepsExisting, cluster::clusterTime),
-                        counters -> new CounterBucketWriter(counters, keepsExisting, cluster::clusterTime));
+                        values -> new ValueBucketWriter(
+                                values.with(reading(options)), options, keepsExisting, cluster::clusterTime),
+                        counters -> new CounterBucketWriter(
+                                counters.with(reading(options)), keepsExisting, cluster::clusterTime));
+    }
+
+    /** A fallback node, or a replica that is behind, would report a key as absent, and its value would be replaced. */
+    private static ReadOptions reading(BucketOptions options) {
+        return BucketReader.overlappingWrites(options).strict();
     }
 
     record ValueBucketWriter(
@@ -67,7 +77,7 @@ public interface BucketWriter {
                 written++;
                 boolean usesDefaultExpiry = entry.expiry() == BackupEntry.BUCKET_DEFAULT_EXPIRY
                         || entry.expiry() == 0 && options.expireAfter().isEmpty();
-                if (usesDefaultExpiry && entry.values().size() == 1) {
+                if (usesDefaultExpiry && entry.values().size() == 1 && !keepsExisting) {
                     simple.put(key, entry.values().get(0));
                 } else {
                     Bucket<ByteBuffer, byte[]> expiring = usesDefaultExpiry
@@ -90,12 +100,16 @@ public interface BucketWriter {
         }
 
         /** Starts an asynchronous put. The returned task waits for the put, and retries it if it failed. */
-        private static Runnable startPut(Bucket<ByteBuffer, byte[]> bucket, ByteBuffer key, byte[] value) {
-            CompletableFuture<Boolean> failed =
-                    bucket.async().put(key, value).handle((context, failure) -> failure != null);
+        private Runnable startPut(Bucket<ByteBuffer, byte[]> bucket, ByteBuffer key, byte[] value) {
+            // The application may have written the key since it was found absent.
+            CompletableFuture<?> put = keepsExisting
+                    ? bucket.async().computeIfAbsent(key, absent -> value)
+                    : bucket.async().put(key, value);
+            CompletableFuture<Boolean> failed = put.handle((result, failure) -> failure != null);
             return () -> {
                 if (failed.join() || Thread.currentThread().isInterrupted()) {
-                    RequestRetrier.retry(() -> bucket.put(key, value));
+                    RequestRetrier.retry(() ->
+                            keepsExisting ? bucket.computeIfAbsent(key, absent -> value) : bucket.put(key, value));
                 }
             };
         }

@@ -11,12 +11,14 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Writes the entries of a {@link RegisterReader} to a bucket of registers, as ordinary compare-and-sets.
  *
- * <p>A restored register gets a version above its current one, and also above the saved one. In a new cluster, versions
- * would otherwise start again at 1, and a version that an application remembers could name a different value. The
+ * <p>A restored register gets a version above its current one, the saved one, and the cluster time in microseconds. A new
+ * cluster would otherwise repeat versions that the lost one has issued, before or after the backup, and a version that
+ * an application remembers could name a different value. The
  * writer of a partition skips all versions up to the one in the {@link Operation} of a {@code putIfAbsent}, whether or
  * not that call is applied.
  */
@@ -24,12 +26,14 @@ public final class RegisterWriter implements BucketWriter {
     private final Registers<ByteBuffer, byte[]> registers;
     private final InstantSource clock;
     private final boolean keepsExisting;
+    private final long minVersion;
 
     /** Creates a writer for an existing bucket of registers. */
     public RegisterWriter(BucketOperations cluster, String name, boolean keepsExisting) {
         this.registers = RawBucket.registers(cluster, name);
         this.clock = cluster::clusterTime;
         this.keepsExisting = keepsExisting;
+        this.minVersion = TimeUnit.MILLISECONDS.toMicros(clock.millis());
     }
 
     @Override
@@ -50,7 +54,11 @@ public final class RegisterWriter implements BucketWriter {
         }
         Registers<ByteBuffer, byte[]> target =
                 entry.expiry() > 0 ? registers.expireAfter(Duration.ofMillis(remainingMillis)) : registers;
-        Held<byte[]> saved = RegisterReader.toRegister(entry);
+        Held<byte[]> stored = RegisterReader.toRegister(entry);
+        if (LockValues.isMarked(stored.value())) {
+            return false; // the backup of an older release has the locks of jobs
+        }
+        Held<byte[]> saved = new Held<>(stored.value(), Math.max(stored.version(), minVersion));
         Optional<Held<byte[]>> current = registers.get(key);
         while (!current.map(this::isKept).orElse(false)) {
             Change<byte[]> change =

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
         name = "prune",
         description =
                 "Verifies the newest backups in a directory and deletes the older ones, except full backups that are"
-                        + " still needed. Needs no cluster.",
+                        + " still needed, and the last copies of data. Needs no cluster.",
         footer = {"", "Example:", "  whorl prune /backups --keep 7"})
 public final class PruneCommand extends PrintingCommand {
     @Parameters(paramLabel = "DIRECTORY", description = "The directory that has one subdirectory per backup.")
