@@ -166,9 +166,20 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <executions>
           <execution>
-            <!-- After packaging, because one test starts the runnable jar. -->
             <id>default-test</id>
+            <configuration>
+              <excludedGroups>(${excludedGroups}) | packaged</excludedGroups>
+            </configuration>
+          </execution>
+          <execution>
+            <id>test-runnable-jar</id>
             <phase>integration-test</phase>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <groups>packaged</groups>
+            </configuration>
           </execution>
         </executions>
       </plugin>

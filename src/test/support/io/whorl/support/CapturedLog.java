@@ -15,7 +15,7 @@ public final class CapturedLog implements AutoCloseable {
 
     /** Returns what was logged so far. */
     public String text() {
-        return bytes.toString(StandardCharsets.UTF_8);
+        return bytes.toString(StandardCharsets.UTF_8).replace(System.lineSeparator(), "\n");
     }
 
     @Override

@@ -7,11 +7,14 @@ import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.api.StartFailedException;
 import io.whorl.api.StorageFailureException;
+import io.whorl.support.SymbolicLinks;
 import io.whorl.support.Waits;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the failures when a data directory is in use by another node, or is moved away. */
@@ -22,7 +25,7 @@ class DataDirectoryOwnershipTest {
     @Test
     void a_second_node_is_rejected_until_the_first_has_closed() throws Exception {
         Path directory = Files.createDirectory(temporary.resolve("data"));
-        Path link = Files.createSymbolicLink(temporary.resolve("link"), directory);
+        Path link = SymbolicLinks.create(temporary.resolve("link"), directory);
         try (Whorl first = start(directory)) {
             for (Path same : new Path[] {directory, link}) {
                 assertThatThrownBy(() -> start(same).close())
@@ -37,6 +40,9 @@ class DataDirectoryOwnershipTest {
     }
 
     @Test
+    @EnabledOnOs(
+            value = {OS.LINUX, OS.MAC},
+            disabledReason = "Windows neither deletes nor moves open files")
     void a_node_whose_directory_is_moved_stops_itself_and_reports_why() throws Exception {
         Path directory = temporary.resolve("data");
         try (Whorl node = start(directory)) {

@@ -46,7 +46,12 @@ record CommandRunner(Terminal terminal, List<String> options) {
                 .setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(err))
                 .execute(all.toArray(String[]::new));
-        return new Printed(code, out.toString(), err.toString());
+        return new Printed(code, text(out), text(err));
+    }
+
+    /** Returns what was written, with the same line ends on every platform. */
+    private static String text(Writer written) {
+        return written.toString().replace(System.lineSeparator(), "\n");
     }
 
     /** Repeats a command until its result is the expected one, and returns that result. */

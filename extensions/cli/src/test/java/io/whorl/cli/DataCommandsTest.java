@@ -14,6 +14,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.io.StringWriter;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -303,7 +304,9 @@ class DataCommandsTest {
 
         assertThat(whorl.out("scan", "hostile")).isEqualTo(escaped + "\t" + escaped + "\n");
         assertThat(whorl.onTerminal().out("get", "hostile", hostile)).isEqualTo("a\\x1b[2J\\u009b\\r\nb\\u202e\n");
-        assertThat(whorl.out("get", "hostile", hostile)).isEqualTo(hostile + "\n");
+        StringWriter piped = new StringWriter();
+        whorl.runInto(piped, "get", "hostile", hostile);
+        assertThat(piped).hasToString(hostile + System.lineSeparator());
         assertThat(whorl.out("get", "hostile", hostile, "--json")).matches("[ -~]*\n");
         assertThat(whorl.run("get", hostile, "k").err()).matches("[ -~\n]*");
         assertThat(whorl.run("get", "hostile", "k", "--" + hostile).err()).matches("[ -~\n]*");

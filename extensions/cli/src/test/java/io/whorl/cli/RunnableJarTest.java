@@ -10,10 +10,12 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that the runnable jar works without any other class path entries. */
+@Tag("packaged")
 class RunnableJarTest {
     @Test
     void contains_all_classes_needed_to_connect(@TempDir Path home) throws Exception {

@@ -12,10 +12,12 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that each runnable jar has the licence texts of all the code in it, and of no other code. */
+@Tag("packaged")
 class BundledLicensesTest {
     private static final String LICENSES = "META-INF/licenses/";
     private static final Pattern CODE = Pattern.compile(".*\\.(class|so|jnilib|dylib|dll)");

@@ -11,6 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Checks that a vulnerability scanner can tell which libraries a runnable jar bundles. {@link BundledLicensesTest}
  * fails on a library that is not listed here.
  */
+@Tag("packaged")
 class BundledMetadataTest {
     private static final List<Library> LIBRARIES = List.of(
             new Library("io/whorl/transport/protobuf/", "com.google.protobuf", "protobuf-java", "protobuf"),

@@ -73,7 +73,7 @@ final class OperatorShell implements AutoCloseable {
                 .setOut(new PrintWriter(output))
                 .setErr(new PrintWriter(output))
                 .execute(all.toArray(String[]::new));
-        return new CommandOutcome(code, output.toString());
+        return new CommandOutcome(code, output.toString().replace(System.lineSeparator(), "\n"));
     }
 
     /** Like {@link #runHere}, for a command that must succeed. Returns its output. */

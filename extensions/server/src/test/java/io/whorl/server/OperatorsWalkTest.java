@@ -21,6 +21,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -28,6 +30,9 @@ import org.junit.jupiter.api.io.TempDir;
  * main steps are processes. The commands that prepare or check a step run in the test's process, which is faster.
  */
 @Tag("slow")
+@EnabledOnOs(
+        value = {OS.LINUX, OS.MAC},
+        disabledReason = "Windows has no SIGTERM")
 class OperatorsWalkTest {
     private static final int ROWS = 200;
     private static final long THROTTLE_PAUSE_NANOS = 500_000_000;

@@ -32,6 +32,9 @@ class ServeCommandTest {
     }
 
     @Test
+    @EnabledOnOs(
+            value = {OS.LINUX, OS.MAC},
+            disabledReason = "Windows neither deletes nor moves open files")
     void exits_with_a_failure_if_its_directory_is_in_use_or_the_node_stops_itself() throws Exception {
         WhorlProcess server =
                 shell.start("serve", "--listen", "0", "--data", "data", "--console", "--ready-file", "ready");
@@ -50,6 +53,9 @@ class ServeCommandTest {
     }
 
     @Test
+    @EnabledOnOs(
+            value = {OS.LINUX, OS.MAC},
+            disabledReason = "Windows has no SIGTERM")
     void a_signal_ends_the_wait_for_the_other_nodes() throws Exception {
         WhorlProcess server = shell.start("serve", "--listen", "0", "--founding-nodes", "3", "--start-timeout", "1h");
         await("the node has started").until(() -> server.errors().contains(" INFO "));
@@ -81,6 +87,9 @@ class ServeCommandTest {
     }
 
     @Test
+    @EnabledOnOs(
+            value = {OS.LINUX, OS.MAC},
+            disabledReason = "Windows has no SIGTERM")
     void dev_serves_the_commands_that_it_suggests() throws Exception {
         WhorlProcess dev = shell.start("dev", "--port", "0");
         shell.write(".whorl.properties", "at=" + dev.awaitLine("export WHORL_AT=(\\S+)"));

@@ -7,10 +7,16 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that the runnable jar works without any other class path entries. */
 @Tag("slow")
+@EnabledOnOs(
+        value = {OS.LINUX, OS.MAC},
+        disabledReason = "Windows has no SIGTERM")
+@Tag("packaged")
 class ServerJarTest {
     private static final List<String> JAR = List.of(
             "-jar", Path.of("target", "whorl-server.jar").toAbsolutePath().toString());

@@ -129,7 +129,7 @@ final class WhorlProcess implements AutoCloseable {
 
     String errors() {
         try {
-            return Files.readString(errors);
+            return Files.readString(errors).replace(System.lineSeparator(), "\n");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -9,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -38,6 +40,9 @@ class ShutdownInterrupterTest {
 
     @Test
     @Tag("slow")
+    @EnabledOnOs(
+            value = {OS.LINUX, OS.MAC},
+            disabledReason = "Windows has no SIGTERM")
     void sigterm_ends_an_application_that_waits_for_its_cluster(@TempDir Path directory) throws IOException {
         Path output = directory.resolve("output");
         Process application = new ProcessBuilder(

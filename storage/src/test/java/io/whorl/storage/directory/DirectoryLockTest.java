@@ -11,6 +11,7 @@ import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.storage.RocksOptions;
 import io.whorl.storage.RocksStorageEngine;
 import io.whorl.storage.StorageProcess;
+import io.whorl.support.SymbolicLinks;
 import io.whorl.support.Waits;
 import java.io.BufferedReader;
 import java.io.File;
@@ -23,6 +24,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that only one node at a time can use a data directory, across paths, class loaders and processes. */
@@ -31,10 +34,13 @@ class DirectoryLockTest {
     Path temporary;
 
     @Test
+    @EnabledOnOs(
+            value = {OS.LINUX, OS.MAC},
+            disabledReason = "Windows neither deletes nor moves open files")
     void recognizes_the_directory_through_other_paths_links_and_renames() throws Exception {
         Path directory = Files.createDirectory(temporary.resolve("data"));
-        Path link = Files.createSymbolicLink(temporary.resolve("link"), directory);
-        Path parentLink = Files.createSymbolicLink(temporary.resolve("above"), temporary);
+        Path link = SymbolicLinks.create(temporary.resolve("link"), directory);
+        Path parentLink = SymbolicLinks.create(temporary.resolve("above"), temporary);
         try (StorageEngine engine = open(directory)) {
             for (Path alias : List.of(link, parentLink.resolve("data"), temporary.resolve("x/../data/."))) {
                 assertRejected(alias);
@@ -54,7 +60,7 @@ class DirectoryLockTest {
 
     @Test
     void rejects_another_class_loader_until_the_first_engine_is_closed() throws Exception {
-        Path link = Files.createSymbolicLink(temporary.resolve("link"), temporary);
+        Path link = SymbolicLinks.create(temporary.resolve("link"), temporary);
         Path directory = temporary.resolve("data");
         try (URLClassLoader otherLoader = new URLClassLoader(classPath(), ClassLoader.getPlatformClassLoader())) {
             StorageEngine engine = open(directory);
@@ -103,7 +109,7 @@ class DirectoryLockTest {
     @Test
     void rejects_another_process_even_after_this_process_has_reopened_the_lock_file() throws Exception {
         Path directory = temporary.resolve("data");
-        Path link = Files.createSymbolicLink(temporary.resolve("link"), temporary);
+        Path link = SymbolicLinks.create(temporary.resolve("link"), temporary);
         try (StorageEngine engine = open(directory)) {
             assertRejected(link.resolve("data"));
             assertThat(openInAnotherProcess(directory)).contains("in use by another node");

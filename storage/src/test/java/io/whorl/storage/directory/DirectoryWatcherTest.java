@@ -19,6 +19,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,6 +28,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests external changes to a data directory while its engine is open. */
 @Tag("slow")
 @Tag("every-jdk")
+@EnabledOnOs(
+        value = {OS.LINUX, OS.MAC},
+        disabledReason = "Windows neither deletes nor moves open files")
 class DirectoryWatcherTest {
     @TempDir
     Path temporary;

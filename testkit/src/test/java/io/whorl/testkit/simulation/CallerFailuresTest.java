@@ -83,11 +83,8 @@ class CallerFailuresTest {
     @Test
     void another_wrapped_exception_fails_the_run() {
         RuntimeException wrapped = new CompletionException(new ArithmeticException());
-        Simulation simulation = Simulation.seed(1).faults(Faults.none()).callers(1, (whorl, random) -> {
-            throw wrapped;
-        });
 
-        assertThat(simulation.run(Duration.ofSeconds(1)).thrown()).contains(wrapped);
+        assertThat(runAndThrowOnce(wrapped).thrown()).containsSame(wrapped);
     }
 
     @Test

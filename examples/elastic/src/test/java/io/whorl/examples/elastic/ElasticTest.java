@@ -25,7 +25,7 @@ class ElasticTest {
 
         boolean passed = Elastic.run(new PrintStream(printed, true, StandardCharsets.UTF_8), directory, SMALL);
 
-        String output = printed.toString(StandardCharsets.UTF_8);
+        String output = printed.toString(StandardCharsets.UTF_8).replace(System.lineSeparator(), "\n");
         assertThat(passed).as(output).isTrue();
         assertThat(output)
                 .contains("elastic: 2,000 rows verified through each of 4 nodes, 0 wrong;"

@@ -15,7 +15,7 @@ class OrderBookTest {
     void every_read_returns_a_consistent_book() {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         boolean passed = OrderBook.run(new PrintStream(printed, true, StandardCharsets.UTF_8), 200);
-        assertThat(printed.toString(StandardCharsets.UTF_8))
+        assertThat(printed.toString(StandardCharsets.UTF_8).replace(System.lineSeparator(), "\n"))
                 .contains("with one node down: 600 orders placed")
                 .contains("every read returned a consistent book");
         assertThat(passed).isTrue();

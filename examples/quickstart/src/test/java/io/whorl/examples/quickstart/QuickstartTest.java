@@ -24,7 +24,7 @@ class QuickstartTest {
 
         boolean passed = Quickstart.run(new PrintStream(printed, true, StandardCharsets.UTF_8), directory, rows);
 
-        String output = printed.toString(StandardCharsets.UTF_8);
+        String output = printed.toString(StandardCharsets.UTF_8).replace(System.lineSeparator(), "\n");
         assertThat(output).contains("The third node was killed").contains("(unreachable)");
         assertThat(output.strip()).endsWith("quickstart: 2000 rows written, 2000 verified, 0 failures");
         assertThat(passed).isTrue();

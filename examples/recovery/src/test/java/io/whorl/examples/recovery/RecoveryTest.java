@@ -19,7 +19,7 @@ class RecoveryTest {
 
         boolean passed = Recovery.run(new PrintStream(printed, true, StandardCharsets.UTF_8));
 
-        String output = printed.toString(StandardCharsets.UTF_8);
+        String output = printed.toString(StandardCharsets.UTF_8).replace(System.lineSeparator(), "\n");
         List<String> lines = output.lines().map(String::strip).toList();
         assertThat(lines).contains("Read through the restarted node: 1100 accounts, 0 wrong");
         assertThat(passed).isTrue();
