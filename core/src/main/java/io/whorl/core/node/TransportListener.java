@@ -1,5 +1,7 @@
 package io.whorl.core.node;
 
+import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.cluster.MembershipHost;
 import io.whorl.core.cluster.ReadinessTracker;
 import io.whorl.core.config.NodeOptions;
@@ -133,8 +135,18 @@ final class TransportListener implements Transport.Sink {
     public void onCall(Transport.ClientSession client, ClientMessage.Call call) {
         if (!context.hasEnded()) {
             context.listener()
-                    .onClientCall(client, client.level() < ClusterLevel.WRITE_ORDER ? withDeadline(call) : call);
+                    .onClientCall(
+                            client,
+                            needsEstimate(client.level() >= ClusterLevel.WRITE_ORDER) ? withDeadline(call) : call);
         }
+    }
+
+    private boolean needsEstimate(boolean statesDeadline) {
+        PlantedBugs bugs = context.bugs();
+        if (bugs.has(PlantedBug.TIMEOUT_FROM_ARRIVAL)) {
+            return true;
+        }
+        return !statesDeadline;
     }
 
     private ClientMessage.Call withDeadline(ClientMessage.Call call) {
@@ -147,7 +159,7 @@ final class TransportListener implements Transport.Sink {
     }
 
     private Envelope withDeadline(Envelope write) {
-        return write.instant() == DeadlineClock.NONE
+        return needsEstimate(write.instant() != DeadlineClock.NONE)
                 ? write.withInstant(pauses.beginBy(write.message().timeoutNanos()))
                 : write;
     }

@@ -299,7 +299,7 @@ public final class MessageGenerator {
             () -> new RetirementMessage.IncarnationsResponse(number(), upTo(50), incarnations()),
             () -> new RetirementMessage.FreezeReportRequest(number(), positive(), incarnations()),
             () -> new RetirementMessage.FreezeReport(number(), positive(), number(), flag(), seen()),
-            () -> new ClientMessage.Call(number(), positive(), bytes(), number()),
+            () -> new ClientMessage.Call(number(), positive(), bytes(), number(), number()),
             () -> new ClientMessage.CallResponse(number(), bytes()),
             () -> new DataReportRequest(number()),
             () -> new DataReport(number(), flag(), upTo(50), upTo(50), keyCounts()),
@@ -325,7 +325,8 @@ public final class MessageGenerator {
     }
 
     public Envelope envelope(int kind) {
-        return new Envelope(number(), positive(), positive(), kinds.get(kind).get());
+        return new Envelope(
+                number(), positive(), positive(), number(), kinds.get(kind).get());
     }
 
     public Envelope envelope() {

@@ -180,6 +180,9 @@ final class OutgoingCall<R> {
     }
 
     private boolean sendTo(NodeId member) {
+        if (!connections.isConnected(member)) {
+            return false; // A member that connects during this method would get the call without its deadline.
+        }
         long remaining = remainingNanos();
         target = member; // set before the connection can be lost
         beginBy = connections.onClockOf(member, deadline);
@@ -240,7 +243,7 @@ final class OutgoingCall<R> {
     /**
      * Also sends a read-only call to another member if the current one has become unresponsive. The first response
      * wins. Other calls are not sent again, even if they are idempotent: the unresponsive member could execute them
-     * long after the caller has moved on.
+     * after the caller has moved on.
      */
     synchronized void avoidUnresponsiveMember() {
         if (target == null || pinned || !call.isReadOnly() || !connections.isUnresponsive(target)) {
