@@ -279,8 +279,9 @@ public final class WhorlBuilder {
      * by {@link Whorl#remove}. This option takes effect when the node joins, and is ignored on later starts.
      *
      * <p>A node without data that starts at the address of a disconnected member replaces that member even without this
-     * option, unless that would give up the last replica of some data on the member's disk, or a majority of a
-     * register's replicas. In that case the node does not start.
+     * option, unless that would give up the last replica of some data on the member's disk, a write that only
+     * absent members may have (as with W = 1), or a majority of a register's replicas.
+     * In that case the node does not start.
      *
      * @param nodeId the {@linkplain Whorl#nodeId id} of the lost member: sixteen hexadecimal digits
      */

@@ -56,10 +56,18 @@ public interface Registers<K, V> {
     /** Sets a register's value if it has none. */
     Change<V> putIfAbsent(K key, V value);
 
-    /** Replaces a register's value if it has the given version. */
+    /**
+     * Replaces a register's value if it has the given version.
+     *
+     * @throws BucketMismatchException if that value is a {@linkplain Locks lock}
+     */
     Change<V> replace(K key, long version, V value);
 
-    /** Removes a register's value if it has the given version. */
+    /**
+     * Removes a register's value if it has the given version.
+     *
+     * @throws BucketMismatchException if that value is a {@linkplain Locks lock}
+     */
     Change<V> remove(K key, long version);
 
     /**

@@ -172,6 +172,7 @@ public sealed interface RegisterMessage extends Message {
      * @param value the new value; null for none
      * @param timeoutNanos the caller's remaining time
      * @param attributes the attributes of the new value
+     * @param sparesLock true if a replace or remove must not apply to the value of a lock. Older releases ignore it
      */
     record RegisterWriterRequest(
             long request,
@@ -182,8 +183,23 @@ public sealed interface RegisterMessage extends Message {
             long operation,
             byte[] value,
             long timeoutNanos,
-            RegisterAttributes attributes)
+            RegisterAttributes attributes,
+            boolean sparesLock)
             implements RegisterMessage {
+        /** Creates a request that may change a lock. */
+        public RegisterWriterRequest(
+                long request,
+                ReplicaId replica,
+                RegisterOperationType type,
+                byte[] key,
+                long expected,
+                long operation,
+                byte[] value,
+                long timeoutNanos,
+                RegisterAttributes attributes) {
+            this(request, replica, type, key, expected, operation, value, timeoutNanos, attributes, false);
+        }
+
         /** Creates a request whose value, if it has one, never expires. */
         public RegisterWriterRequest(
                 long request,

@@ -152,7 +152,8 @@ final class RegisterChange implements RegisterRequestTable.ResponseListener {
                         command.operationId(),
                         command.value(),
                         Math.max(1, command.deadlineNanos() - sentAt),
-                        command.attributes()),
+                        command.attributes(),
+                        command.sparesLock()),
                 command.deadlineNanos());
     }
 

@@ -17,6 +17,7 @@ import io.whorl.core.ring.ReplicaId;
  *     that the operation never took effect
  * @param after see {@link RegisterOperation}
  * @param fixedBound see {@link RegisterOperation}
+ * @param sparesLock see {@link RegisterOperation}
  * @param deadlineNanos the deadline, in the lane's monotonic time
  * @param attributes the attributes of the new value
  */
@@ -30,6 +31,7 @@ public record RegisterCommand(
         boolean maybeSent,
         long after,
         boolean fixedBound,
+        boolean sparesLock,
         long deadlineNanos,
         RegisterAttributes attributes) {
 
@@ -53,6 +55,7 @@ public record RegisterCommand(
                 maybeSent,
                 0,
                 false,
+                false,
                 deadlineNanos,
                 RegisterAttributes.NONE);
     }
@@ -73,6 +76,7 @@ public record RegisterCommand(
                 maybeSent,
                 after,
                 fixedBound,
+                sparesLock,
                 deadlineNanos,
                 attributes);
     }
@@ -90,6 +94,7 @@ public record RegisterCommand(
                 maybeSent,
                 bound,
                 fixedBound,
+                sparesLock,
                 deadlineNanos,
                 attributes);
     }

@@ -169,7 +169,8 @@ final class RegisterExecution implements WriterTask {
         }
         return switch (request.type()) {
             case PUT_IF_ABSENT, SWAP_ABSENT -> known.removed() && isWithinBound(known);
-            case REPLACE, REMOVE -> isExpectedValue && !known.attributes().intent();
+            case REPLACE, REMOVE ->
+                isExpectedValue && !known.attributes().intent() && !(request.sparesLock() && known.isLock());
             case SWAP -> isExpectedValue;
             case GET, SETTLE -> false;
         };

@@ -19,6 +19,7 @@ import io.whorl.core.ring.ReplicaId;
  *     clock does not matter
  * @param fixedBound true if the coordinator must not raise the {@code expected} of a putIfAbsent. If the register was
  *     removed after that version, the result is then not applied and has no value. Older releases ignore it
+ * @param sparesLock true if a replace or remove must not apply to the value of a lock. Older releases ignore it
  */
 public record RegisterOperation(
         byte[] key,
@@ -29,7 +30,8 @@ public record RegisterOperation(
         boolean maybeSent,
         long after,
         long timeToLiveMillis,
-        boolean fixedBound) {
+        boolean fixedBound,
+        boolean sparesLock) {
     /** The {@code expected} of a get that needs the register's age. Older releases ignore it. */
     public static final long NEEDS_AGE = 1;
 
@@ -61,7 +63,7 @@ public record RegisterOperation(
             boolean maybeSent,
             long after,
             long timeToLiveMillis) {
-        this(key, type, expected, operationId, value, maybeSent, after, timeToLiveMillis, false);
+        this(key, type, expected, operationId, value, maybeSent, after, timeToLiveMillis, false, false);
     }
 
     /** Creates an operation about whose earlier attempts only {@code expected} is known. */
@@ -101,12 +103,19 @@ public record RegisterOperation(
     /** Returns this operation, marked as one that may have been sent before. */
     public RegisterOperation asRetry() {
         return new RegisterOperation(
-                key, type, expected, operationId, value, true, after, timeToLiveMillis, fixedBound);
+                key, type, expected, operationId, value, true, after, timeToLiveMillis, fixedBound, sparesLock);
+    }
+
+    /** Returns this change, which does not apply if the register holds a lock. */
+    public RegisterOperation sparingLock() {
+        return new RegisterOperation(
+                key, type, expected, operationId, value, maybeSent, after, timeToLiveMillis, fixedBound, true);
     }
 
     /** Returns this putIfAbsent, which applies only if the register was removed no later than the given version. */
     public RegisterOperation withFixedBound(long version) {
-        return new RegisterOperation(key, type, version, operationId, value, maybeSent, after, timeToLiveMillis, true);
+        return new RegisterOperation(
+                key, type, version, operationId, value, maybeSent, after, timeToLiveMillis, true, sparesLock);
     }
 
     /**
@@ -116,6 +125,17 @@ public record RegisterOperation(
      */
     public RegisterCommand toCommand(ReplicaId id, long deadlineNanos, RegisterAttributes attributes) {
         return new RegisterCommand(
-                id, key, type, expected, operationId, value, maybeSent, after, fixedBound, deadlineNanos, attributes);
+                id,
+                key,
+                type,
+                expected,
+                operationId,
+                value,
+                maybeSent,
+                after,
+                fixedBound,
+                sparesLock,
+                deadlineNanos,
+                attributes);
     }
 }

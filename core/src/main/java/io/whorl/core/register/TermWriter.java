@@ -69,13 +69,14 @@ final class TermWriter {
      * The state of a register without its value. {@code version} is 0 if the register never existed, or if its
      * tombstone was purged.
      */
-    record KnownVersion(long version, boolean removed, RegisterAttributes attributes) {
-        private static final KnownVersion NOTHING = new KnownVersion(0, true, RegisterAttributes.NONE);
+    record KnownVersion(long version, boolean removed, boolean isLock, RegisterAttributes attributes) {
+        private static final KnownVersion NOTHING = new KnownVersion(0, true, false, RegisterAttributes.NONE);
 
         static KnownVersion of(RegisterRecord record) {
             return record == null
                     ? NOTHING
-                    : new KnownVersion(record.version(), record.isRemoved(), record.attributes());
+                    : new KnownVersion(
+                            record.version(), record.isRemoved(), LockMarker.isIn(record.value()), record.attributes());
         }
     }
 

@@ -174,6 +174,7 @@ final class TransactionHost implements TransactionContext {
                     false,
                     0,
                     false,
+                    false,
                     deadlineNanos,
                     content.attributes());
             execute(command, false, reply);

@@ -67,7 +67,8 @@ final class RegisterMessageCodec {
                 .setKey(FieldCodec.bytes(m.key()))
                 .setExpected(m.expected())
                 .setOperation(m.operation())
-                .setTimeoutNanos(m.timeoutNanos());
+                .setTimeoutNanos(m.timeoutNanos())
+                .setSparesLock(m.sparesLock());
         if (m.value() != null) {
             request.setValue(FieldCodec.bytes(m.value()));
         }
@@ -230,7 +231,8 @@ final class RegisterMessageCodec {
                 m.getOperation(),
                 value(m.hasValue(), m.getValue()),
                 number(m.getTimeoutNanos(), "a time"),
-                attributes(m.getAttributes(), m.hasValue()));
+                attributes(m.getAttributes(), m.hasValue()),
+                m.getSparesLock());
     }
 
     private static RegisterWriterResponse decode(RegisterWire.RegisterAnswer m) {

@@ -239,10 +239,13 @@ public record RegisterOps<K, V>(
         }
     }
 
+    /** The caller supplies the version, so only the writer can tell whether that version is a lock's. */
     private Op<Change<V>> changeOp(RequestKind kind, RegisterOperationType type, K key, long version, V value) {
         return Op.counted(requests, kind, () -> {
-            RegisterOperation change = changeRequest(type, key, version, value);
-            return prepare(change, result -> toChange(change, result))
+            RegisterOperation request = changeRequest(type, key, version, value);
+            boolean isRenewal = value instanceof LockOwnership;
+            RegisterOperation change = isRenewal ? request : request.sparingLock();
+            return prepare(change, result -> toChangeUnlessLock(change, result))
                     .mapFailure(thrown -> withRetryToken(thrown, change));
         });
     }
@@ -378,6 +381,15 @@ public record RegisterOps<K, V>(
                             + "' is a lock, which cannot be read as a register: keep locks in a bucket of their own",
                     e.getCause());
         }
+    }
+
+    private Change<V> toChangeUnlessLock(RegisterOperation request, RegisterResult result) {
+        if (!result.applied()
+                && request.type() != RegisterOperationType.PUT_IF_ABSENT
+                && result.version() == request.expected()) {
+            LockOwnership.requireNoLock(bucket, result.value());
+        }
+        return toChange(request, result);
     }
 
     Change<V> toChange(RegisterOperation request, RegisterResult result) {

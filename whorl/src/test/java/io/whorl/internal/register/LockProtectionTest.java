@@ -2,6 +2,7 @@ package io.whorl.internal.register;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.whorl.BucketOperations;
 import io.whorl.Whorl;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
@@ -102,6 +104,27 @@ class LockProtectionTest {
                             .version())
                     .isEqualTo(lock.token());
         }
+    }
+
+    @ParameterizedTest(autoCloseArguments = false)
+    @MethodSource("callers")
+    void a_replace_or_remove_with_the_version_of_a_lock_cannot_change_it(BucketOperations whorl) {
+        Registers<String, byte[]> registers = newRegisters(whorl);
+        Registers<String, Long> numbers = whorl.registers(registers.name(), Codec.utf8(), Codec.int64());
+        LongSupplier version = () -> registers.get("job").orElseThrow().version();
+
+        assertRejected(
+                registers,
+                () -> registers.remove("job", version.getAsLong()),
+                () -> registers.replace("job", version.getAsLong(), VALUE),
+                () -> registers.keepingExpiry().replace("job", version.getAsLong(), VALUE),
+                () -> registers.with(registers.operation("job")).remove("job", version.getAsLong()),
+                () -> numbers.remove("job", version.getAsLong()),
+                () -> {
+                    throw catchThrowable(registers.async().remove("job", version.getAsLong())::join)
+                            .getCause();
+                });
+        assertThat(registers.get("job")).as("the owner has released the lock").isEmpty();
     }
 
     @ParameterizedTest(autoCloseArguments = false)
