@@ -382,7 +382,7 @@ class BackupTest {
             assertThat(report.bytes()).isLessThan(full / 2);
             assertThat(Backup.verify(tuesday)).isEqualTo(report);
             assertThatThrownBy(() -> Backup.of(node).since(tuesday).to(directory.resolve("wednesday")))
-                    .hasMessageContaining("specify its full backup, which is in " + monday);
+                    .hasMessageContaining("specify its full backup, which is in " + monday.toRealPath());
         }
         try (Whorl node = builder().start()) {
             Restore.from(tuesday).into(node);

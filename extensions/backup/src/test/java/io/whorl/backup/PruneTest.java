@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whorl.Whorl;
 import io.whorl.api.Codec;
+import io.whorl.support.SymbolicLinks;
 import io.whorl.support.Waits;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,7 +53,7 @@ class PruneTest {
     }
 
     private Path link(String name, Path target) throws IOException {
-        return Files.createSymbolicLink(backups.resolve(name), backups.relativize(target));
+        return SymbolicLinks.create(backups.resolve(name), backups.relativize(target));
     }
 
     private static Path part(Path backup) {
@@ -123,9 +124,9 @@ class PruneTest {
         Path newest = full("3");
         Files.delete(part(old));
         Files.delete(part(old).getParent());
-        Files.createSymbolicLink(part(old).getParent(), part(source).getParent());
+        SymbolicLinks.create(part(old).getParent(), part(source).getParent());
         Files.delete(part(newest));
-        Files.createSymbolicLink(part(newest), part(source));
+        SymbolicLinks.create(part(newest), part(source));
 
         assertThat(Prune.in(backups).keep(1)).containsExactly(old);
         assertRestorable(newest);
@@ -198,7 +199,7 @@ class PruneTest {
         link("latest", backups.resolve("2"));
 
         assertThat(Prune.in(backups).keep(1)).isEmpty();
-        assertRestorable(Files.createSymbolicLink(root.resolve("elsewhere"), latest));
+        assertRestorable(SymbolicLinks.create(root.resolve("elsewhere"), latest));
     }
 
     private void rebuildCluster() {
