@@ -190,7 +190,7 @@ class LockLeasesTest {
     @Test
     void a_write_that_arrives_after_its_caller_was_interrupted_leaves_no_lock() {
         LockCluster.run(cluster -> {
-            Locks locks = locksWithDelayedWrite(cluster);
+            Locks locks = locksWithDelayedWrite(cluster, WRITE_DELAY.plus(SECOND));
             cluster.world().kernel().after(Kernel.SECOND / 2, Thread.currentThread()::interrupt);
             assertThatExceptionOfType(RequestInterruptedException.class)
                     .isThrownBy(() -> locks.acquire(KEY, HOUR, HOUR))
@@ -209,7 +209,7 @@ class LockLeasesTest {
     @Test
     void a_write_that_arrives_after_the_release_is_not_applied() {
         LockCluster.run(cluster -> {
-            Locks locks = locksWithDelayedWrite(cluster);
+            Locks locks = locksWithDelayedWrite(cluster, SECOND);
             long start = cluster.world().now();
             locks.acquire(KEY, HOUR, HOUR).close();
             assertThat(Duration.ofNanos(cluster.world().now() - start))
@@ -220,11 +220,12 @@ class LockLeasesTest {
         });
     }
 
-    /** Returns the locks of a client whose first write arrives after its request has timed out. */
-    private static Locks locksWithDelayedWrite(LockCluster cluster) throws InterruptedException {
+    /** Returns the locks of a client whose first write arrives after {@link #WRITE_DELAY}. */
+    private static Locks locksWithDelayedWrite(LockCluster cluster, Duration requestTimeout)
+            throws InterruptedException {
         Locks locks = cluster.world()
                 .newMachine()
-                .connect(cluster.cluster(), options -> options.with(HostOptions.REQUEST_TIMEOUT, SECOND))
+                .connect(cluster.cluster(), options -> options.with(HostOptions.REQUEST_TIMEOUT, requestTimeout))
                 .locks("jobs");
         cluster.sleep(SECOND);
         cluster.cluster().network().setObserver(new WriteDelay(cluster, WRITE_DELAY));

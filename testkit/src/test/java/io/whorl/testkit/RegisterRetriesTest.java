@@ -45,10 +45,11 @@ class RegisterRetriesTest {
         return cluster.node(node).registers("wallets", Codec.utf8(), Codec.int64());
     }
 
-    /** Debits, and delays the write that follows until after the timeout. */
+    /** Debits, and delays the responses to the write that follows until after the timeout. */
     private Long debitAndClog(Optional<Long> credit) {
         long until = world.now() + 2 * TIMEOUT.toNanos();
-        cluster.hosts().forEach(to -> cluster.network().clog(cluster.hosts().get(0), to, until));
+        cluster.hosts()
+                .forEach(from -> cluster.network().clog(from, cluster.hosts().get(0), until));
         return DEBIT.apply(credit);
     }
 
