@@ -43,8 +43,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 /**
  * Clients that append ids to one key with read-modify-write updates. Even under faults, an update's value must contain
  * all ids of the values that it replaces. In a healthy cluster, each acknowledged id must appear exactly once and there
- * must be no siblings, however many clients append concurrently. Updates must not undo a delete then either, which
- * {@link UpdateRace} checks.
+ * must be no siblings, however many clients append concurrently. Updates must not undo a delete or a put then either,
+ * which {@link UpdateRace} checks.
  */
 public final class AppendingClients {
     private static final byte[] FAULT_PHASE_KEY = "ids".getBytes(StandardCharsets.UTF_8);
@@ -107,7 +107,7 @@ public final class AppendingClients {
     public boolean appendAfterHealing() {
         for (BucketDefinition bucket : buckets) {
             if (!hostRegistry.hasAllReplicaNodes(bucket, HEALED_PHASE_KEY)) {
-                raceWithDeletes(bucket);
+                raceWithOverwrites(bucket);
                 continue;
             }
             TreeSet<String> acknowledged = new TreeSet<>();
@@ -122,12 +122,12 @@ public final class AppendingClients {
                     () -> runningClients.get() == 0, kernel.now() + 4 * HEALED_APPENDS_PER_CLIENT * options.timeout());
             kernel.runUntil(kernel.now() + Kernel.SECOND);
             requireAllIds(bucket, acknowledged);
-            raceWithDeletes(bucket);
+            raceWithOverwrites(bucket);
         }
         return violations.isEmpty();
     }
 
-    private void raceWithDeletes(BucketDefinition bucket) {
+    private void raceWithOverwrites(BucketDefinition bucket) {
         CheckedCalls calls = new CheckedCalls(kernel, history, outcomes, options.timeout());
         List<UpdateRace> races = new ArrayList<>();
         for (int i = 0; i < RACES_PER_BUCKET; i++) {

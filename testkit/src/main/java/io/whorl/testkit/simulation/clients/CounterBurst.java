@@ -22,9 +22,17 @@ final class CounterBurst {
 
     private final ScriptedCalls calls;
     private final List<ClientRequest> adds = new ArrayList<>();
+    private final boolean isHealthy;
+    private boolean isOver;
 
-    CounterBurst(ScriptedCalls calls) {
+    /** @param isHealthy true if no fault can explain a second coordinator */
+    CounterBurst(ScriptedCalls calls, boolean isHealthy) {
+        this.isHealthy = isHealthy;
         this.calls = calls;
+    }
+
+    boolean isOver() {
+        return isOver;
     }
 
     void start() {
@@ -40,6 +48,7 @@ final class CounterBurst {
     }
 
     private void check() {
+        isOver = true;
         List<WriteEvent> applied = adds.stream()
                 .flatMap(add -> add.events.stream())
                 .sorted(Comparator.comparing(event -> event.dot))
@@ -51,7 +60,9 @@ final class CounterBurst {
         }
         boolean hasOneCoordinator =
                 applied.stream().map(event -> event.dot.actor()).distinct().count() == 1;
-        if (hasOneCoordinator && applied.stream().allMatch(this::isIntact)) {
+        if (isHealthy && !hasOneCoordinator && !applied.isEmpty()) {
+            report("several nodes of a healthy cluster have coordinated the ordered adds " + applied);
+        } else if (hasOneCoordinator && applied.stream().allMatch(this::isIntact)) {
             checkOrder(applied);
         }
     }

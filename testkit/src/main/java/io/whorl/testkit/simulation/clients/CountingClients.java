@@ -125,10 +125,7 @@ public final class CountingClients {
                     new ScriptedCalls(calls, buckets.get(0), key.getBytes(StandardCharsets.UTF_8), clientRandom);
             new CounterScript(script, clientRandom, expires, () -> active && kernel.now() < end).step();
         }
-        String limitKey = SCRIPT_KEY_PREFIX + round + "-limited";
-        new CounterBurst(new ScriptedCalls(
-                        calls, buckets.get(0), limitKey.getBytes(StandardCharsets.UTF_8), random.fork(limitKey)))
-                .start();
+        startBurst(SCRIPT_KEY_PREFIX + round + "-limited", false);
         kernel.causedBy(
                 Kernel.NO_CAUSE,
                 () -> kernel.after(SCRIPT_INTERVAL_NANOS, () -> {
@@ -136,6 +133,24 @@ public final class CountingClients {
                         startScripts(round + 1);
                     }
                 }));
+    }
+
+    private CounterBurst startBurst(String key, boolean isHealthy) {
+        ScriptedCalls script =
+                new ScriptedCalls(calls, buckets.get(0), key.getBytes(StandardCharsets.UTF_8), random.fork(key));
+        CounterBurst burst = new CounterBurst(script, isHealthy);
+        burst.start();
+        return burst;
+    }
+
+    /** In the healed cluster, sends a burst that must have one order. Returns false if there is a violation. */
+    public boolean addAfterHealing() {
+        String key = SCRIPT_KEY_PREFIX + "healed";
+        if (!buckets.isEmpty()
+                && history.hostRegistry().hasAllReplicaNodes(buckets.get(0), key.getBytes(StandardCharsets.UTF_8))) {
+            kernel.runUntil(startBurst(key, true)::isOver, kernel.now() + 2 * calls.timeout());
+        }
+        return violations.isEmpty();
     }
 
     /**

@@ -8,6 +8,7 @@ import io.whorl.api.Codec;
 import io.whorl.api.Outcome;
 import io.whorl.api.WhorlException;
 import io.whorl.testkit.simulation.product.Caller;
+import io.whorl.testkit.simulation.product.SimulatedCluster;
 import io.whorl.testkit.simulation.product.World;
 import io.whorl.testkit.simulation.world.SplitMixRandom;
 import java.time.Duration;
@@ -24,7 +25,7 @@ import java.util.function.Supplier;
  * that is applied twice leaves two items where the ledger allows one.
  */
 public final class BucketUpdateScenario extends HandleScenario {
-    private static final String BUCKET = "updated";
+    private static final String BUCKET = ContendedKey.VALUES;
     private static final int KEYS = 2;
 
     /** Longer than any run. */
@@ -79,6 +80,11 @@ public final class BucketUpdateScenario extends HandleScenario {
         for (int key = 0; key < KEYS; key++) {
             ledgers.get(key).checkFinal(bucket(whorl).get((long) key).orElseGet(BitSet::new));
         }
+    }
+
+    @Override
+    void checkRecovery(SimulatedCluster cluster) throws InterruptedException {
+        OrderAfterFaults.check(world(), cluster, mix -> !mix.isCounter());
     }
 
     private static Bucket<Long, BitSet> bucket(BucketOperations whorl) {

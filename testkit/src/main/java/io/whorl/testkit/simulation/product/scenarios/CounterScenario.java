@@ -6,6 +6,7 @@ import io.whorl.api.Codec;
 import io.whorl.api.Counters;
 import io.whorl.testkit.simulation.Checker;
 import io.whorl.testkit.simulation.product.Caller;
+import io.whorl.testkit.simulation.product.SimulatedCluster;
 import io.whorl.testkit.simulation.product.World;
 import io.whorl.testkit.simulation.world.SplitMixRandom;
 import java.util.ArrayList;
@@ -21,7 +22,7 @@ import java.util.stream.IntStream;
  * to a new counter.
  */
 public final class CounterScenario extends HandleScenario {
-    private static final String BUCKET = "counters";
+    private static final String BUCKET = ContendedKey.COUNTERS;
     private static final int ADDS_PER_COUNTER = 31;
 
     /** The bits of all amounts. */
@@ -100,6 +101,11 @@ public final class CounterScenario extends HandleScenario {
         for (long key = 0; key < ledgers.size(); key++) {
             ledgers.get((int) key).checkFinal(addsIn(key, totals.getOrDefault(key, 0L)));
         }
+    }
+
+    @Override
+    void checkRecovery(SimulatedCluster cluster) throws InterruptedException {
+        OrderAfterFaults.check(world(), cluster, ContendedKey.CallMix::isCounter);
     }
 
     private BitSet addsIn(long key, long total) {

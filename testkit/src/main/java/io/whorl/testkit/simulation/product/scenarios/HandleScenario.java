@@ -31,6 +31,9 @@ abstract class HandleScenario implements Scenario {
     /** Checks the content of the bucket, once the cluster has settled. */
     abstract void checkFinal(BucketOperations whorl);
 
+    /** Checks that whatever a fault may break holds again in the settled cluster. */
+    void checkRecovery(SimulatedCluster cluster) throws InterruptedException {}
+
     final World world() {
         return world;
     }
@@ -61,5 +64,6 @@ abstract class HandleScenario implements Scenario {
         callers.stop();
         cluster.settle();
         checkFinal(cluster.anyNode());
+        checkRecovery(cluster);
     }
 }
